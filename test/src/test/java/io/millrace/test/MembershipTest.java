@@ -145,6 +145,7 @@ final class MembershipTest {
   /// Otherwise what has to be closed after it would stay open.
   @Test
   void whoMayNotLeaveItsGroupCanBeClosed() {
+    int number = 0;
     for (Protocol protocol : List.<Protocol>of(ConsumerMember::new, ClassicMember::new)) {
       AtomicBoolean hasFailed = new AtomicBoolean();
       Told told =
@@ -154,10 +155,12 @@ final class MembershipTest {
               hasFailed.set(true);
             }
           };
-      Membership member = protocol.join(cluster, settings("closed"), told);
+      // A group of its own: the member before is in its group until its session ends.
+      String group = "closed-" + number++;
+      Membership member = protocol.join(cluster, settings(group), told);
       await(() -> !told.assigned.isEmpty());
       broker.fail(ApiKey.FIND_COORDINATOR, ErrorCode.GROUP_AUTHORIZATION_FAILED, 2);
-      cluster.forgetCoordinator(CoordinatorKind.GROUP, "closed");
+      cluster.forgetCoordinator(CoordinatorKind.GROUP, group);
       await(hasFailed::get);
       member.close();
       assertThat(broker.faultsLeft()).isZero();
