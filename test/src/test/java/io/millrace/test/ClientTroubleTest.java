@@ -206,6 +206,25 @@ final class ClientTroubleTest {
     }
   }
 
+  /// The records come before the client knows the topic, and while it looks up the partitions.
+  @Test
+  void recordsForAMissingPartitionAreRefusedWheneverTheyCome(TestBroker broker) {
+    broker.client().admin().topics().create(NewTopic.of("narrow"));
+    try (Client client = Client.connect(broker.bootstrap())) {
+      Topic<String, String> narrow = client.topic("narrow");
+      var good = narrow.sendAsync("key", "in 0");
+      var bad =
+          IntStream.range(0, 1_000)
+              .mapToObj(_ -> narrow.sendAsync(NewRecord.of("key", "none").withPartition(1)))
+              .toList();
+      client.flush();
+      assertThat(good.join().offset()).isZero();
+      assertThat(bad)
+          .allSatisfy(
+              receipt -> assertThat(receipt.exceptionNow()).hasMessageEndingWith("1 is none"));
+    }
+  }
+
   /// Programs grow topics while others use them.
   @Test
   void newPartitionsAreUsedAtOnce(TestBroker broker) {

@@ -105,7 +105,7 @@ public final class Producer implements Closeable {
         update(topic, view);
       }
     } else if (isFirst) {
-      cluster.host().tasks().start("partitions of " + name, () -> lookForPartitions(topic));
+      lookUpIfNeeded(topic);
     }
     if (hasEnded) {
       abandon(closed());
@@ -133,17 +133,32 @@ public final class Producer implements Closeable {
         view,
         new ClientException.Aborted(
             "topic '" + topic.name() + "' was deleted, and made anew under its name", null));
+    lookUpIfNeeded(topic);
   }
 
-  /// Sends what is for partitions that were added lately, and refuses what is for none.
-  private void lookForPartitions(TopicQueue topic) {
+  private void lookUpIfNeeded(TopicQueue topic) {
+    topic
+        .beginLookUp()
+        .ifPresent(
+            number ->
+                cluster
+                    .host()
+                    .tasks()
+                    .start("partitions of " + topic.name(), () -> lookUp(topic, number)));
+  }
+
+  /// Sends the records for partitions that were added lately, and refuses the other waiting ones.
+  private void lookUp(TopicQueue topic, long number) {
     try {
       TopicView view = cluster.metadata().describe(topic.name(), cluster.patience());
       update(topic, view);
-      topic.refuseMissing(view);
+      topic.refuseMissing(view, number);
     } catch (ClientException e) {
       topic.expire(e);
+    } finally {
+      topic.endLookUp();
     }
+    lookUpIfNeeded(topic);
   }
 
   private void next(PartitionQueue queue, PartitionQueue.Next next) {

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,12 @@ final class TopicQueue {
   /// Whether the topic was not there when nodes were asked last.
   private volatile boolean isMissing;
 
+  @GuardedBy("lock")
+  private long lookUps;
+
+  @GuardedBy("lock")
+  private boolean isLookingUp;
+
   private record Partitions(TopicView topic, List<PartitionQueue> queues) {
     boolean have(Outgoing record) {
       return record.partition() < queues.size();
@@ -57,7 +64,9 @@ final class TopicQueue {
     @Nullable ClientException of(Waiting record);
   }
 
-  private record Waiting(Outgoing record, CompletableFuture<Receipt> receipt, Deadline deadline) {}
+  /// @param lookUps how many look-ups of the partitions had begun when the record came
+  private record Waiting(
+      Outgoing record, CompletableFuture<Receipt> receipt, Deadline deadline, long lookUps) {}
 
   TopicQueue(
       String name,
@@ -97,7 +106,7 @@ final class TopicQueue {
         if (known == null || !known.have(record)) {
           boolean isFirst = waiting.isEmpty();
           Deadline deadline = host.clock().deadlineIn(settings.deliveryTimeout());
-          waiting.addLast(new Waiting(record, receipt, deadline));
+          waiting.addLast(new Waiting(record, receipt, deadline, lookUps));
           return isFirst;
         }
       } finally {
@@ -208,12 +217,39 @@ final class TopicQueue {
         });
   }
 
-  /// Gives up records for partitions that are not there, as a node has said since they came.
-  void refuseMissing(TopicView topic) {
+  /// Begins a look-up of the partitions if records wait for one that is not known, and no other
+  /// look-up runs. Returns its number; the caller asks a node and then calls [#endLookUp].
+  OptionalLong beginLookUp() {
+    lock.lock();
+    try {
+      if (isLookingUp || partitions == null || waiting.isEmpty()) {
+        return OptionalLong.empty();
+      }
+      isLookingUp = true;
+      return OptionalLong.of(++lookUps);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void endLookUp() {
+    lock.lock();
+    try {
+      isLookingUp = false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Refuses the records for partitions that a look-up has not found. Records that came after it
+  /// began wait for the next one, since their partition may be newer than the answer.
+  void refuseMissing(TopicView topic, long lookUp) {
     int count = topic.partitions().size();
     tell(
         each ->
-            each.record.partition() < count ? null : topic.noPartition(each.record.partition()));
+            each.record.partition() < count || each.lookUps >= lookUp
+                ? null
+                : topic.noPartition(each.record.partition()));
   }
 
   private void tell(Verdict verdict) {
