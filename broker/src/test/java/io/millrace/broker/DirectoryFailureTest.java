@@ -60,6 +60,13 @@ class DirectoryFailureTest {
       simulation.runUntil(() -> partition(cluster, kept).leader() != node.id(), LIMIT);
 
       node.host().disk().faults().heal();
+      node.host().disk().faults().fail(Operation.READ, SECOND);
+      node.restart();
+      simulation.runUntil(
+          () -> node.isServing() && partition(cluster, kept).isr().contains(node.id()), LIMIT);
+
+      node.host().kill();
+      node.host().disk().faults().heal();
       node.restart();
       simulation.runUntil(cluster::isWhole, LIMIT);
     }

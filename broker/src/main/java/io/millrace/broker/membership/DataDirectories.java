@@ -44,7 +44,7 @@ public final class DataDirectories {
       return;
     }
     for (Path other : storage.directories()) {
-      if (QuorumLogs.areIn(host, other)) {
+      if (holdsMetadata(host, config, other)) {
         throw new LogDirectoryException(
             "%s holds the metadata of this node, not %s: name it first in log.dirs, or in metadata.log.dir"
                 .formatted(other, storage.metadataDirectory()));
@@ -59,6 +59,20 @@ public final class DataDirectories {
             "%s holds partitions, but the metadata that they belong to are not here: set controller.quorum.bootstrap.servers as before, or use an empty directory"
                 .formatted(directory));
       }
+    }
+  }
+
+  /// A directory that cannot be read goes offline when it is opened. Only a node that begins alone
+  /// must not go on: it would start with no topics although its metadata may be there.
+  private static boolean holdsMetadata(Host host, BrokerConfig config, Path directory)
+      throws IOException {
+    try {
+      return QuorumLogs.areIn(host, directory);
+    } catch (IOException e) {
+      if (config.quorum().beginsAlone()) {
+        throw e;
+      }
+      return false;
     }
   }
 }
