@@ -7,6 +7,8 @@ import io.millrace.host.Host;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ final class DirectoryPreparation {
   private final Path directory;
   private final MetaProperties meta;
   private final long generationWithoutJournal;
+  private final SegmentTails tails;
   private final ReentrantLock lock = new ReentrantLock();
 
   /// Why the last attempt was in vain.
@@ -32,15 +35,26 @@ final class DirectoryPreparation {
 
   private volatile boolean isDone;
 
-  /// @param generationWithoutJournal see [DirectoryCheckpoint.Content], which itself would take
-  ///   much memory for as long as the process lives
+  /// @param checkpoint is not kept, since it would take much memory for as long as the process
+  ///   lives
   DirectoryPreparation(
-      Host host, Path directory, MetaProperties meta, long generationWithoutJournal) {
+      Host host,
+      Path directory,
+      MetaProperties meta,
+      Optional<DirectoryCheckpoint.Content> checkpoint) {
     this.host = host;
     this.directory = directory;
     this.meta = meta;
-    this.generationWithoutJournal = generationWithoutJournal;
+    this.generationWithoutJournal =
+        checkpoint.isPresent() ? checkpoint.get().generationWithoutJournal() : 0;
+    this.tails =
+        new SegmentTails(
+            host, directory, checkpoint.isPresent() ? checkpoint.get().logs() : List.of());
     this.nextAttempt = host.clock().deadlineIn(Duration.ZERO);
+  }
+
+  SegmentTails tails() {
+    return tails;
   }
 
   MetaProperties meta() {
@@ -70,7 +84,7 @@ final class DirectoryPreparation {
   private void attempt() throws IOException {
     try {
       meta.writeIfMissing(host.disk(), directory);
-      JournalReplay.run(host, directory, generationWithoutJournal);
+      tails.force(JournalReplay.run(host, directory, generationWithoutJournal));
       refusal = null;
       isDone = true;
     } catch (DiskFullException e) {

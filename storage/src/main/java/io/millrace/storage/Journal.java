@@ -253,18 +253,22 @@ final class Journal {
         half.file.close();
       }
       if (!halves.isEmpty()) {
+        // After a turn, the current file is the older one until its first frame is written.
+        int older = halves.get(current).position == 0 ? current : (current + 1) % FILES;
         halves.clear();
-        delete(disk, directory);
+        delete(disk, directory, older);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  static void delete(Disk disk, Path directory) throws IOException {
+  /// Removes the older file first. If a crash left only that one, entries that the newer one makes
+  /// void would be replayed over later records.
+  static void delete(Disk disk, Path directory, int older) throws IOException {
     for (int i = 0; i < FILES; i++) {
-      disk.delete(directory.resolve(FILE + i));
+      disk.delete(directory.resolve(FILE + (older + i) % FILES));
+      disk.forceDirectory(directory);
     }
-    disk.forceDirectory(directory);
   }
 }

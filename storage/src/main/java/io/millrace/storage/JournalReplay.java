@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +26,6 @@ final class JournalReplay {
 
   /// The most segments that are open at the same time.
   private static final int MOST_OPEN = 256;
-
-  /// The most segments that are forced at the same time.
-  private static final int MOST_FORCING = 8;
 
   private final Host host;
   private final Disk disk;
@@ -44,7 +41,7 @@ final class JournalReplay {
   private long lastGeneration;
 
   private final LinkedHashMap<Path, Disk.File> open = new LinkedHashMap<>(16, 0.75f, true);
-  private final TreeSet<Path> written = new TreeSet<>();
+  private final Set<Path> written = new LinkedHashSet<>();
   private final TreeSet<Path> missing = new TreeSet<>();
 
   private JournalReplay(Host host, Path directory) {
@@ -53,39 +50,43 @@ final class JournalReplay {
     this.directory = directory;
   }
 
-  /// Brings the segments of a log directory up to date, durably, and removes the journal.
+  /// Brings the segments of a log directory up to date, durably, and removes the journal. Returns
+  /// the segments that were written to.
   ///
   /// @param generationWithoutJournal of the last checkpoint: see [DirectoryCheckpoint.Content]
-  static void run(Host host, Path directory, long generationWithoutJournal) throws IOException {
+  static Set<Path> run(Host host, Path directory, long generationWithoutJournal)
+      throws IOException {
     Disk disk = host.disk();
     List<Part> parts = new ArrayList<>();
+    JournalReplay replay = new JournalReplay(host, directory);
     try {
       for (int i = 0; i < Journal.FILES; i++) {
         Path path = directory.resolve(Journal.FILE + i);
         if (disk.exists(path)) {
-          parts.add(Part.of(disk.openReadOnly(path)));
+          parts.add(Part.of(i, disk.openReadOnly(path)));
         }
       }
       if (parts.isEmpty()) {
-        return;
+        return Set.of();
       }
       parts.sort(Comparator.comparingLong(Part::firstSequence));
-      new JournalReplay(host, directory).replay(parts, generationWithoutJournal);
+      replay.replay(parts, generationWithoutJournal);
     } finally {
       for (Part part : parts) {
         part.file().close();
       }
     }
-    Journal.delete(disk, directory);
+    Journal.delete(disk, directory, parts.getFirst().number());
+    return replay.written;
   }
 
   /// One of the files.
   ///
   /// @param firstSequence the sequence number of its first frame; `Long.MAX_VALUE` if it has none
-  private record Part(Disk.File file, long firstSequence) {
-    static Part of(Disk.File file) throws IOException {
+  private record Part(int number, Disk.File file, long firstSequence) {
+    static Part of(int number, Disk.File file) throws IOException {
       JournalFrame.Stored first = JournalFrame.read(file, 0);
-      return new Part(file, first == null ? Long.MAX_VALUE : first.sequence());
+      return new Part(number, file, first == null ? Long.MAX_VALUE : first.sequence());
     }
   }
 
@@ -108,27 +109,7 @@ final class JournalReplay {
     } finally {
       close(0);
     }
-    forceWritten();
-  }
-
-  private void forceWritten() throws IOException {
-    Queue<IOException> failures = new ConcurrentLinkedQueue<>();
-    List<Helpers.Job> jobs = new ArrayList<>();
-    written.forEach(segment -> jobs.add(() -> force(segment)));
-    Helpers helpers = new Helpers(host.tasks(), "journal-replay-", failures::add);
-    helpers.begin(jobs, MOST_FORCING);
-    helpers.stop();
-    if (!failures.isEmpty()) {
-      throw failures.remove();
-    }
-  }
-
-  private void force(Path segment) throws IOException {
-    try (Disk.File file = disk.open(segment, Disk.OpenMode.EXISTING)) {
-      file.force();
-    } catch (NoSuchFileException e) {
-      // The log was deleted meanwhile.
-    }
+    SegmentTails.forceAll(host, written);
   }
 
   /// Visits the frames of all files in their order. After the last frame of a file there are frames

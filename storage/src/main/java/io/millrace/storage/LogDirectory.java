@@ -110,12 +110,7 @@ public final class LogDirectory implements Closeable {
     try {
       MetaProperties meta = MetaProperties.readOrMake(disk, host.entropy(), path, options);
       Optional<DirectoryCheckpoint.Content> checkpoint = readCheckpoint(disk, path);
-      DirectoryPreparation preparation =
-          new DirectoryPreparation(
-              host,
-              path,
-              meta,
-              checkpoint.isPresent() ? checkpoint.get().generationWithoutJournal() : 0);
+      DirectoryPreparation preparation = new DirectoryPreparation(host, path, meta, checkpoint);
       prepare(preparation, path, needsRoom);
       LogLoader.KnownOffsets offsets =
           checkpoint.isPresent()

@@ -191,7 +191,8 @@ final class LogFiles {
   /// The size of a file, 0 if it is missing.
   static int sizeOf(Disk disk, Path path) throws IOException {
     try {
-      return (int) Math.min(Integer.MAX_VALUE, disk.size(path));
+      // Small segments have no index files, and an exception for each slows the start down.
+      return disk.exists(path) ? (int) Math.min(Integer.MAX_VALUE, disk.size(path)) : 0;
     } catch (NoSuchFileException e) {
       return 0;
     }

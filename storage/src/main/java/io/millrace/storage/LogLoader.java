@@ -172,7 +172,7 @@ final class LogLoader {
     long startOffset =
         state == null ? knownOffsets.starts().getOrDefault(partition, 0L) : state.offsets().start();
     boolean wasSwapping = SwapMark.isIn(disk, path);
-    CheckpointedLog known = SwapMark.finish(disk, path, state);
+    CheckpointedLog known = wasSwapping ? SwapMark.finish(disk, path, state) : state;
     if (isThere) {
       RestoredSegments.takeIn(disk, path);
     }
@@ -189,7 +189,12 @@ final class LogLoader {
                 path,
                 config,
                 new LogRecovery.Known(
-                    trusted, startOffset, knownOffsets.reached().getOrDefault(partition, 0L)),
+                    trusted,
+                    startOffset,
+                    knownOffsets.reached().getOrDefault(partition, 0L),
+                    trusted == null
+                        ? SegmentTails.State.UNFORCED
+                        : preparation.tails().take(trusted)),
                 maxProducers,
                 nowMs)
             .open();

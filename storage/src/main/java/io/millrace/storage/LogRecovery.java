@@ -35,7 +35,12 @@ final class LogRecovery {
   /// @param state the log in the last checkpoint; null if it is not there
   /// @param startOffset the offset below which the records are deleted
   /// @param reachedOffset without `state`: an offset that the log had reached
-  record Known(@Nullable CheckpointedLog state, long startOffset, long reachedOffset) {}
+  /// @param tail the state of the last segment in `state`
+  record Known(
+      @Nullable CheckpointedLog state,
+      long startOffset,
+      long reachedOffset,
+      SegmentTails.State tail) {}
 
   /// An upper limit for the records that a log gets after its last checkpoint. If the end of a log
   /// is lost, the offset of its last record is unknown. The next record then gets an offset that is
@@ -95,6 +100,7 @@ final class LogRecovery {
     findings.note(files.hadLeftovers(), RecoveryCase.LEFTOVERS_REMOVED);
     findings.note(files.hadSwap(), RecoveryCase.SWAP_SET_ASIDE);
     findings.note(state == null, RecoveryCase.NO_CHECKPOINT);
+    findings.note(known.tail() == SegmentTails.State.REPLAYED, RecoveryCase.JOURNAL_REPLAYED);
     if (files.segments().isEmpty()) {
       boolean hadAny =
           nextOffset(files) > known.startOffset()

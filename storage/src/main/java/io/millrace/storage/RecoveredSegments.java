@@ -229,7 +229,9 @@ final class RecoveredSegments {
       stop = scanner.scan(from, size, endOffset, true, (w, at, p, n) -> accept(segment, w, at, n));
       if (stop > from) {
         findings.add(RecoveryCase.VALID_TAIL);
-        mustForce = true;
+        // The name of a segment is durable once any of its bytes are flushed.
+        boolean isDurable = flushedSize > 0 && known.tail() != SegmentTails.State.UNFORCED;
+        mustForce |= !isDurable || files.segments().getLast() != segment.baseOffset();
       }
       if (stop == size) {
         return;

@@ -16,6 +16,10 @@ public enum RecoveryCase {
   /// Not closed in order, and nothing follows the flushed point.
   ENDS_AT_FLUSHED("ends where it was flushed"),
 
+  /// The journal had records of the last segment in the checkpoint. They were written to it again
+  /// before the other cases were looked for ([JournalReplay]).
+  JOURNAL_REPLAYED("had records in the journal, which were written to it again"),
+
   /// Valid batches follow the flushed point, up to the end of the file. They are accepted, and
   /// flushed before anybody sees them.
   VALID_TAIL("has a valid unflushed tail, which was accepted and flushed"),
@@ -108,6 +112,7 @@ public enum RecoveryCase {
           true;
       case CLEAN,
           ENDS_AT_FLUSHED,
+          JOURNAL_REPLAYED,
           VALID_TAIL,
           TORN_TAIL,
           ZERO_TAIL,
@@ -124,6 +129,10 @@ public enum RecoveryCase {
 
   /// Whether the case is part of ordinary operation and not worth a line.
   boolean isOrdinary() {
-    return this == CLEAN || this == ENDS_AT_FLUSHED || this == VALID_TAIL || this == NO_CHECKPOINT;
+    return this == CLEAN
+        || this == ENDS_AT_FLUSHED
+        || this == JOURNAL_REPLAYED
+        || this == VALID_TAIL
+        || this == NO_CHECKPOINT;
   }
 }

@@ -62,6 +62,10 @@ final class SmallFile {
 
   /// The content of a file, empty if there is no such file.
   static Optional<ByteBuffer> read(Disk disk, Path path) throws IOException {
+    // Most marks of a log are absent, and an exception for each slows the start down.
+    if (!disk.exists(path)) {
+      return Optional.empty();
+    }
     try (Disk.File file = disk.openReadOnly(path)) {
       long size = file.size();
       if (size > MAX_BYTES) {
