@@ -67,7 +67,8 @@ public final class ReplicaFetchers implements Closeable {
 
   private Running start(int leader) {
     LeaderFetcher fetcher = new LeaderFetcher(leader, host.clock(), connections, options, throttle);
-    return new Running(fetcher, host.tasks().start("fetcher-" + leader, fetcher::run));
+    // A fetcher writes files, which would block the carrier of a virtual thread.
+    return new Running(fetcher, host.tasks().startDedicated("fetcher-" + leader, fetcher::run));
   }
 
   /// Ends all fetching.
