@@ -16,6 +16,10 @@ public final class BrokenStateError extends Error {
     /// does not know of, and the next append would use their offsets again.
     PARTITION_APPEND,
 
+    /// The task of a request runs a round of the flusher. Logs that it has taken from the queue
+    /// would never be flushed again.
+    FLUSH,
+
     /// The records of a decision of a coordinator are being queued and applied. Groups or
     /// transactions would differ from their log, and clients would learn of offsets and
     /// transactions that the next leader does not know.

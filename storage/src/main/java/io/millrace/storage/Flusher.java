@@ -1,10 +1,10 @@
 package io.millrace.storage;
 
+import io.millrace.host.BrokenStateError;
 import io.millrace.host.Clock;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
-import io.millrace.host.Mailbox;
 import io.millrace.host.Tasks;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /// Group commit for a log directory. One task flushes the logs that have something to flush, in
 /// rounds: all that is appended while a round runs becomes durable with the next. So the number of
 /// flushes follows what the disk can do, and nobody waits for an idle disk. A log sees to it that
-/// it is queued only once.
+/// it is queued only once. A writer that finds the flusher idle may run a round itself
+/// ([PartitionLog#borrowFlush]).
 ///
 /// The small flushes of a round go to the [Journal] together. For the others the segments are
 /// forced, several at the same time: file systems write one commit of their own journal for all
@@ -26,10 +27,6 @@ import org.slf4j.LoggerFactory;
 /// the journal.
 final class Flusher {
   private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
-
-  /// The most bytes of a log that go to the journal. To write more of them twice takes longer than
-  /// to force the segment.
-  private static final int MOST_JOURNALED_BYTES = 32 << 10;
 
   /// The most tasks that help to force the segments of a round. More of them gain nothing.
   private static final int MOST_HELPERS = 7;
@@ -42,11 +39,16 @@ final class Flusher {
   private final DurableNames names;
   private final DirectoryFailure failure;
   private final Optional<Journal> journal;
-  private final Mailbox<FlushedLog> queue = new Mailbox<>();
+  private final FlushQueue queue = new FlushQueue();
+
+  /// Made in advance, so that a full heap cannot lose a turn that was taken.
+  private final Optional<Runnable> borrowedRound = Optional.of(this::runBorrowedRound);
+
+  private final JournalThreshold threshold = new JournalThreshold();
   private final Helpers helpers;
   private final Tasks.Task task;
 
-  /// Written by the flusher's own task only.
+  /// Written by the task that has the turn.
   private volatile DirectoryWork work = DirectoryWork.NONE;
 
   /// Forces the segments that have to be durable before the journal goes on in its other file.
@@ -73,15 +75,38 @@ final class Flusher {
   }
 
   private void run() throws InterruptedException {
-    while (queue.awaitItem()) {
-      List<FlushedLog> logs = queue.takeAll();
-      long begin = clock.nanos();
-      flushAll(logs);
-      work = work.plus(DirectoryWork.flushed(clock.nanos() - begin));
+    while (queue.awaitTurn()) {
+      runRound();
     }
   }
 
-  private void flushAll(List<FlushedLog> logs) throws InterruptedException {
+  /// See [PartitionLog#borrowFlush].
+  Optional<Runnable> borrowRound() {
+    return queue.takeTurnIfIdle() ? borrowedRound : Optional.empty();
+  }
+
+  private void runBorrowedRound() {
+    try {
+      runRound();
+    } catch (RuntimeException | Error e) {
+      throw new BrokenStateError(BrokenStateError.Change.FLUSH, "a log directory", e);
+    }
+  }
+
+  private void runRound() {
+    try {
+      List<FlushedLog> logs = queue.takeAll();
+      if (!logs.isEmpty()) {
+        long begin = clock.nanos();
+        flushAll(logs);
+        work = work.plus(DirectoryWork.flushed(clock.nanos() - begin));
+      }
+    } finally {
+      queue.endTurn();
+    }
+  }
+
+  private void flushAll(List<FlushedLog> logs) {
     List<Flush> small = new ArrayList<>(logs.size());
     List<Helpers.Job> others = new ArrayList<>();
     int room = journal.map(Journal::mostBytes).orElse(0);
@@ -90,7 +115,7 @@ final class Flusher {
       if (flush == null) {
         continue;
       }
-      if (flush.unflushed().isSmall(Math.min(room, MOST_JOURNALED_BYTES))) {
+      if (flush.unflushed().isSmall(Math.min(room, threshold.bytes()))) {
         small.add(flush);
         room -= flush.unflushed().sizeInBytes();
       } else {
@@ -108,7 +133,7 @@ final class Flusher {
     }
   }
 
-  private void forceAll(List<Helpers.Job> jobs) throws InterruptedException {
+  private void forceAll(List<Helpers.Job> jobs) {
     if (!jobs.isEmpty()) {
       helpers.begin(jobs, Math.min(jobs.size() - 1, MOST_HELPERS)).finish();
     }
@@ -144,8 +169,14 @@ final class Flusher {
     long begin = clock.nanos();
     try {
       written = journal.orElseThrow().write(flushes);
-      work = work.plus(DirectoryWork.journaled(clock.nanos() - begin));
-      written.forEach(flush -> flush.log().endFlush(flush.unflushed(), false));
+      long nanos = clock.nanos() - begin;
+      work = work.plus(DirectoryWork.journaled(nanos));
+      int bytes = 0;
+      for (Flush flush : written) {
+        bytes += flush.unflushed().sizeInBytes();
+        flush.log().endFlush(flush.unflushed(), false);
+      }
+      threshold.note(bytes, nanos);
     } catch (DiskFullException e) {
       LOG.debug("no room for the journal", e);
     } catch (IOException e) {

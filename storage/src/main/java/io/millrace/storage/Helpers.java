@@ -5,12 +5,12 @@ import io.millrace.host.Tasks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// Tasks that run jobs at the same time for another task, the only one that uses this object. They
-/// are started when they are first needed.
+/// Tasks that run jobs at the same time for another task. They are started when they are first
+/// needed. One task at a time uses this object.
 final class Helpers {
   /// A job that may fail without harm to the others.
   interface Job {
@@ -34,11 +34,12 @@ final class Helpers {
   final class Work {
     private final List<Job> jobs;
     private final AtomicInteger taken = new AtomicInteger();
-    private final CountDownLatch unfinished;
+    private final AtomicInteger unfinished;
+    private final Semaphore finished = new Semaphore(0);
 
     private Work(List<Job> jobs) {
       this.jobs = jobs;
-      this.unfinished = new CountDownLatch(jobs.size());
+      this.unfinished = new AtomicInteger(jobs.size());
     }
 
     private void takePart() {
@@ -48,19 +49,23 @@ final class Helpers {
         } catch (IOException e) {
           onFailure.accept(e);
         } finally {
-          unfinished.countDown();
+          if (unfinished.decrementAndGet() == 0) {
+            finished.release();
+          }
         }
       }
     }
 
-    /// Takes part until all jobs are done.
-    void finish() throws InterruptedException {
+    /// Takes part until all jobs are done. Like the jobs, this cannot be interrupted.
+    void finish() {
       takePart();
-      unfinished.await();
+      if (!isDone()) {
+        finished.acquireUninterruptibly();
+      }
     }
 
     boolean isDone() {
-      return unfinished.getCount() == 0;
+      return unfinished.get() == 0;
     }
   }
 

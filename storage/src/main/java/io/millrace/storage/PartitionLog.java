@@ -84,6 +84,15 @@ public final class PartitionLog {
     return path;
   }
 
+  /// Takes over the next round of the flusher if that is idle, which saves two switches of threads.
+  /// The caller appends, and then has to run the result once. No log of the directory is flushed
+  /// until then, so the caller must not wait for anything in between.
+  public Optional<Runnable> borrowFlush() {
+    return config().flushing().durability() == Durability.FSYNC
+        ? home.flusher().borrowRound()
+        : Optional.empty();
+  }
+
   LogHome home() {
     return home;
   }

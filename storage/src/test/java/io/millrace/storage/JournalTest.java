@@ -1,6 +1,7 @@
 package io.millrace.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -14,14 +15,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Many small logs that share a journal, in the simulator: power is lost while they are appended
@@ -67,17 +70,36 @@ final class JournalTest {
   @MethodSource("seeds")
   @Execution(ExecutionMode.CONCURRENT)
   void flushedRecordsOutliveTheLossOfPower(long seed) {
-    run(seed);
+    run(seed, 4_000);
   }
 
-  @Test
-  void aForceOfTheJournalThatFailsTakesTheDirectoryOffline() {
+  /// The run above finds each of these bugs, so it can fail for them.
+  @ParameterizedTest
+  @EnumSource
+  void plantedBugsAreFound(JournalBug bug) throws ReflectiveOperationException {
+    LongConsumer run = bug.plantIn(Run.class);
+    assertThatExceptionOfType(AssertionError.class)
+        .isThrownBy(() -> LongStream.rangeClosed(1, 500).forEach(run))
+        .withStackTraceContaining("flushed up to");
+  }
+
+  /// A run with little time between the crashes.
+  public static final class Run implements LongConsumer {
+    @Override
+    public void accept(long seed) {
+      new JournalTest().run(seed, 300);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "FORCE"})
+  void anErrorOfTheJournalTakesTheDirectoryOffline(DiskFaults.Operation operation) {
     try (Simulation simulation = new Simulation(1)) {
       SimulatedHost host = simulation.host("node");
       for (int i = 0; i < LOGS; i++) {
         replace(i);
       }
-      host.disk().faults().fail(DiskFaults.Operation.FORCE, PATH.resolve(Journal.FILE + 0));
+      host.disk().faults().fail(operation, PATH.resolve(Journal.FILE + 0));
       List<LogDirectory> opened = new ArrayList<>();
       simulation.run(
           host,
@@ -86,10 +108,11 @@ final class JournalTest {
             LogDirectory directory = open(host, Fixture.withJournal());
             opened.add(directory);
             for (int round = 0; round < 2; round++) {
+              Runnable flush = directory.logs().getFirst().borrowFlush().orElseThrow();
               for (PartitionLog log : directory.logs()) {
                 Fixture.append(log, Fixture.batch(1, 10, 1));
               }
-              host.clock().sleep(Duration.ofSeconds(1));
+              flush.run();
             }
           });
       assertThat(opened.getFirst().isFailed()).isTrue();
@@ -98,7 +121,7 @@ final class JournalTest {
     }
   }
 
-  private void run(long seed) {
+  private void run(long seed, int mostMsBetweenCrashes) {
     SplittableRandom random = new SplittableRandom(seed);
     LogDirectoryOptions options =
         Fixture.OPTIONS
@@ -111,7 +134,7 @@ final class JournalTest {
       SimulatedHost host = simulation.host("node");
       for (int i = 0; i < CRASHES; i++) {
         host.tasks().start("node", () -> serve(host, options, random.split()));
-        simulation.runFor(Duration.ofMillis(random.nextInt(1, 4_000)));
+        simulation.runFor(Duration.ofMillis(random.nextInt(1, mostMsBetweenCrashes)));
         if (random.nextInt(4) > 0) {
           host.crash();
         } else {
@@ -189,7 +212,9 @@ final class JournalTest {
         default -> {
           long timestamp = nextTimestamp++;
           histories.get(index).records.put(log.logEndOffset(), timestamp);
+          Optional<Runnable> flush = random.nextBoolean() ? log.borrowFlush() : Optional.empty();
           Fixture.append(log, Fixture.batch(1, random.nextInt(1, 700), timestamp));
+          flush.ifPresent(Runnable::run);
         }
       }
       if (random.nextInt(3) > 0) {

@@ -1,0 +1,118 @@
+package io.millrace.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.millrace.simulator.DiskFaults;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Flushes outside of the flusher's task: by a writer, and at a start.
+final class FlushTest {
+  private static final Path PATH = Path.of("/data");
+
+  private final Simulation simulation = new Simulation(1);
+  private final SimulatedHost host = simulation.host("node");
+
+  @AfterEach
+  void close() {
+    simulation.close();
+  }
+
+  private PartitionLog open() throws IOException {
+    return Fixture.openLog(
+        LogDirectory.open(host, PATH, Fixture.OPTIONS.withJournalBytes(40_000)), Fixture.CONFIG);
+  }
+
+  private static void appendAndFlush(PartitionLog log) throws IOException {
+    Runnable flush = log.borrowFlush().orElseThrow();
+    Fixture.append(log, Fixture.batch(1, 500, 1));
+    flush.run();
+  }
+
+  @Test
+  void oneWriterAtATimeBorrowsARound() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          Runnable flush = log.borrowFlush().orElseThrow();
+          assertThat(log.borrowFlush()).isEmpty();
+          Fixture.append(log, Fixture.batch(1, 10, 1));
+          host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(log.flushedOffset()).isZero();
+          flush.run();
+          assertThat(log.flushedOffset()).isEqualTo(1);
+
+          log.borrowFlush().orElseThrow().run();
+          Fixture.append(log, Fixture.batch(1, 10, 1));
+          host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(log.flushedOffset()).isEqualTo(2);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTailThatAStartAcceptsOutlivesALossOfPower(boolean isJournaled) {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          appendAndFlush(log);
+          log.checkpoints().write();
+          if (isJournaled) {
+            appendAndFlush(log);
+          }
+          assertThat(log.borrowFlush()).isPresent(); // never run, so the rest stays unflushed
+          while (log.logEndOffset() < 50) {
+            Fixture.append(log, Fixture.batch(1, 500, 1));
+          }
+        });
+    host.kill();
+    host.restart();
+    simulation.run(
+        host,
+        "recover",
+        () -> {
+          var cases = open().damage().cases();
+          assertThat(cases).contains(RecoveryCase.VALID_TAIL);
+          assertThat(cases.contains(RecoveryCase.JOURNAL_REPLAYED)).isEqualTo(isJournaled);
+        });
+    host.crash();
+    host.restart();
+    simulation.run(host, "look", () -> assertThat(open().logEndOffset()).isEqualTo(50));
+  }
+
+  /// With one of these counts the newer file of the journal is the first, with another the second.
+  @ParameterizedTest
+  @ValueSource(ints = {40, 66})
+  void aJournalThatWasHalfDeletedBringsNoCutRecordsBack(int count) {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          for (int i = 0; i < count; i++) {
+            appendAndFlush(log);
+          }
+          log.truncateTo(count - 30);
+        });
+    host.kill();
+    host.restart();
+    host.disk().faults().fail(DiskFaults.Operation.WRITE, PATH.resolve(Journal.FILE + 1));
+    simulation.run(host, "fail", () -> assertThatIOException().isThrownBy(this::open));
+    host.kill();
+    host.restart();
+    host.disk().faults().heal();
+    simulation.run(host, "look", () -> assertThat(open().logEndOffset()).isEqualTo(count - 30));
+  }
+}
