@@ -86,6 +86,15 @@ public final class Answer<A> {
     return failure != null || (end >= 0 && (term == null || term.isCommitted(end)));
   }
 
+  /// Waits at most `limit` for the commit of an answer that is given already. Returns [#isReady].
+  public boolean awaitCommit(Duration limit) throws InterruptedException {
+    long end = endOffset;
+    if (end >= 0 && term != null) {
+      term.awaitCommitted(end, clock.deadlineIn(limit));
+    }
+    return isReady();
+  }
+
   /// Waits until the answer is given, however long that takes, and then at most `commitLimit` until
   /// it is committed.
   ///

@@ -17,6 +17,10 @@ final class CoordinatorReply {
   /// How long the commit of an answer may take.
   static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
+  /// How long the next request of a connection may stay unread while an answer is committed. It is
+  /// far below every session timeout, since that request may be a heartbeat.
+  private static final Duration BRIEF_LIMIT = Duration.ofMillis(250);
+
   private CoordinatorReply() {}
 
   /// `answered` makes the response from an answer, `failed` from an error.
@@ -46,6 +50,11 @@ final class CoordinatorReply {
           @Override
           public ApiMessage await() throws InterruptedException {
             return CoordinatorReply.await(answer, answered, failed);
+          }
+
+          @Override
+          public boolean awaitBriefly() throws InterruptedException {
+            return answer.awaitCommit(BRIEF_LIMIT);
           }
 
           @Override

@@ -2,6 +2,7 @@ package io.millrace.broker.api;
 
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
@@ -83,7 +84,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       List<Append> ofTopic = new ArrayList<>(topic.partitionData().size());
       for (ProduceRequest.PartitionProduceData data : topic.partitionData()) {
         PartitionKey key = key(topic, data, context.version());
-        Append append = append(key, data, verified.of(key), request, context.version());
+        Append append = append(key, data, verified.of(key), request, context);
         if (append.error != ErrorCode.NONE) {
           refused.note(key, data.records(), append.error);
         }
@@ -102,7 +103,22 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       return new Reply.Now(appends.response());
     }
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
-    return new Reply.Later(() -> appends.await(isAll, deadline));
+    return new Reply.Later(new Acknowledgement(appends, isAll, deadline));
+  }
+
+  /// The response that waits for the commit of the appends.
+  private record Acknowledgement(Appends appends, boolean isAll, Deadline deadline)
+      implements Reply.Answer {
+    /// Does not wait: producers send their next requests before they have this response.
+    @Override
+    public boolean awaitBriefly() {
+      return appends.areDone(isAll);
+    }
+
+    @Override
+    public ApiMessage await() throws InterruptedException {
+      return appends.await(isAll, deadline);
+    }
   }
 
   static PartitionKey key(
@@ -119,7 +135,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       ProduceRequest.PartitionProduceData data,
       ProduceVerification.Verdict verdict,
       ProduceRequest request,
-      short version) {
+      RequestContext context) {
+    short version = context.version();
     short acks = request.acks();
     if (acks != ACKS_NONE && acks != ACKS_LEADER && acks != ACKS_ALL) {
       return Append.failed(
@@ -163,6 +180,13 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             data.index(),
             ErrorCode.NOT_ENOUGH_REPLICAS,
             "the producer's first batch was refused, and comes before this one");
+      }
+      Caller.Connection connection = context.caller().connection();
+      if (acks != ACKS_NONE && partition.commitsAlone() && connection.canTakeWork()) {
+        Optional<Runnable> flush = partition.log().borrowFlush();
+        if (flush.isPresent()) {
+          connection.takeWork(flush.get());
+        }
       }
       return append(partition, data.index(), batches, verdict.guard(), version);
     } catch (InvalidBatchException e) {

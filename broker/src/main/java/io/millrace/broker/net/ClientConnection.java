@@ -33,6 +33,7 @@ public final class ClientConnection {
   private final String listener;
   private final FrameReader frames;
   private final ResponseQueue responses;
+  private final IdleReader reader;
   private final RequestDispatcher dispatcher;
   private final BareLogin bareLogin;
   private final RequestFailures failures;
@@ -78,9 +79,10 @@ public final class ClientConnection {
     this.notices = shared.notices();
     this.frames = new FrameReader(socket, host.clock(), shared.memory(), maxRequestBytes);
     this.responses = new ResponseQueue(socket, host, tasks, this::close);
+    this.reader = new IdleReader(frames, responses, tasks);
     Caller caller = new Caller(listener, socket.remote(), watch(), login);
     this.dispatcher =
-        new RequestDispatcher(apis, caller, responses, shared.large(), failures, notices);
+        new RequestDispatcher(apis, caller, responses, reader, shared.large(), failures, notices);
     this.bareLogin = new BareLogin(apis, caller, socket);
     this.closed = new StopSignal(host.clock());
     this.openedNanos = host.clock().nanos();
@@ -97,6 +99,16 @@ public final class ClientConnection {
       @Override
       public void pauseFor(Duration time) {
         ClientConnection.this.pauseFor(time);
+      }
+
+      @Override
+      public boolean canTakeWork() {
+        return reader.canTakeWork();
+      }
+
+      @Override
+      public void takeWork(Runnable work) {
+        reader.takeWork(work);
       }
 
       @Override

@@ -75,6 +75,11 @@ final class FrameReader {
     return frame;
   }
 
+  /// Whether the last frame is small, and no bytes had arrived behind it when it was read.
+  boolean isDrained() {
+    return owned == null && !input.hasRemaining();
+  }
+
   /// Ends the use of the last frame.
   void release() {
     ByteBuffer used = owned;

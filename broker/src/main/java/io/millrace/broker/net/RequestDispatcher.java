@@ -34,6 +34,7 @@ final class RequestDispatcher {
   private final ApiRegistry apis;
   private final Caller caller;
   private final ResponseQueue responses;
+  private final IdleReader idleReader;
   private final LargeRequests large;
   private final RequestFailures failures;
   private final Notices notices;
@@ -42,6 +43,7 @@ final class RequestDispatcher {
       ApiRegistry apis,
       Caller caller,
       ResponseQueue responses,
+      IdleReader idleReader,
       LargeRequests large,
       RequestFailures failures,
       Notices notices) {
@@ -49,6 +51,7 @@ final class RequestDispatcher {
     this.apis = apis;
     this.caller = caller;
     this.responses = responses;
+    this.idleReader = idleReader;
     this.large = large;
     this.failures = failures;
   }
@@ -152,6 +155,8 @@ final class RequestDispatcher {
     } catch (RuntimeException | Error e) {
       failures.log("Cannot handle a " + api + " request, version " + version, e);
       return request.failure(ErrorCode.UNKNOWN_SERVER_ERROR);
+    } finally {
+      idleReader.runWork();
     }
   }
 
@@ -170,7 +175,10 @@ final class RequestDispatcher {
     return switch (reply) {
       case Reply.Now(ApiMessage response, boolean isLast) ->
           responses.send(slot, response) && !isLast;
-      case Reply.Later(Reply.Answer answer) -> responses.sendLater(slot, answer);
+      case Reply.Later(Reply.Answer answer) ->
+          (idleReader.isIdle() && answer.awaitBriefly())
+              ? responses.send(slot, answer.await())
+              : responses.sendLater(slot, answer);
       case Reply.Silent _ -> true;
       case Reply.Close(String reason) -> close(reason);
     };

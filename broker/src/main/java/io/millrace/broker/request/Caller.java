@@ -43,6 +43,17 @@ public record Caller(
     /// same subject.
     void whenClosed(String subject, Runnable action);
 
+    /// Whether the task of this request has nothing else to do, and may block on the disk.
+    default boolean canTakeWork() {
+      return false;
+    }
+
+    /// Has the task of this request run `work` when the handler has returned or thrown. The time
+    /// does not count against the quota of the client. Allowed only if [#canTakeWork].
+    default void takeWork(Runnable work) {
+      throw new IllegalStateException("the connection takes no work");
+    }
+
     /// Lets the next request wait.
     void pauseFor(Duration time);
 

@@ -41,6 +41,11 @@ public sealed interface Reply {
     }
 
     @Override
+    public boolean awaitBriefly() throws InterruptedException {
+      return answer.awaitBriefly();
+    }
+
+    @Override
     public void abandon() {
       answer.abandon();
     }
@@ -51,6 +56,12 @@ public sealed interface Reply {
     /// Waits for the response, on the task that writes the responses of the connection. The caller
     /// closes it.
     ApiMessage await() throws IOException, InterruptedException;
+
+    /// Waits if the response is about to come. Returns whether [#await] will return at once. Called
+    /// by a reading task that has no other request, and then sends the response itself.
+    default boolean awaitBriefly() throws InterruptedException {
+      return false;
+    }
 
     /// The connection is gone. A call of [#await], running or still to come, should return soon
     /// with any response.
