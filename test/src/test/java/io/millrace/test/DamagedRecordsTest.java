@@ -29,7 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.ObjIntConsumer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,18 +49,34 @@ final class DamagedRecordsTest {
   /// Where the length of a batch is, which no checksum covers.
   private static final int LENGTH = 8;
 
+  private static final int CHECKSUM = 17;
+  private static final int ATTRIBUTES = 21;
+  private static final int FIRST_RECORD = 61;
+
   private static final Map<String, String> SETTINGS =
-      Map.of("offsets.topic.num.partitions", "1", "log.durability", "replicated");
+      Map.of(
+          "offsets.topic.num.partitions",
+          "1",
+          "transaction.state.log.num.partitions",
+          "1",
+          "log.durability",
+          "replicated");
+
+  /// Damages the batch at a position.
+  private volatile ObjIntConsumer<ByteBuffer> harm = (bytes, at) -> bytes.putInt(at + LENGTH, -1);
 
   private final TestNodes nodes =
       new TestNodes(
-          new JdkHost((_, failure) -> failure.printStackTrace()), 1, SETTINGS, Damaging::new);
+          new JdkHost((_, failure) -> failure.printStackTrace()),
+          1,
+          SETTINGS,
+          handler -> new Damaging<>(handler, (bytes, at) -> harm.accept(bytes, at)));
 
   @TempDir private Path folder;
 
   /// Damages a batch in all answers.
-  private record Damaging<Q extends ApiMessage>(ApiHandler<Q> handler)
-      implements HandlerDecorator<Q> {
+  private record Damaging<Q extends ApiMessage>(
+      ApiHandler<Q> handler, ObjIntConsumer<ByteBuffer> harm) implements HandlerDecorator<Q> {
     @Override
     public Reply handle(Q request, RequestContext context)
         throws IOException, InterruptedException {
@@ -66,7 +85,7 @@ final class DamagedRecordsTest {
           .map(response -> response instanceof FetchResponse fetched ? damage(fetched) : response);
     }
 
-    private static ApiMessage damage(FetchResponse response) {
+    private ApiMessage damage(FetchResponse response) {
       return response.toBuilder()
           .responses(
               response.responses().stream()
@@ -82,7 +101,7 @@ final class DamagedRecordsTest {
           .build();
     }
 
-    private static @Nullable RecordData read(FetchResponse.PartitionData data) {
+    private @Nullable RecordData read(FetchResponse.PartitionData data) {
       if (!(data.records() instanceof LogSlice slice) || slice.sizeInBytes() == 0) {
         return data.records();
       }
@@ -97,7 +116,7 @@ final class DamagedRecordsTest {
       BatchCursor batch = RecordBatches.over(bytes.flip());
       while (batch.next()) {
         if (batch.baseOffset() == DAMAGED) {
-          bytes.putInt(batch.position() + LENGTH, -1);
+          harm.accept(bytes, batch.position());
           break;
         }
       }
@@ -153,6 +172,58 @@ final class DamagedRecordsTest {
           assertThat(handled.take()).isEqualTo(expected);
         }
       }
+    }
+  }
+
+  /// The checksum is right, so the damage shows only in the middle of a chunk.
+  private static void spoilRecord(ByteBuffer bytes, int at) {
+    bytes.put(at + FIRST_RECORD, (byte) 0x7e);
+    int size = LENGTH + Integer.BYTES + bytes.getInt(at + LENGTH);
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes.slice(at + ATTRIBUTES, size - ATTRIBUTES));
+    bytes.putInt(at + CHECKSUM, (int) checksum.getValue());
+  }
+
+  @Test
+  void recordsBeforeTheDamageAreHandledBeforeItIsReported() {
+    harm = DamagedRecordsTest::spoilRecord;
+    List<Long> attempts = new CopyOnWriteArrayList<>();
+    try (Client client = Client.connect(nodes.bootstrap());
+        Subscription readers =
+            client
+                .topic("news")
+                .consume("readers")
+                .partitions(List.of(0))
+                .start(
+                    record -> {
+                      attempts.add(record.offset());
+                      if (attempts.size() == 1) {
+                        throw new IOException("the next record stays queued until the retry");
+                      }
+                    })) {
+      assertThat(catchUnreadable(readers).offset()).isEqualTo(DAMAGED);
+      assertThat(attempts).containsExactly(0L, 0L, 1L);
+    }
+  }
+
+  @Test
+  void transactionsCommitTheRecordsBeforeTheDamage() {
+    harm = DamagedRecordsTest::spoilRecord;
+    List<Long> handled = new CopyOnWriteArrayList<>();
+    try (Client client = Client.connect(nodes.bootstrap());
+        Subscription readers =
+            client
+                .topic("news")
+                .consume("readers")
+                .partitions(List.of(0))
+                .startExactlyOnce((record, _) -> handled.add(record.offset()))) {
+      assertThat(catchUnreadable(readers).offset()).isEqualTo(DAMAGED);
+      assertThat(handled).containsOnly(0L, 1L);
+      // The offset of a transaction shows a moment after its commit.
+      while (client.admin().groups().offsets("readers").getOrDefault(NEWS, 0L) < DAMAGED) {
+        Thread.onSpinWait();
+      }
+      assertThat(client.admin().groups().offsets("readers")).containsEntry(NEWS, DAMAGED);
     }
   }
 

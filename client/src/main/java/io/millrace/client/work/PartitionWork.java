@@ -122,10 +122,26 @@ final class PartitionWork implements PartitionTask {
           }
         }
       } catch (ClientException e) {
-        group.failed(e);
+        if (awaitHandled()) {
+          group.failed(e);
+        }
         return;
       }
       passed(chunk);
+    }
+  }
+
+  /// Waits until the records in the lanes are done. A program that hears of damage moves its group
+  /// past it, and would skip them otherwise. Returns false if the partition is given back first.
+  private boolean awaitHandled() throws InterruptedException {
+    lock.lock();
+    try {
+      while (!progress.isAllDone() && !isStopping) {
+        changed.await();
+      }
+      return !isStopping;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -215,7 +231,7 @@ final class PartitionWork implements PartitionTask {
           } else if (!settings.commitsFirst()) {
             leaveRest(lane);
           }
-          if (isStopping) {
+          if (isStopping || progress.isAllDone()) {
             changed.signalAll();
           }
         } finally {

@@ -43,6 +43,10 @@ final class Progress {
     }
   }
 
+  boolean isAllDone() {
+    return open.isEmpty();
+  }
+
   /// The first offset that is not done.
   long doneTo() {
     return open.isEmpty() ? next : open.element().offset;

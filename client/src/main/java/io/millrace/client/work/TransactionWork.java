@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Works on a partition in transactions, one record after the other. What the handlers send and the
 /// offsets of what they have handled count together (KIP-447).
@@ -69,6 +70,9 @@ final class TransactionWork implements PartitionTask {
 
   /// The offset after the last of them.
   private long next;
+
+  /// The damage that follows the records. It is reported when they are committed.
+  private ClientException.@Nullable Unreadable damage;
 
   /// How often the cluster has refused a transaction since it last took an offset.
   private int refusals;
@@ -160,14 +164,14 @@ final class TransactionWork implements PartitionTask {
 
   private void work(TransactionalProducer producer) throws InterruptedException {
     workOnRecords(producer);
-    for (Chunk chunk = chunks.take(); chunk != null; chunk = chunks.take()) {
-      records = records(chunk);
-      next = chunk.next();
-      done = 0;
+    reportDamage();
+    for (Chunk chunk = chunks.take(); chunk != null && !isStopping(); chunk = chunks.take()) {
+      read(chunk);
       // The records are copies.
       chunk.release();
       skipCommitted();
       workOnRecords(producer);
+      reportDamage();
       if (chunk.isGap() && next > committed) {
         // The group counts what is gone as waiting until it hears of it.
         producer.begin();
@@ -176,14 +180,25 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  private static List<StoredRecord<byte[], byte[]>> records(Chunk chunk) {
-    List<StoredRecord<byte[], byte[]>> records = new ArrayList<>();
+  /// Takes the records of a chunk, up to the first damage.
+  private void read(Chunk chunk) {
+    records = new ArrayList<>();
+    done = 0;
+    next = chunk.next();
     try (ChunkReader reader = chunk.records()) {
       for (var record = reader.next(); record != null; record = reader.next()) {
         records.add(record);
       }
+    } catch (ClientException.Unreadable e) {
+      damage = e;
+      next = e.offset();
     }
-    return records;
+  }
+
+  private void reportDamage() {
+    if (damage != null && done == records.size()) {
+      throw damage;
+    }
   }
 
   private boolean isStopping() {
