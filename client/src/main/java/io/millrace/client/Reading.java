@@ -35,7 +35,7 @@ public final class Reading<K, V> {
 
   /// Begins with the first records that are not older than a time.
   public Reading<K, V> from(Instant time) {
-    start = (offsets, partitions) -> offsets.since(partitions, time);
+    start = (offsets, partitions) -> wholeLogs().since(partitions, time);
     return this;
   }
 
@@ -43,11 +43,17 @@ public final class Reading<K, V> {
   public Reading<K, V> from(long offset) {
     start =
         (offsets, partitions) -> {
-          Map<TopicPartition, Long> from = offsets.end(partitions);
+          Map<TopicPartition, Long> from = wholeLogs().end(partitions);
           from.replaceAll((partition, end) -> Math.min(end, offset));
           return from;
         };
     return this;
+  }
+
+  /// Offsets that include open transactions. A start that is cut to the last stable offset would
+  /// deliver earlier records once the transaction ends.
+  private Offsets wholeLogs() {
+    return new Offsets(cluster, false);
   }
 
   /// Begins so many records before the end of each partition.

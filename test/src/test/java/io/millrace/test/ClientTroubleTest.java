@@ -37,6 +37,8 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.Compression;
 import io.millrace.security.ClientSecurity;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -478,5 +480,28 @@ final class ClientTroubleTest {
     assertThat(broker.records("ledger", 2))
         .extracting("value")
         .containsExactly("after it", "again");
+  }
+
+  @Test
+  void anOpenTransactionDoesNotMoveTheStartOfAReader(TestBroker broker) throws Exception {
+    Topic<String, String> news = broker.client().topic("news");
+    Instant now = Instant.now();
+    List<Records<String, String>> readers = new ArrayList<>();
+    try (Transactions transactions = broker.client().transactions("open")) {
+      transactions.run(
+          transaction -> {
+            transaction
+                .send(news, NewRecord.of("key", "early").withTime(now.minusSeconds(60)))
+                .join();
+            transaction.send(news, NewRecord.of("key", "wanted").withTime(now)).join();
+            readers.add(news.read().from(1).follow());
+            readers.add(news.read().from(now).follow());
+          });
+    }
+    for (Records<String, String> reader : readers) {
+      try (reader) {
+        assertThat(reader.iterator().next().value()).isEqualTo("wanted");
+      }
+    }
   }
 }

@@ -84,8 +84,11 @@ final class Selection {
       partitions.forEach(index -> all.add(view.named(index)));
     }
     Offsets offsets = client.offsets();
+    // An offset or a time may lie beyond the last stable offset, and must not be cut to it.
+    boolean isAbsolute = first instanceof Position.At || first instanceof Position.Since;
     // Before the ends, which may move on: so many records before the end would lie beyond them.
-    Map<TopicPartition, Long> starts = first.in(offsets, all);
+    Map<TopicPartition, Long> starts =
+        first.in(isAbsolute ? client.admin().offsets() : offsets, all);
     Map<TopicPartition, Long> ends = follows && to == null ? Map.of() : last.in(offsets, all);
     return client.stream(starts, ends);
   }
