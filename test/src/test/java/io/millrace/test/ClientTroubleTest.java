@@ -504,4 +504,25 @@ final class ClientTroubleTest {
       }
     }
   }
+
+  /// Both look-ups have a patience of one second, which must not limit a request.
+  @Test
+  void slowMetadataAreWaitedFor(TestBroker broker) {
+    broker.client().admin().topics().create(NewTopic.of("growing"));
+    broker.client().admin().topics().create(NewTopic.of("named"));
+    Uuid named = broker.client().describe("named").id();
+    JdkHost host = new JdkHost((_, failure) -> failure.printStackTrace());
+    try (Client client = Client.connect(broker.bootstrap());
+        Cluster cluster = new Cluster(host, cluster(broker))) {
+      Topic<String, String> growing = client.topic("growing");
+      growing.send("key", "in 0");
+      assertThat(cluster.metadata().describe("growing", cluster.patience()).partitions())
+          .hasSize(1);
+      broker.client().admin().topics().grow("growing", 2);
+      broker.delay(ApiKey.METADATA, Duration.ofMillis(1200), 2);
+      var receipt = growing.sendAsync(NewRecord.of("key", "in 1").withPartition(1));
+      assertThat(cluster.topicName(named)).isEqualTo("named");
+      assertThat(receipt.join().partition()).isEqualTo(1);
+    }
+  }
 }

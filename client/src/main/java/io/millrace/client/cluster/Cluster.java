@@ -280,22 +280,22 @@ public final class Cluster implements Closeable {
                   ? builder.key(key).build()
                   : builder.coordinatorKeys(List.of(key)).build();
             });
-    FindCoordinatorResponse response = null;
+    Node found = node((FindCoordinatorResponse) firstAnswer(request), kind, key);
+    coordinators.put(wanted, found);
+    return found;
+  }
+
+  /// Asks one node after the other until one answers. Each has the whole request timeout.
+  private ApiMessage firstAnswer(VersionedRequest request) throws IOException {
     IOException failure = null;
-    List<Net.Endpoint> nodes = everyNode();
-    for (int i = 0; i < nodes.size() && response == null; i++) {
+    for (Net.Endpoint node : everyNode()) {
       try {
-        response = (FindCoordinatorResponse) once(nodes.get(i), request);
+        return once(node, request);
       } catch (IOException e) {
         failure = e;
       }
     }
-    if (response == null) {
-      throw failure == null ? new IOException("no node to ask") : failure;
-    }
-    Node found = node(response, kind, key);
-    coordinators.put(wanted, found);
-    return found;
+    throw failure == null ? new IOException("no node to ask") : failure;
   }
 
   private List<Net.Endpoint> everyNode() {
@@ -394,26 +394,28 @@ public final class Cluster implements Closeable {
             .topics(List.of(MetadataRequest.MetadataRequestTopic.builder().topicId(id).build()))
             .allowAutoTopicCreation(false)
             .build();
-    MetadataResponse response =
-        retry(
-                "asking for topic " + id,
-                host.clock().deadlineIn(TOPIC_PATIENCE),
-                VersionedRequest.of(ApiKey.METADATA, NEWEST_METADATA, request),
-                MetadataResponse.class,
-                answer -> {
-                  if (wholeError(answer) != ErrorCode.NONE) {
-                    return wholeError(answer);
-                  }
-                  ErrorCode error = ErrorCode.forCode(answer.topics().getFirst().errorCode());
-                  return error == ErrorCode.UNKNOWN_TOPIC_ID
-                      ? ErrorCode.LEADER_NOT_AVAILABLE
-                      : error;
-                },
-                this::anyNode)
-            .response();
-    String name = String.valueOf(response.topics().getFirst().name());
-    metadata.follow(name);
-    return name;
+    String what = "asking for topic " + id;
+    Attempts attempts = new Attempts(host, host.clock().deadlineIn(TOPIC_PATIENCE), what);
+    while (true) {
+      try {
+        var answer =
+            (MetadataResponse)
+                firstAnswer(VersionedRequest.of(ApiKey.METADATA, NEWEST_METADATA, request));
+        ErrorCode error = wholeError(answer);
+        if (error == ErrorCode.NONE) {
+          error = ErrorCode.forCode(answer.topics().getFirst().errorCode());
+        }
+        if (error == ErrorCode.NONE) {
+          String name = String.valueOf(answer.topics().getFirst().name());
+          metadata.follow(name);
+          return name;
+        }
+        attempts.waitAfter(error.toString(), null);
+      } catch (IOException e) {
+        metadata.refresh();
+        attempts.waitAfter(String.valueOf(e.getMessage()), e);
+      }
+    }
   }
 
   /// Waits until it is sure that a partition is there, whether somebody leads it or not.

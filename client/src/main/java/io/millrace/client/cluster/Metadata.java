@@ -225,20 +225,25 @@ public final class Metadata implements Closeable {
   /// Waits for the description of a topic that somebody begins to use, as it is now. If it is not
   /// there, the cluster may create it. If no node says soon how it is now, what is known has to do.
   public TopicView await(String topic, Deadline deadline) {
-    return await(topic, true, deadline);
+    return await(topic, true, host.clock().deadlineIn(PATIENCE), deadline);
   }
 
-  /// Waits for the description of a topic, as it is now.
+  /// Like [#await(String, Deadline)], but never creates the topic.
   public TopicView describe(String topic, Deadline deadline) {
-    return await(topic, false, deadline);
+    return await(topic, false, host.clock().deadlineIn(PATIENCE), deadline);
   }
 
-  private TopicView await(String topic, boolean mayCreate, Deadline deadline) {
+  /// Like [#describe], but never falls back on the cached view, which may lack new partitions.
+  public TopicView describeFresh(String topic, Deadline deadline) {
+    return await(topic, false, Deadline.NEVER, deadline);
+  }
+
+  /// @param soon from when on the cached view will do
+  private TopicView await(String topic, boolean mayCreate, Deadline soon, Deadline deadline) {
     lock.lock();
     try {
       begin(topic, mayCreate);
       long before = asked;
-      Deadline soon = host.clock().deadlineIn(PATIENCE);
       while (true) {
         boolean isNew = answered > before;
         TopicView known = view.topic(topic);

@@ -150,9 +150,11 @@ public final class Producer implements Closeable {
   /// Sends the records for partitions that were added lately, and refuses the other waiting ones.
   private void lookUp(TopicQueue topic, long number) {
     try {
-      TopicView view = cluster.metadata().describe(topic.name(), cluster.patience());
+      TopicView view = cluster.metadata().describeFresh(topic.name(), cluster.patience());
       update(topic, view);
       topic.refuseMissing(view, number);
+    } catch (ClientException.TimedOut e) {
+      // The records wait for the next look-up, until their own deadlines.
     } catch (ClientException e) {
       topic.expire(e);
     } finally {
