@@ -4,6 +4,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.produce.Outgoing;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
+import io.millrace.client.record.SendCallback;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,18 @@ public final class Topic<K, V> {
 
   public CompletableFuture<Receipt> sendAsync(NewRecord<K, V> record) {
     return client.producer().send(name(), encode(record));
+  }
+
+  /// Like [#sendAsync(NewRecord)], with a callback in place of the future.
+  ///
+  /// The callback has to return quickly. It runs on a thread of the client, or on the caller's if
+  /// the record fails at once. An exception that it throws is logged.
+  public void sendAsync(NewRecord<K, V> record, SendCallback callback) {
+    client.producer().send(name(), encode(record), callback);
+  }
+
+  public void sendAsync(@Nullable K key, @Nullable V value, SendCallback callback) {
+    sendAsync(NewRecord.of(key, value), callback);
   }
 
   /// Sends a record without waiting for its receipt. Only if too many records wait already, it

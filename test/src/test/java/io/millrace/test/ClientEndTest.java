@@ -130,16 +130,16 @@ final class ClientEndTest {
     Thread closer = Thread.ofPlatform().daemon().unstarted(closing);
     client
         .topic("news")
-        .sendAsync("key", "value")
-        .thenRun(
-            () -> {
+        .sendAsync(
+            "key",
+            "value",
+            (_, _) -> {
               closer.start();
-              while (closer.getState() != Thread.State.WAITING && closer.isAlive()) {
+              while (closer.getState() != Thread.State.TIMED_WAITING && closer.isAlive()) {
                 Thread.onSpinWait();
               }
               isDone.set(true);
-            })
-        .join();
+            });
     assertThat(closing.get()).isTrue();
   }
 

@@ -45,6 +45,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -524,5 +525,21 @@ final class ClientTroubleTest {
       assertThat(cluster.topicName(named)).isEqualTo("named");
       assertThat(receipt.join().partition()).isEqualTo(1);
     }
+  }
+
+  @Test
+  void callbacksGetReceiptsInOrderAndFailures(TestBroker broker) {
+    Topic<String, String> news = broker.client().topic("news");
+    List<Long> offsets = new CopyOnWriteArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      news.sendAsync(
+          "key", "value", (receipt, _) -> offsets.add(Objects.requireNonNull(receipt).offset()));
+    }
+    CompletableFuture<ClientException> refusal = new CompletableFuture<>();
+    news.sendAsync(
+        NewRecord.of("key", "value").withPartition(7), (_, failure) -> refusal.complete(failure));
+    broker.client().flush();
+    assertThat(offsets).hasSize(100).isSorted();
+    assertThat(refusal.join()).hasMessageEndingWith("7 is none");
   }
 }

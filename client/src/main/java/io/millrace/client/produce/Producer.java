@@ -6,6 +6,7 @@ import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.record.Receipt;
+import io.millrace.client.record.SendCallback;
 import io.millrace.host.StopSignal;
 import java.io.Closeable;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.function.Function;
 /// has batches, it is offered to the [NodeSender] of its leader, which takes one batch at a time.
 /// What fails comes back into the queue, and after a pause it is offered to whoever leads by then.
 public final class Producer implements Closeable {
+  private static final System.Logger LOG = System.getLogger(Producer.class.getName());
   private static final Duration EXPIRY_CHECK = Duration.ofMillis(500);
 
   private final Cluster cluster;
@@ -62,6 +64,27 @@ public final class Producer implements Closeable {
   /// Sends a record without waiting for anything. If there is no room for it, that is its failure.
   public CompletableFuture<Receipt> send(String topic, Outgoing record) {
     CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+    send(topic, record, receipt);
+    return receipt;
+  }
+
+  /// The same with a callback. It is registered first, so that no later outcome overtakes it.
+  public void send(String topic, Outgoing record, SendCallback callback) {
+    CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+    var unused =
+        receipt.whenComplete(
+            (stored, failure) -> {
+              try {
+                callback.completed(stored, (ClientException) failure);
+              } catch (Throwable e) {
+                LOG.log(
+                    System.Logger.Level.ERROR, "a callback for topic '" + topic + "' failed", e);
+              }
+            });
+    send(topic, record, receipt);
+  }
+
+  private void send(String topic, Outgoing record, CompletableFuture<Receipt> receipt) {
     if (isClosed) {
       receipt.completeExceptionally(closed());
     } else if (!memory.tryTake(record.size())) {
@@ -69,7 +92,6 @@ public final class Producer implements Closeable {
     } else {
       add(topic, record, receipt);
     }
-    return receipt;
   }
 
   /// Sends a record, and waits for room if there is none.
