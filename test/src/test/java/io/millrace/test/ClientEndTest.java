@@ -18,10 +18,13 @@ import io.millrace.host.Tasks;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.protocol.TopicPartition;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -141,6 +144,33 @@ final class ClientEndTest {
               isDone.set(true);
             });
     assertThat(closing.get()).isTrue();
+  }
+
+  /// As when a callback calls `System.exit`, and a shutdown hook closes the client.
+  @Test
+  void aStuckCallbackDoesNotKeepAClientFromClosing(TestBroker broker) throws Exception {
+    JdkHost host = new JdkHost((_, failure) -> failure.printStackTrace());
+    TestClock clock = new TestClock(host.clock());
+    Client client = Client.on(host.with(clock), ClientSettings.of(broker.bootstrap()));
+    CountDownLatch isStuck = new CountDownLatch(1);
+    CompletableFuture<Boolean> exit = new CompletableFuture<>();
+    client
+        .topic("news")
+        .sendAsync(
+            "key",
+            "first",
+            (_, _) -> {
+              isStuck.countDown();
+              exit.join();
+            });
+    isStuck.await();
+    var _ = client.topic("news").sendAsync("key", "held up");
+    FutureTask<Boolean> closing = new FutureTask<>(client::close, true);
+    Thread hook = Thread.ofPlatform().daemon().start(closing);
+    while (!hook.join(Duration.ofMillis(10))) {
+      clock.advance(Duration.ofMinutes(1));
+    }
+    exit.complete(closing.get());
   }
 
   /// Programs may begin and end any number of subscriptions.

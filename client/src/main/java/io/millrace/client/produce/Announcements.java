@@ -1,11 +1,15 @@
 package io.millrace.client.produce;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Tells senders what became of their records, without the locks of the queues. Whoever flushes
@@ -53,19 +57,63 @@ final class Announcements {
 
   /// Waits until everybody has been told what is known by now. Returns at once for somebody who is
   /// being told, as others may do the same.
-  void await() {
+  void await(Clock clock, Deadline deadline) {
+    long last;
     lock.lock();
     try {
       if (running.containsValue(Thread.currentThread())) {
         return;
       }
-      long last = count;
-      while (running.keySet().stream().anyMatch(number -> number <= last)) {
-        // As for the receipts. An interrupted program has to end its producer, too.
-        ended.awaitUninterruptibly();
+      last = count;
+    } finally {
+      lock.unlock();
+    }
+    awaitUntil(() -> haveEnded(last), clock, deadline);
+  }
+
+  /// Waits until a receipt is complete, or until the deadline.
+  void await(CompletableFuture<?> receipt, Clock clock, Deadline deadline) {
+    if (!receipt.isDone()) {
+      var unused = receipt.whenComplete((stored, failure) -> wake());
+      awaitUntil(receipt::isDone, clock, deadline);
+    }
+  }
+
+  private void wake() {
+    lock.lock();
+    try {
+      ended.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean haveEnded(long last) {
+    lock.lock();
+    try {
+      return running.keySet().stream().noneMatch(number -> number <= last);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// An interrupt does not end the wait: an interrupted program has to end its producer, too.
+  private void awaitUntil(BooleanSupplier isOver, Clock clock, Deadline deadline) {
+    boolean isInterrupted = false;
+    lock.lock();
+    try {
+      while (!isOver.getAsBoolean() && !clock.isPast(deadline)) {
+        try {
+          clock.await(lock, ended, deadline);
+        } catch (InterruptedException e) {
+          isInterrupted = true;
+        }
       }
     } finally {
       lock.unlock();
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }

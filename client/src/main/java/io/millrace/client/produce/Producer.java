@@ -7,6 +7,8 @@ import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.SendCallback;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.host.StopSignal;
 import java.io.Closeable;
 import java.time.Duration;
@@ -324,14 +326,14 @@ public final class Producer implements Closeable {
   /// Waits until everything that was sent before is acknowledged or has failed, and whoever has
   /// sent it knows.
   public void flush() {
+    awaitReceipts(Deadline.NEVER);
+    announcements.await(cluster.host().clock(), Deadline.NEVER);
+  }
+
+  private void awaitReceipts(Deadline deadline) {
     List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
     topics.values().forEach(topic -> topic.addUnfinished(receipts));
-    for (CompletableFuture<Receipt> receipt : receipts) {
-      if (!receipt.isDone()) {
-        receipt.handle((stored, failure) -> true).join();
-      }
-    }
-    announcements.await();
+    receipts.forEach(receipt -> announcements.await(receipt, cluster.host().clock(), deadline));
   }
 
   /// Fails all that is not on its way.
@@ -343,10 +345,16 @@ public final class Producer implements Closeable {
   }
 
   /// Sends what is left, then ends.
+  ///
+  /// Both waits have a deadline. A callback that calls `System.exit` never returns while a shutdown
+  /// hook closes the client, and it holds up the later receipts of its node.
   @Override
   public void close() {
     isClosed = true;
-    flush();
+    Clock clock = cluster.host().clock();
+    awaitReceipts(
+        clock.deadlineIn(settings.deliveryTimeout().plus(cluster.settings().requestTimeout())));
+    announcements.await(clock, cluster.requestDeadline());
     hasEnded = true;
     // What came while it was closed.
     abandon(closed());
