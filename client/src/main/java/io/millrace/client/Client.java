@@ -93,6 +93,12 @@ public final class Client implements AutoCloseable {
     return new Topic<>(this, new Codec<>(name, keys, values));
   }
 
+  /// Reads several topics as one member of a group, each in its own formats. [Topic#consume] reads
+  /// one.
+  public <K, V> Consumption<K, V> consume(String groupId, List<Topic<K, V>> topics) {
+    return new Consumption<>(consuming(), topics.stream().map(Topic::codec).toList(), groupId);
+  }
+
   /// Transactions under an id that belongs to this program alone. What its last user left open is
   /// aborted with the first one.
   public Transactions transactions(String transactionalId) {

@@ -24,11 +24,13 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a topic as a member of a group: the programs that name the same group share its
+/// Reads topics as a member of a group: the programs that name the same group share their
 /// partitions.
 ///
 /// Each record goes to a handler, many at a time. There is no loop to be kept running: how long a
@@ -64,7 +66,7 @@ public final class Consumption<K, V> {
   }
 
   private final Consuming client;
-  private final Codec<K, V> codec;
+  private final Map<String, Codec<K, V>> codecs = new TreeMap<>();
   private final String groupId;
   private @Nullable String instanceId;
   private Order order = Order.KEY;
@@ -78,9 +80,17 @@ public final class Consumption<K, V> {
   private Duration handOver = Duration.ofMinutes(1);
   private Start start = Offsets::start;
 
-  Consumption(Consuming client, Codec<K, V> codec, String groupId) {
+  Consumption(Consuming client, List<Codec<K, V>> topics, String groupId) {
+    if (topics.isEmpty()) {
+      throw new IllegalArgumentException(
+          "group '" + groupId + "' needs at least one topic to read");
+    }
+    for (Codec<K, V> codec : topics) {
+      if (codecs.put(codec.topic(), codec) != null) {
+        throw new IllegalArgumentException("topic '" + codec.topic() + "' is named twice");
+      }
+    }
     this.client = client;
-    this.codec = codec;
     this.groupId = groupId;
   }
 
@@ -157,8 +167,8 @@ public final class Consumption<K, V> {
     return this;
   }
 
-  /// Reads only these partitions, and leaves membership alone: the group keeps the offsets, and
-  /// this program says itself who reads what.
+  /// Reads only these partitions of each topic, and leaves membership alone: the group keeps the
+  /// offsets, and this program assigns the partitions itself.
   public Consumption<K, V> partitions(List<Integer> indexes) {
     partitions = List.copyOf(indexes);
     return this;
@@ -226,14 +236,21 @@ public final class Consumption<K, V> {
     Cluster cluster = client.cluster();
     if (partitions.isEmpty()) {
       GroupSettings group =
-          new GroupSettings(groupId, List.of(codec.topic()), instanceId, sessionTimeout, handOver);
+          new GroupSettings(
+              groupId, List.copyOf(codecs.keySet()), instanceId, sessionTimeout, handOver);
       work.join(owner -> new GroupMember(cluster, group, owner));
     } else {
       Set<TopicPartition> chosen = new TreeSet<>();
-      TopicView topic = cluster.metadata().await(codec.topic(), cluster.patience());
-      partitions.forEach(index -> chosen.add(topic.named(index)));
+      for (String name : codecs.keySet()) {
+        TopicView topic = cluster.metadata().await(name, cluster.patience());
+        partitions.forEach(index -> chosen.add(topic.named(index)));
+      }
       work.join(owner -> new FixedPartitions(chosen, owner));
     }
+  }
+
+  private StoredRecord<K, V> decode(StoredRecord<byte[], byte[]> record) {
+    return Objects.requireNonNull(codecs.get(record.topic()), record.topic()).decode(record);
   }
 
   /// Passes records to the program's handler in its formats.
@@ -246,7 +263,7 @@ public final class Consumption<K, V> {
 
     @Override
     public void handle(StoredRecord<byte[], byte[]> record) throws Exception {
-      handler.handle(codec.decode(record));
+      handler.handle(decode(record));
     }
 
     @Override
@@ -282,7 +299,7 @@ public final class Consumption<K, V> {
         throws Exception {
       Transaction transaction = new Transaction(producer, client.cluster().host().clock());
       try {
-        handler.handle(codec.decode(record), transaction);
+        handler.handle(decode(record), transaction);
       } finally {
         transaction.end();
       }

@@ -5,6 +5,7 @@ import io.millrace.client.produce.Outgoing;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.SendCallback;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ public final class Topic<K, V> {
 
   /// Reads the topic as a member of a group.
   public Consumption<K, V> consume(String groupId) {
-    return new Consumption<>(client.consuming(), codec, groupId);
+    return new Consumption<>(client.consuming(), List.of(codec), groupId);
   }
 
   private static Receipt await(CompletableFuture<Receipt> receipt) {

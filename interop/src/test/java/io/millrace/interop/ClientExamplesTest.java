@@ -61,7 +61,7 @@ final class ClientExamplesTest {
           DynamicTest.dynamicTest(
               code.lines().findFirst().orElse(""), () -> assertThat(run(code)).isEqualTo(printed)));
     }
-    assertThat(tests).hasSize(11);
+    assertThat(tests).hasSize(12);
     return tests;
   }
 

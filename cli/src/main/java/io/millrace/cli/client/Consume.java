@@ -5,6 +5,8 @@ import io.millrace.cli.text.Terminal;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Subscription;
+import io.millrace.client.Topic;
+import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.Format;
@@ -95,9 +97,9 @@ public class Consume extends ClientCommand {
     }
     boolean isPart =
         selection.from != null || selection.to != null || !selection.partitions.isEmpty();
-    if (group != null && (isPart || isCount || topics.size() > 1)) {
+    if (group != null && (isPart || isCount)) {
       throw new IllegalArgumentException(
-          "-g reads one topic from where the group is, and commits what it has printed: --from, --to,"
+          "-g reads from where the group is, and commits what it has printed: --from, --to,"
               + " -p and --count do not go with it");
     }
   }
@@ -145,13 +147,17 @@ public class Consume extends ClientCommand {
       AtomicLong printed,
       OutputStream lines)
       throws Exception {
-    List<TopicPartition> partitions = Partitions.of(client.describe(topics.getFirst()));
+    List<TopicPartition> partitions = new ArrayList<>();
+    List<Topic<byte[], byte[]>> sources = new ArrayList<>();
+    for (TopicView topic : Glob.topics(client, topics)) {
+      partitions.addAll(Partitions.of(topic));
+      sources.add(client.topic(topic.name(), Format.bytes(), Format.bytes()));
+    }
     Map<TopicPartition, Long> ends = client.offsets().end(partitions);
     AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
     Subscription subscription =
         client
-            .topic(topics.getFirst(), Format.bytes(), Format.bytes())
-            .consume(groupId)
+            .consume(groupId, sources)
             .order(Order.PARTITION)
             .handOver(HAND_OVER)
             .start(

@@ -264,4 +264,13 @@ final class ClientCommandTest {
     client.admin().topics().create(NewTopic.of("narrow"));
     assertThat(mistake(1, new TopicSet(), "narrow", "--partitions", "-3")).contains("'narrow'");
   }
+
+  @Test
+  void aGroupReadsSeveralTopics() {
+    List<String> topics = List.of("north-1", "north-2", "south");
+    topics.forEach(name -> client.topic(name).send("a", name));
+    assertThat(good(new Consume(), "north-*", "south", "-g", "compass").lines())
+        .containsExactlyInAnyOrderElementsOf(topics);
+    assertThat(client.admin().groups().offsets("compass").values()).containsExactly(1L, 1L, 1L);
+  }
 }
