@@ -12,6 +12,8 @@ import io.millrace.client.group.GroupSettings;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.client.work.Checkpoint;
+import io.millrace.client.work.CheckpointHandler;
 import io.millrace.client.work.GroupWork;
 import io.millrace.client.work.Handler;
 import io.millrace.client.work.Order;
@@ -58,6 +60,13 @@ public final class Consumption<K, V> {
   public interface TransactionalHandler<K, V> {
     /// Any exception aborts the transaction.
     void handle(StoredRecord<K, V> record, Transaction transaction) throws Exception;
+  }
+
+  /// Handles a record, and commits it now, later or never.
+  @FunctionalInterface
+  public interface ManualHandler<K, V> {
+    /// Any exception means that the record is tried again.
+    void handle(StoredRecord<K, V> record, Checkpoint checkpoint) throws Exception;
   }
 
   /// Where a new group begins.
@@ -176,7 +185,7 @@ public final class Consumption<K, V> {
 
   /// Joins the group and begins to work.
   public Subscription start(RecordHandler<K, V> handler) {
-    WorkSettings settings = settings();
+    WorkSettings settings = settings(order);
     Subscription subscription = new Subscription();
     return begin(subscription, GroupWork.of(parts(subscription), settings, new Bridge(handler)));
   }
@@ -185,7 +194,7 @@ public final class Consumption<K, V> {
   /// transaction counts together with the offset of the record, or neither does. Each partition has
   /// one handler at a time. What a handler does elsewhere may happen again.
   public Subscription startExactlyOnce(TransactionalHandler<K, V> handler) {
-    WorkSettings settings = settings();
+    WorkSettings settings = settings(order);
     Subscription subscription = new Subscription();
     return begin(
         subscription,
@@ -193,14 +202,27 @@ public final class Consumption<K, V> {
             parts(subscription), settings, client.produce(), new TransactionBridge(handler)));
   }
 
-  private WorkSettings settings() {
+  /// Joins the group, and commits records only when the program calls [Checkpoint#commit]. A commit
+  /// covers all earlier records, so each partition has one handler at a time, whatever the order.
+  public Subscription startManual(ManualHandler<K, V> handler) {
+    if (isAtMostOnce) {
+      throw new IllegalStateException(
+          "atMostOnce() commits by itself, and startManual leaves that to the handler: choose one");
+    }
+    WorkSettings settings = settings(Order.PARTITION);
+    Subscription subscription = new Subscription();
+    return begin(
+        subscription, GroupWork.manual(parts(subscription), settings, new ManualBridge(handler)));
+  }
+
+  private WorkSettings settings(Order lanes) {
     if (!retry.equals(retry.times(0)) && deadLetters == null && !leavesOut) {
       throw new IllegalStateException(
           "records are tried "
               + retry.attempts()
               + " times: say what becomes of them then, with deadLetters(TOPIC) or leaveOut()");
     }
-    return new WorkSettings(order, concurrency, retry, isAtMostOnce, COMMIT_INTERVAL, handOver);
+    return new WorkSettings(lanes, concurrency, retry, isAtMostOnce, COMMIT_INTERVAL, handOver);
   }
 
   private GroupWork.Parts parts(Subscription subscription) {
@@ -303,6 +325,26 @@ public final class Consumption<K, V> {
       } finally {
         transaction.end();
       }
+    }
+
+    @Override
+    public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
+      putAside(record, reason);
+    }
+  }
+
+  /// The same with manual commits.
+  private final class ManualBridge implements CheckpointHandler {
+    private final ManualHandler<K, V> handler;
+
+    ManualBridge(ManualHandler<K, V> handler) {
+      this.handler = handler;
+    }
+
+    @Override
+    public void handle(StoredRecord<byte[], byte[]> record, Checkpoint checkpoint)
+        throws Exception {
+      handler.handle(decode(record), checkpoint);
     }
 
     @Override

@@ -61,7 +61,7 @@ final class ClientExamplesTest {
           DynamicTest.dynamicTest(
               code.lines().findFirst().orElse(""), () -> assertThat(run(code)).isEqualTo(printed)));
     }
-    assertThat(tests).hasSize(12);
+    assertThat(tests).hasSize(13);
     return tests;
   }
 

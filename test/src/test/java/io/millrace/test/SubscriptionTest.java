@@ -2,12 +2,20 @@ package io.millrace.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.millrace.client.Client;
 import io.millrace.client.Subscription;
+import io.millrace.client.Topic;
 import io.millrace.client.record.Format;
+import io.millrace.client.work.Checkpoint;
+import io.millrace.protocol.TopicPartition;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,5 +49,66 @@ final class SubscriptionTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> client.consume("readers", List.of(client.topic("a"), client.topic("a"))))
         .withMessageContaining("twice");
+  }
+
+  @Test
+  void onlyCheckpointsAreCommitted(TestBroker broker) throws Exception {
+    Topic<String, String> news = broker.client().topic("news");
+    List.of("a", "b", "c").forEach(key -> news.send(key, "value"));
+    BlockingQueue<Checkpoint> checkpoints = new LinkedBlockingQueue<>();
+    Checkpoint third;
+    try (Subscription readers =
+        news.consume("readers")
+            .concurrency(3)
+            .startManual((_, checkpoint) -> checkpoints.add(checkpoint))) {
+      Checkpoint first = checkpoints.take();
+      Checkpoint second = checkpoints.take();
+      third = checkpoints.take();
+      readers.commit();
+      assertThat(committed(broker)).isZero();
+      assertThat(second.commit()).isTrue();
+      assertThat(committed(broker)).isEqualTo(2);
+      assertThat(first.commit()).isTrue();
+      assertThat(committed(broker)).as("never backwards").isEqualTo(2);
+    }
+    assertThat(third.commit()).as("the partition was given back").isFalse();
+    assertThat(committed(broker)).isEqualTo(2);
+    assertThatIllegalStateException()
+        .isThrownBy(() -> news.consume("readers").atMostOnce().startManual((_, _) -> {}));
+  }
+
+  @Test
+  void aHandlerCommitsWhileItsPartitionIsHandedOver(TestBroker broker) throws Exception {
+    Topic<String, String> news = broker.client().topic("news");
+    news.send("key", "value");
+    CountDownLatch hasBegun = new CountDownLatch(1);
+    CountDownLatch isLeaving = new CountDownLatch(1);
+    CompletableFuture<Boolean> isStored = new CompletableFuture<>();
+    Subscription readers =
+        news.consume("readers")
+            .startManual(
+                (_, checkpoint) -> {
+                  hasBegun.countDown();
+                  isLeaving.await();
+                  isStored.complete(checkpoint.commit());
+                });
+    hasBegun.await();
+    Thread closer = Thread.ofPlatform().daemon().start(readers::close);
+    while (!readers.partitions().isEmpty()) {
+      Thread.onSpinWait();
+    }
+    isLeaving.countDown();
+    closer.join();
+    assertThat(isStored).isCompletedWithValue(true);
+    assertThat(committed(broker)).isEqualTo(1);
+  }
+
+  private static long committed(TestBroker broker) {
+    return broker
+        .client()
+        .admin()
+        .groups()
+        .offsets("readers")
+        .getOrDefault(new TopicPartition("news", 0), 0L);
   }
 }

@@ -106,6 +106,21 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     return new GroupWork(parts, settings, handling(parts.cluster, settings, handler));
   }
 
+  /// Work whose handler commits by itself.
+  public static GroupWork manual(Parts parts, WorkSettings settings, CheckpointHandler handler) {
+    Slots slots = new Slots(settings.concurrency());
+    Maker maker =
+        (held, start) ->
+            new ManualWork(
+                held,
+                start,
+                handler,
+                each ->
+                    new PartitionWork(
+                        parts.cluster.host(), held.partition, start, settings, slots, each, held));
+    return new GroupWork(parts, settings, maker);
+  }
+
   /// Work in transactions.
   public static GroupWork inTransactions(
       Parts parts, WorkSettings settings, ProduceSettings produce, TransactionHandler handler) {

@@ -12,6 +12,8 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A partition that the group has given to this program. Passes its records to the work on it, and
@@ -131,9 +133,16 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
 
   @Override
   public boolean commit(long offset) {
+    return commitWhile(() -> owner.isHeldNow(this), () -> offset);
+  }
+
+  /// Commits an offset. Both arguments are evaluated for each attempt, while no other commit runs.
+  boolean commitWhile(BooleanSupplier isOurs, LongSupplier offset) {
     return commits.commit(
         () ->
-            owner.isHeldNow(this) && !isOutdated() ? Map.of(partition, doneTo(offset)) : Map.of());
+            isOurs.getAsBoolean() && !isOutdated()
+                ? Map.of(partition, doneTo(offset.getAsLong()))
+                : Map.of());
   }
 
   @Override

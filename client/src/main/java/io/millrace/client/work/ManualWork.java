@@ -1,0 +1,70 @@
+package io.millrace.client.work;
+
+import io.millrace.client.fetch.Chunk;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.host.Deadline;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/// Work on a partition whose records count as done only when the program commits a [Checkpoint].
+final class ManualWork implements PartitionTask {
+  private final Held held;
+  private final PartitionTask work;
+
+  /// The highest offset that the program has asked to commit; at first the start of the work.
+  private final AtomicLong wanted;
+
+  /// Whether another member may have the partition. Checkpoints are void from then on.
+  private volatile boolean isReleased;
+
+  /// @param maker makes the work that hands out the records, in their order
+  ManualWork(
+      Held held, long start, CheckpointHandler handler, Function<Handler, PartitionTask> maker) {
+    this.held = held;
+    this.wanted = new AtomicLong(start);
+    this.work =
+        maker.apply(
+            new Handler() {
+              @Override
+              public void handle(StoredRecord<byte[], byte[]> record) throws Exception {
+                long next = record.offset() + 1;
+                handler.handle(record, () -> commit(next));
+              }
+
+              @Override
+              public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason)
+                  throws Exception {
+                handler.giveUp(record, reason);
+              }
+            });
+  }
+
+  private boolean commit(long offset) {
+    wanted.accumulateAndGet(offset, Math::max);
+    return held.commitWhile(() -> !isReleased, wanted::get);
+  }
+
+  @Override
+  public void take(Chunk chunk) {
+    work.take(chunk);
+  }
+
+  @Override
+  public long doneTo() {
+    return wanted.get();
+  }
+
+  /// A handler that still runs may commit until it returns.
+  @Override
+  public long finish(Deadline deadline) {
+    long unused = work.finish(deadline);
+    isReleased = true;
+    return doneTo();
+  }
+
+  @Override
+  public void abandon() {
+    isReleased = true;
+    work.abandon();
+  }
+}
