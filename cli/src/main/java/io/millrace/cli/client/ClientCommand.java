@@ -63,6 +63,18 @@ abstract class ClientCommand implements Callable<Integer> {
   /// Where results go.
   private StandardOutput stdout = new StandardOutput();
 
+  /// Stands in for the terminal in tests.
+  private @Nullable PrintWriter screen;
+
+  void showProgressOn(PrintWriter standIn) {
+    screen = standIn;
+  }
+
+  /// The terminal for a line of progress; null if standard error is none.
+  final @Nullable PrintWriter terminal() {
+    return screen == null && Terminal.hasErrors() ? spec.commandLine().getErr() : screen;
+  }
+
   final StandardOutput stdout() {
     return stdout;
   }

@@ -1,11 +1,15 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.fetch.RecordStream;
+import io.millrace.client.record.StoredRecord;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,14 +66,22 @@ public final class Copy extends ClientCommand {
   }
 
   private int copy(Client from, Client to, PrintWriter out) throws InterruptedException {
-    try (RecordStream records = selection.open(from, List.of(source))) {
-      out.printf(
-          "copied %,d records%n",
-          new CopiedRecords(to, target, keepsPartitions)
-              .copy(records, selection.filter(), selection.count));
-      return OK;
+    AtomicLong read = new AtomicLong();
+    long copied;
+    try (RecordStream records = selection.open(from, List.of(source));
+        var _ = new ProgressLine(terminal(), () -> "%,d records read".formatted(read.get()))) {
+      var filter = selection.filter();
+      Predicate<StoredRecord<byte[], byte[]>> counting =
+          record -> {
+            read.incrementAndGet();
+            return filter.test(record);
+          };
+      copied =
+          new CopiedRecords(to, target, keepsPartitions).copy(records, counting, selection.count);
     } catch (IllegalArgumentException e) {
       throw mistake(String.valueOf(e.getMessage()));
     }
+    out.printf("copied %,d records%n", copied);
+    return OK;
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
 import io.millrace.cli.text.Terminal;
 import io.millrace.client.Client;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,7 +36,12 @@ public final class Find extends ClientCommand {
     } catch (IllegalArgumentException e) {
       throw mistake(String.valueOf(e.getMessage()));
     }
-    Optional<StoredRecord<byte[], byte[]>> found = NewestRecord.find(client, topic, key);
+    Optional<StoredRecord<byte[], byte[]>> found;
+    AtomicLong searched = new AtomicLong();
+    try (var _ =
+        new ProgressLine(terminal(), () -> "%,d records searched".formatted(searched.get()))) {
+      found = NewestRecord.find(client, topic, key, searched);
+    }
     if (found.isPresent()) {
       printer.print(found.get());
       line.flush();

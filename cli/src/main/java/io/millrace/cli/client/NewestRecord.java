@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the newest record of a key, from the end backwards.
@@ -23,6 +24,12 @@ public final class NewestRecord {
 
   public static Optional<StoredRecord<byte[], byte[]>> find(
       Client client, String topic, String key) {
+    return find(client, topic, key, new AtomicLong());
+  }
+
+  /// @param searched counts the records that are read
+  static Optional<StoredRecord<byte[], byte[]>> find(
+      Client client, String topic, String key, AtomicLong searched) {
     byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
     List<TopicPartition> partitions = Partitions.of(client.describe(topic));
     Offsets offsets = client.offsets();
@@ -34,7 +41,7 @@ public final class NewestRecord {
         long start = starts.getOrDefault(end.getKey(), 0L);
         from.put(end.getKey(), Math.max(start, end.getValue() - window));
       }
-      StoredRecord<byte[], byte[]> found = newest(client, from, ends, wanted);
+      StoredRecord<byte[], byte[]> found = newest(client, from, ends, wanted, searched);
       if (found != null) {
         return Optional.of(found);
       }
@@ -45,12 +52,17 @@ public final class NewestRecord {
   }
 
   private static @Nullable StoredRecord<byte[], byte[]> newest(
-      Client client, Map<TopicPartition, Long> from, Map<TopicPartition, Long> to, byte[] key) {
+      Client client,
+      Map<TopicPartition, Long> from,
+      Map<TopicPartition, Long> to,
+      byte[] key,
+      AtomicLong searched) {
     // Within a partition, what comes later is newer, whatever the clocks of the senders said.
     Map<Integer, StoredRecord<byte[], byte[]>> last = new TreeMap<>();
     try (RecordStream records = client.stream(from, to)) {
       StoredRecord<byte[], byte[]> record = records.next(Deadline.NEVER);
       while (record != null) {
+        searched.incrementAndGet();
         if (Arrays.equals(record.key(), key)) {
           last.put(record.partition(), record);
         }

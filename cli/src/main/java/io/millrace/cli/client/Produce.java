@@ -1,7 +1,9 @@
 package io.millrace.cli.client;
 
 import io.millrace.cli.text.Printable;
+import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
+import io.millrace.cli.text.Terminal;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Topic;
@@ -26,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -166,13 +169,27 @@ public final class Produce extends ClientCommand {
 
   private void sendAll(Target target, PrintWriter out) throws Exception {
     Underway underway = new Underway();
+    AtomicLong stored = new AtomicLong();
     Pace pace = new Pace(rate);
     Sink sink =
         record -> {
           pace.await();
-          underway.add(target.send(record), isVerbose ? out::println : stored -> {});
+          underway.add(
+              target.send(record), isVerbose ? out::println : _ -> stored.incrementAndGet());
           underway.check();
         };
+    // The line would overwrite typed input and printed receipts.
+    boolean isTyped = (files.isEmpty() || files.contains(Path.of("-"))) && Terminal.hasInput();
+    try (var _ =
+        new ProgressLine(
+            isVerbose || isTyped ? null : terminal(),
+            () -> "%,d records stored".formatted(stored.get()))) {
+      readAll(sink);
+      underway.await();
+    }
+  }
+
+  private void readAll(Sink sink) throws Exception {
     if (files.isEmpty()) {
       read(System.in, "standard input", sink);
     }
@@ -187,7 +204,6 @@ public final class Produce extends ClientCommand {
         }
       }
     }
-    underway.await();
   }
 
   private interface Sink {

@@ -1,8 +1,11 @@
 package io.millrace.cli.stored;
 
+import io.millrace.cli.text.ProgressLine;
+import io.millrace.cli.text.Terminal;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.LogInspection;
+import io.millrace.storage.LogReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.SortedSet;
@@ -36,9 +39,14 @@ public final class LogVerify extends InspectionCommand {
         output == Output.jsonl ? new VerifyLines(out) : new VerifyTable(out, partitions);
     boolean isDamaged = !inspection.state().problems().isEmpty();
     report.directory(stopped.logDirectory(), inspection.state());
+    PrintWriter terminal = Terminal.hasErrors() ? commandLine().getErr() : null;
+    int number = 0;
     for (TopicPartition partition : partitions) {
-      isDamaged |= examine(stopped, inspection, partition, report);
       out.flush();
+      String step =
+          "verifying log %,d of %,d: %s".formatted(++number, partitions.size(), partition);
+      isDamaged |=
+          examine(stopped, inspection, partition, report, new ProgressLine(terminal, () -> step));
     }
     report.end();
     out.flush();
@@ -51,19 +59,27 @@ public final class LogVerify extends InspectionCommand {
     return only;
   }
 
-  /// Returns whether the partition is damaged.
+  /// Returns whether the partition is damaged. Erases `progress` before it prints.
   private static boolean examine(
       StoppedDirectory stopped,
       LogInspection inspection,
       TopicPartition partition,
-      VerifyReport report) {
+      VerifyReport report,
+      ProgressLine progress) {
     try {
       if (partition.equals(LocalMetadataLog.PARTITION)) {
-        MetadataCheck check = MetadataCheck.of(inspection, stopped.logDirectory());
+        MetadataCheck check;
+        try (progress) {
+          check = MetadataCheck.of(inspection, stopped.logDirectory());
+        }
         report.metadata(partition, check);
         return !check.problem().isEmpty();
       }
-      return report.partition(inspection.examine(partition));
+      LogReport log;
+      try (progress) {
+        log = inspection.examine(partition);
+      }
+      return report.partition(log);
     } catch (IOException e) {
       // The disk cannot read a part of it. The other logs may be fine.
       report.unreadable(partition, reason(e));

@@ -1,6 +1,9 @@
 package io.millrace.cli.text;
 
 import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,26 @@ public final class Terminal {
 
   public static boolean isPresent() {
     return console() != null;
+  }
+
+  /// Whether standard input is typed.
+  public static boolean hasInput() {
+    return isTerminal(0);
+  }
+
+  /// Whether standard error goes to a terminal, also if input or output is redirected.
+  public static boolean hasErrors() {
+    return isTerminal(2);
+  }
+
+  /// The JDK tells only whether input and output both are a terminal. Linux tells it of each.
+  private static boolean isTerminal(int descriptor) {
+    try {
+      String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
+      return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
+    } catch (IOException e) {
+      return isPresent();
+    }
   }
 
   /// Asks for something that must not be seen. Null without a terminal.

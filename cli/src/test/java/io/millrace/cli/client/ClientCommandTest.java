@@ -273,4 +273,29 @@ final class ClientCommandTest {
         .containsExactlyInAnyOrderElementsOf(topics);
     assertThat(client.admin().groups().offsets("compass").values()).containsExactly(1L, 1L, 1L);
   }
+
+  @Test
+  void progressIsRedrawnAndErased() throws Exception {
+    client.topic("slow").send("a", "1");
+    client.admin().topics().create(NewTopic.of("slow-copy"));
+    StringWriter screen = new StringWriter();
+    FutureTask<String> copying =
+        new FutureTask<>(() -> good(on(screen, new Copy()), "slow", "slow-copy", "-f", "-n", "2"));
+    Thread.ofPlatform().daemon().start(copying);
+    while (!screen.toString().contains("\r1 records read")) {
+      assertThat(copying.isDone()).isFalse();
+    }
+    Path line = Files.writeString(folder.resolve("line"), "2\n");
+    StringWriter other = new StringWriter();
+    assertThat(good(on(other, new Produce()), "slow", line.toString())).isEmpty();
+    assertThat(good(on(other, new Find()), "slow", "--key", "a")).isEqualTo("1\n");
+    assertThat(other.toString()).contains("records stored", "records searched");
+    assertThat(copying.get()).isEqualTo("copied 2 records\n");
+    assertThat(screen.toString()).endsWith("read\r" + " ".repeat(14) + "\r");
+  }
+
+  private static ClientCommand on(StringWriter screen, ClientCommand command) {
+    command.showProgressOn(new PrintWriter(screen));
+    return command;
+  }
 }
