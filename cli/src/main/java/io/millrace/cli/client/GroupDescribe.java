@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /// `millrace group describe`
 @Command(
     name = "describe",
-    description = "Shows the members of a group, and the partitions of each.",
+    description = "Shows the members of a group, the partitions of each, and their lag.",
     mixinStandardHelpOptions = true)
 final class GroupDescribe extends ClientCommand {
   @Parameters(paramLabel = "GROUP")
@@ -27,20 +27,24 @@ final class GroupDescribe extends ClientCommand {
   @Override
   int run(Client client, PrintWriter out) {
     GroupDescription group = client.admin().groups().describe(id);
+    LagSample lag = LagSample.of(client, id);
     if (output == Output.table) {
       out.printf(
-          "%s, %s protocol, assignor %s, %d members%n",
-          group.state(), group.type(), group.assignor(), group.members().size());
+          "%s, %s protocol, assignor %s, %d members, %s%n",
+          group.state(), group.type(), group.assignor(), group.members().size(), lag.summary());
     }
-    Rows rows = new Rows("member", "client", "host", "partitions", "awaited");
+    Rows rows = new Rows("member", "client", "host", "partitions", "awaited", "behind", "seconds");
     for (GroupDescription.Member member : group.members()) {
       String instance = member.instanceId();
+      LagSample own = lag.only(member.partitions());
       rows.add(
           instance == null ? member.id() : instance,
           member.clientId(),
           member.host(),
           member.partitions().stream().map(String::valueOf).collect(Collectors.joining(",")),
-          member.awaited().stream().map(String::valueOf).collect(Collectors.joining(",")));
+          member.awaited().stream().map(String::valueOf).collect(Collectors.joining(",")),
+          own.records(),
+          own.seconds());
     }
     rows.print(out, output);
     if (output == Output.table) {

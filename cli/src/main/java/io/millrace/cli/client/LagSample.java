@@ -10,6 +10,7 @@ import io.millrace.coordinator.lag.Waiting;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,6 +91,21 @@ public record LagSample(
                     times.getOrDefault(partition, -1L),
                     0)));
     return backlogs;
+  }
+
+  /// The sample for some of the partitions.
+  LagSample only(Collection<TopicPartition> some) {
+    SortedMap<TopicPartition, Waiting> kept = new TreeMap<>(partitions);
+    kept.keySet().retainAll(some);
+    return new LagSample(atNs, kept, leaderless.stream().filter(some::contains).toList());
+  }
+
+  /// How far the group is behind, for people.
+  String summary() {
+    String known = "%,d records and %,d s behind".formatted(records(), seconds());
+    return leaderless.isEmpty()
+        ? known
+        : known + ", not counting %d partitions without a leader".formatted(leaderless.size());
   }
 
   Duration age() {

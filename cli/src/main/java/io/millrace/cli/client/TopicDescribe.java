@@ -2,12 +2,16 @@ package io.millrace.cli.client;
 
 import io.millrace.cli.text.Printable;
 import io.millrace.client.Client;
+import io.millrace.client.admin.GroupSummary;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /// `millrace topic describe`
 @Command(
     name = "describe",
-    description = "Shows the partitions of a topic, and the settings that it has of its own.",
+    description = "Shows the partitions of a topic, its own settings, and the groups that read it.",
     mixinStandardHelpOptions = true)
 final class TopicDescribe extends ClientCommand {
   @Parameters(paramLabel = "NAME")
@@ -53,8 +57,45 @@ final class TopicDescribe extends ClientCommand {
               setting ->
                   out.println(
                       setting.name() + "=" + Printable.text(String.valueOf(setting.value()))));
+      // The partitions show at once, also if a coordinator does not answer.
+      out.flush();
+      try {
+        for (GroupSummary group : client.admin().groups().list()) {
+          printIfReader(client, group.id(), Set.copyOf(partitions), Set.copyOf(led), out);
+        }
+      } catch (ClientException.Refused | ClientException.TimedOut e) {
+        say("not all groups that read it are known: " + e.getMessage());
+      }
     }
     return OK;
+  }
+
+  /// A group reads the topic if it has an offset there, or a member with one of its partitions.
+  private static void printIfReader(
+      Client client,
+      String id,
+      Set<TopicPartition> partitions,
+      Set<TopicPartition> led,
+      PrintWriter out) {
+    try {
+      LagSample lag = LagSample.of(client, id, led).only(partitions);
+      long members =
+          client.admin().groups().describe(id).members().stream()
+              .filter(member -> member.partitions().stream().anyMatch(partitions::contains))
+              .count();
+      boolean hasOffsets = !lag.partitions().isEmpty() || !lag.leaderless().isEmpty();
+      if (hasOffsets || members > 0) {
+        out.printf(
+            "read by %s: %d members, %s%n",
+            Printable.text(id), members, hasOffsets ? lag.summary() : "nothing committed");
+      }
+    } catch (ClientException.Refused e) {
+      // A group that has gone meanwhile, or that this user may not see, does not hide the others.
+      if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND
+          && e.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+        throw e;
+      }
+    }
   }
 
   private static String join(List<Integer> nodes) {

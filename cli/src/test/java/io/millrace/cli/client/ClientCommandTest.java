@@ -159,6 +159,8 @@ final class ClientCommandTest {
       assertThat(sample.leaderless()).containsExactly(lost);
       assertThat(run(cluster, new GroupLag(), "half", "--max-seconds", "100").err())
           .contains(lost + " has no leader");
+      assertThat(run(cluster, new GroupList(), "--lagging").out())
+          .containsPattern("half .* -1 +-1");
     }
   }
 
@@ -297,5 +299,34 @@ final class ClientCommandTest {
   private static ClientCommand on(StringWriter screen, ClientCommand command) {
     command.showProgressOn(new PrintWriter(screen));
     return command;
+  }
+
+  @Test
+  void listsAndDescriptionsShowTheLag() throws Exception {
+    TopicPartition partition = new TopicPartition("waiting", 0);
+    Topic<String, String> waiting = client.topic("waiting");
+    for (int i = 0; i < 3; i++) {
+      waiting.send(NewRecord.of("a", "b").withTime(Instant.now().minusSeconds(5_000)));
+    }
+    client.topic("aside").send("a", "b");
+    Map<TopicPartition, Long> aside = Map.of(new TopicPartition("aside", 0), 0L);
+    client.admin().groups().seek("stranger", aside);
+    client.admin().groups().seek("tardy", aside);
+    client.admin().groups().seek("tardy", Map.of(partition, 1L));
+    client.admin().groups().seek("prompt", Map.of(partition, 3L));
+    assertThat(good(new GroupList())).containsPattern("prompt .* 0 +0\n");
+    assertThat(good(new GroupList(), "--lagging"))
+        .containsPattern("tardy .* 3 +5\\d{3}\n")
+        .doesNotContain("prompt");
+    CountDownLatch hasBegun = new CountDownLatch(1);
+    try (Subscription _ = waiting.consume("tardy").startManual((_, _) -> hasBegun.countDown())) {
+      hasBegun.await();
+      assertThat(good(new GroupDescribe(), "tardy"))
+          .contains("1 members, 3 records and 5")
+          .containsPattern("waiting-0 +2 +5\\d{3}\n");
+      assertThat(good(new TopicDescribe(), "waiting"))
+          .contains("read by prompt: 0 members, 0 records", "read by tardy: 1 members, 2 records")
+          .doesNotContain("stranger");
+    }
   }
 }
