@@ -44,6 +44,7 @@ abstract class ClientCommand implements Callable<Integer> {
   /// How results are printed.
   enum Output {
     table,
+    json,
     jsonl
   }
 
@@ -196,7 +197,7 @@ abstract class ClientCommand implements Callable<Integer> {
     return Terminal.confirms("This will " + what + ". Go on?");
   }
 
-  /// Rows with the same cells, as a table or as lines of JSON.
+  /// Rows with the same cells, as a table or as JSON.
   static final class Rows {
     private final List<String> titles;
     private final List<List<Object>> rows = new ArrayList<>();
@@ -223,7 +224,8 @@ abstract class ClientCommand implements Callable<Integer> {
     }
 
     void print(PrintWriter out, Output how) {
-      if (how == Output.jsonl) {
+      if (how != Output.table) {
+        List<String> objects = new ArrayList<>();
         for (List<Object> row : rows) {
           JsonLine line = new JsonLine();
           for (int i = 0; i < titles.size(); i++) {
@@ -233,7 +235,12 @@ abstract class ClientCommand implements Callable<Integer> {
               line.put(name(titles.get(i)), row.get(i).toString());
             }
           }
-          out.println(line);
+          objects.add(line.toString());
+        }
+        if (how == Output.json) {
+          out.println("[" + String.join(",\n", objects) + "]");
+        } else {
+          objects.forEach(out::println);
         }
         return;
       }

@@ -47,6 +47,13 @@ public class Consume extends ClientCommand {
   @Option(names = "-o", paramLabel = "FORMAT", description = RecordPrinter.HELP)
   private String output = "%v\\n";
 
+  @Option(
+      names = "--decode",
+      paramLabel = "HOW",
+      description =
+          "Shows keys and values as one of ${COMPLETION-CANDIDATES}. Default: text on a terminal, else the bytes.")
+  private RecordPrinter.@Nullable Decoding decoding;
+
   @Option(names = "--count", description = "Only counts the records.")
   private boolean isCount;
 
@@ -72,12 +79,16 @@ public class Consume extends ClientCommand {
     AtomicLong printed = new AtomicLong();
     try {
       check();
-      RecordPrinter printer = new RecordPrinter(lines, output, Terminal.isPresent() && !isCount);
+      RecordPrinter printer =
+          new RecordPrinter(lines, output, Terminal.isPresent() && !isCount, decoding);
       Predicate<StoredRecord<byte[], byte[]>> filter = selection.filter();
       if (group == null) {
         read(client, filter, printer, printed, lines);
       } else {
         join(client, group, filter, printer, printed, lines);
+      }
+      if (!isCount) {
+        printer.end();
       }
     } catch (IllegalArgumentException e) {
       throw mistake(String.valueOf(e.getMessage()));
@@ -94,6 +105,11 @@ public class Consume extends ClientCommand {
     if (isCount && selection.follows) {
       throw new IllegalArgumentException(
           "--count waits for the end of the topic, which -f has not");
+    }
+    boolean isEndless =
+        selection.follows && selection.to == null && selection.count == Long.MAX_VALUE;
+    if (isEndless && output.equals("json")) {
+      throw new IllegalArgumentException("-o json is one array, which would never end: use jsonl");
     }
     boolean isPart =
         selection.from != null || selection.to != null || !selection.partitions.isEmpty();

@@ -44,6 +44,7 @@ public final class Find extends ClientCommand {
     }
     if (found.isPresent()) {
       printer.print(found.get());
+      printer.end();
       line.flush();
       return OK;
     }

@@ -75,16 +75,28 @@ final class GroupLag extends ClientCommand {
                 .formatted(partition, Printable.text(id)));
       }
     }
+    // JSON has the rows of all groups in one array.
+    Rows all = rows();
     for (Map.Entry<String, LagSample> group : samples.entrySet()) {
       LagReport report = LagReport.of(client, group.getKey(), group.getValue());
-      print(report, out);
+      if (output == Output.table) {
+        print(report, out);
+      } else {
+        add(report, all);
+      }
       isLate |= report.now().seconds() > maxSeconds;
+    }
+    if (output != Output.table) {
+      all.print(out, output);
     }
     return isLate;
   }
 
-  private void print(LagReport report, PrintWriter out) {
-    Rows rows = new Rows("group", "partition", "behind", "seconds", "in/s", "out/s", "member");
+  private static Rows rows() {
+    return new Rows("group", "partition", "behind", "seconds", "in/s", "out/s", "member");
+  }
+
+  private static void add(LagReport report, Rows rows) {
     LagSample now = report.now();
     now.partitions()
         .forEach(
@@ -99,18 +111,22 @@ final class GroupLag extends ClientCommand {
                   Math.round(speed.out()),
                   LagReport.memberOf(report.group(), partition).orElse("-"));
             });
-    rows.print(out, output);
-    if (output == Output.table) {
-      LagVerdict verdict = report.verdict();
-      out.printf(
-          "%s is %,d records and %,d s behind: %s%n",
-          Printable.text(report.group().id()),
-          now.records(),
-          now.seconds(),
-          Printable.text(verdict.what()));
-      if (!verdict.cure().isEmpty()) {
-        out.println("  " + verdict.cure());
-      }
+  }
+
+  private static void print(LagReport report, PrintWriter out) {
+    Rows rows = rows();
+    add(report, rows);
+    rows.print(out, Output.table);
+    LagSample now = report.now();
+    LagVerdict verdict = report.verdict();
+    out.printf(
+        "%s is %,d records and %,d s behind: %s%n",
+        Printable.text(report.group().id()),
+        now.records(),
+        now.seconds(),
+        Printable.text(verdict.what()));
+    if (!verdict.cure().isEmpty()) {
+      out.println("  " + verdict.cure());
     }
   }
 }

@@ -9,16 +9,17 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Prints records as lines of JSON, or as a pattern says. Bytes go to files and pipes as they are;
-/// a terminal gets them as text that it cannot take for commands.
+/// Prints records as JSON, or as a pattern says. Bytes go to files and pipes as they are; a
+/// terminal gets them as text that it cannot take for commands.
 public final class RecordPrinter {
   /// As picocli takes it, where a percent sign is written twice.
   static final String HELP =
-      "jsonl, or a pattern with %%k key, %%v value, %%h headers, %%t topic, %%p partition, %%o"
+      "json, jsonl, or a pattern with %%k key, %%v value, %%h headers, %%t topic, %%p partition, %%o"
           + " offset, %%d time, %%x value in hex, \\n and \\t. Default: %%v\\n";
 
   /// What may follow a percent sign.
@@ -26,10 +27,28 @@ public final class RecordPrinter {
 
   private final OutputStream out;
   private final String pattern;
-  private final boolean isTerminal;
+  private final @Nullable Decoding decoding;
+  private boolean hasPrinted;
+
+  /// How a pattern shows keys and values.
+  enum Decoding {
+    text,
+    hex,
+    base64
+  }
 
   public RecordPrinter(OutputStream out, String pattern, boolean isTerminal) {
-    if (!pattern.equals("jsonl") && !pattern.contains("%") && !pattern.contains("\\")) {
+    this(out, pattern, isTerminal, null);
+  }
+
+  /// @param decoding null for text on a terminal, and the bytes themselves elsewhere
+  RecordPrinter(OutputStream out, String pattern, boolean isTerminal, @Nullable Decoding decoding) {
+    boolean isJson = pattern.equals("json") || pattern.equals("jsonl");
+    if (isJson && decoding != null) {
+      throw new IllegalArgumentException(
+          "--decode is for patterns: -o " + pattern + " has base64 for bytes that are no text");
+    }
+    if (!isJson && !pattern.contains("%") && !pattern.contains("\\")) {
       throw new IllegalArgumentException("-o: '" + pattern + "' is not " + readableHelp());
     }
     for (int i = 0; i + 1 < pattern.length(); i++) {
@@ -42,10 +61,15 @@ public final class RecordPrinter {
     }
     this.out = out;
     this.pattern = pattern;
-    this.isTerminal = isTerminal;
+    this.decoding = decoding == null && isTerminal ? Decoding.text : decoding;
   }
 
   public void print(StoredRecord<byte[], byte[]> record) throws IOException {
+    if (pattern.equals("json")) {
+      out.write(text((hasPrinted ? ",\n" : "[") + json(record)));
+      hasPrinted = true;
+      return;
+    }
     if (pattern.equals("jsonl")) {
       out.write((json(record) + "\n").getBytes(StandardCharsets.UTF_8));
       return;
@@ -63,6 +87,14 @@ public final class RecordPrinter {
       }
     }
     line.writeTo(out);
+  }
+
+  /// Ends the array of `-o json`. After a failure it stays open, so that no parser takes it for
+  /// whole.
+  void end() throws IOException {
+    if (pattern.equals("json")) {
+      out.write(text(hasPrinted ? "]\n" : "[]\n"));
+    }
   }
 
   private static int escaped(char each) {
@@ -105,9 +137,17 @@ public final class RecordPrinter {
   }
 
   private byte[] shown(byte @Nullable [] bytes) {
-    if (!isTerminal || bytes == null) {
+    if (decoding == null || bytes == null) {
       return orEmpty(bytes);
     }
+    return switch (decoding) {
+      case text -> printable(bytes);
+      case hex -> text(HexFormat.of().formatHex(bytes));
+      case base64 -> Base64.getEncoder().encode(bytes);
+    };
+  }
+
+  private static byte[] printable(byte[] bytes) {
     String quoted = Printable.quoted(ByteBuffer.wrap(bytes));
     // Quotes and line ends are harmless in a value by itself.
     return text(

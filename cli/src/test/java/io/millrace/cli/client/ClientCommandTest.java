@@ -182,7 +182,7 @@ final class ClientCommandTest {
   @Test
   void aWrongPatternIsNamedBeforeAnythingIsRead() {
     client.topic("patterns").send("a", "b");
-    assertThat(mistake(1, new Find(), "patterns", "--key", "a", "-o", "json")).contains("jsonl");
+    assertThat(mistake(1, new Find(), "patterns", "--key", "a", "-o", "yaml")).contains("jsonl");
     assertThat(mistake(1, new Consume(), "patterns", "-g", "g", "-o", "%z")).contains("%z");
     assertThat(good(new Consume(), "patterns", "-o", "\\%%%%k")).isEqualTo("%%a");
   }
@@ -328,5 +328,38 @@ final class ClientCommandTest {
           .contains("read by prompt: 0 members, 0 records", "read by tardy: 1 members, 2 records")
           .doesNotContain("stranger");
     }
+  }
+
+  @Test
+  void jsonIsAnArrayOfTheLines() {
+    client.admin().topics().create(NewTopic.of("array").withPartitions(2));
+    assertThat(good(new Consume(), "array", "-o", "json")).isEqualTo("[]\n");
+    client.topic("array").send("a", "1");
+    client.topic("array").send("a", "2");
+    assertThat(good(new Consume(), "array", "-o", "json"))
+        .isEqualTo(array(good(new Consume(), "array", "-o", "jsonl")));
+    assertThat(good(new TopicDescribe(), "array", "-o", "json"))
+        .isEqualTo(array(good(new TopicDescribe(), "array", "-o", "jsonl")));
+    assertThat(good(new Find(), "array", "--key", "a", "-o", "json")).matches("\\[\\{.*}]\n");
+    assertThat(mistake(1, new Tail(), "array", "-o", "json")).contains("use jsonl");
+    for (String group : List.of("x", "y")) {
+      client.admin().groups().seek(group, Map.of(new TopicPartition("array", 0), 0L));
+    }
+    assertThat(good(new GroupLag(), "x", "y", "-o", "json")).matches("\\[\\{.*},\n\\{.*}]\n");
+  }
+
+  private static String array(String lines) {
+    return "[" + lines.strip().replace("\n", ",\n") + "]\n";
+  }
+
+  @Test
+  void keysAndValuesAreDecodedAsAsked() {
+    client.topic("coded").send("k", "a\nb");
+    assertThat(good(new Consume(), "coded", "-o", "%k %v", "--decode", "hex"))
+        .isEqualTo("6b 610a62");
+    assertThat(good(new Consume(), "coded", "--decode", "base64")).isEqualTo("YQpi\n");
+    assertThat(good(new Consume(), "coded", "--decode", "text")).isEqualTo("a\\nb\n");
+    assertThat(mistake(1, new Consume(), "coded", "--decode", "hex", "-o", "jsonl"))
+        .contains("for patterns");
   }
 }
