@@ -8,6 +8,7 @@ import io.millrace.cli.client.Copy;
 import io.millrace.cli.client.Find;
 import io.millrace.cli.client.GroupCommand;
 import io.millrace.cli.client.Produce;
+import io.millrace.cli.client.ProfileCommand;
 import io.millrace.cli.client.Tail;
 import io.millrace.cli.client.TopicCommand;
 import io.millrace.cli.client.UserCommand;
@@ -60,6 +61,7 @@ final class MillraceCommand implements Callable<Integer> {
           new Listed("config", Summary.CONFIG, ConfigCommand.class),
           new Listed("user", Summary.USER, UserCommand.class),
           new Listed("acl", Summary.ACL, AclCommand.class),
+          new Listed("profile", Summary.PROFILE, ProfileCommand.class),
           new Listed("console", Summary.CONSOLE, ConsoleCommand.class),
           new Listed("completion", Summary.COMPLETION, Completion.class),
           new Listed("cluster", Summary.CLUSTER, ClusterCommand.class),
@@ -119,6 +121,7 @@ final class MillraceCommand implements Callable<Integer> {
       case ConfigCommand _ -> ConfigCommand.addSubcommands(to);
       case UserCommand _ -> UserCommand.addSubcommands(to);
       case AclCommand _ -> AclCommand.addSubcommands(to);
+      case ProfileCommand _ -> ProfileCommand.addSubcommands(to, System.getenv());
       default -> {} // the others have none
     }
   }

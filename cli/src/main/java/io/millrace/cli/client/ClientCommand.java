@@ -25,8 +25,8 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// A command that works with a running cluster. What goes wrong there is one line.
@@ -52,14 +52,7 @@ abstract class ClientCommand implements Callable<Integer> {
   @Spec
   private CommandSpec spec;
 
-  @Option(
-      names = "--bootstrap",
-      paramLabel = "HOST:PORT",
-      description = "Some nodes of the cluster. " + Bootstrap.HELP)
-  private String bootstrap = Bootstrap.DEFAULT;
-
-  @Option(names = "--config", paramLabel = "FILE", description = SecurityFile.HELP)
-  private @Nullable String config = SecurityFile.DEFAULT;
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   /// Where results go.
   private StandardOutput stdout = new StandardOutput();
@@ -146,10 +139,11 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   private ClientSettings clientSettings() {
+    Profile chosen = cluster.choose(spec.commandLine());
     try {
-      return ClientSettings.of(bootstrap)
+      return ClientSettings.of(chosen.bootstrap())
           .clientId("millrace-cli")
-          .security(security("--config", config))
+          .security(security("--config", chosen.config()))
           .requestTimeout(Duration.ofSeconds(15))
           .createTopics(false);
     } catch (IllegalArgumentException e) {

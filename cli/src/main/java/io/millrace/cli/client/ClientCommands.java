@@ -22,7 +22,7 @@ public final class ClientCommands {
               "user",
               "acl" ->
               true;
-          case "completion", "--help", "-h", "--version", "-V" -> true;
+          case "completion", "profile", "--help", "-h", "--version", "-V" -> true;
           default -> false;
         };
   }

@@ -16,13 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// The file that says how commands protect their connections: the one that Kafka's tools take as
 /// `--command-config`.
 public final class SecurityFile {
-  /// What `--config` has by default.
-  public static final @Nullable String DEFAULT = System.getenv("MILLRACE_CONFIG");
-
-  /// How help describes it.
-  public static final String HELP =
-      "Settings for TLS and logins, as Kafka's tools take them. Default: MILLRACE_CONFIG.";
-
   private SecurityFile() {}
 
   /// Reads a file; without one, nothing is protected.

@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.client.Bootstrap;
+import io.millrace.cli.client.ClusterOptions;
+import io.millrace.cli.client.Profile;
 import io.millrace.cli.client.SecurityFile;
 import io.millrace.host.Net;
 import io.millrace.security.ClientSecurity;
@@ -10,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// A command that asks a running cluster. What goes wrong there is one line.
@@ -20,18 +21,13 @@ abstract class AdminCommand implements Callable<Integer> {
   @Spec
   private CommandSpec spec;
 
-  @Option(
-      names = "--bootstrap",
-      paramLabel = "HOST:PORT",
-      description = "Some brokers of the cluster. " + Bootstrap.HELP)
-  private String bootstrap = Bootstrap.DEFAULT;
-
-  @Option(names = "--config", paramLabel = "FILE", description = SecurityFile.HELP)
-  private @Nullable String config = SecurityFile.DEFAULT;
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   @Override
   public final Integer call() throws InterruptedException {
-    try (AdminClient client = new AdminClient(addresses(), security())) {
+    Profile chosen = cluster.choose(spec.commandLine());
+    String bootstrap = chosen.bootstrap();
+    try (AdminClient client = new AdminClient(addresses(bootstrap), security(chosen.config()))) {
       PrintWriter out = spec.commandLine().getOut();
       run(client, out);
       out.flush();
@@ -42,7 +38,7 @@ abstract class AdminCommand implements Callable<Integer> {
     }
   }
 
-  private ClientSecurity security() {
+  private ClientSecurity security(@Nullable String config) {
     try {
       return SecurityFile.read(config);
     } catch (IllegalArgumentException e) {
@@ -53,7 +49,7 @@ abstract class AdminCommand implements Callable<Integer> {
   /// Throws `IOException` with one line for people if the cluster does not answer, or refuses.
   abstract void run(AdminClient client, PrintWriter out) throws IOException, InterruptedException;
 
-  private List<Net.Endpoint> addresses() {
+  private List<Net.Endpoint> addresses(String bootstrap) {
     try {
       return Net.Endpoint.parseAll(bootstrap);
     } catch (IllegalArgumentException e) {

@@ -21,6 +21,8 @@ public final class Summary {
   public static final String USER = "Lists users who log in with passwords, adds and deletes them.";
   public static final String ACL =
       "Lists access rules, adds and deletes them, and says which one decides.";
+  public static final String PROFILE =
+      "Names clusters, and chooses the one that commands work with.";
   public static final String CONSOLE =
       "Serves a console for the browsers of this machine, until Ctrl-C. It may do what"
           + " you may.";
