@@ -2,6 +2,8 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -23,5 +25,18 @@ final class MillraceCommandTest {
     assertThat(help).contains("-V, --version   Print version information and exit.", "  topic ");
     assertThat(MillraceCommand.commandLine(null).getUsageMessage(CommandLine.Help.Ansi.OFF))
         .isEqualTo(help);
+  }
+
+  @Test
+  void fishCompletesCommandsOptionsAndValues() {
+    StringWriter script = new StringWriter();
+    MillraceCommand.commandLine(null).setOut(new PrintWriter(script)).execute("completion", "fish");
+    assertThat(script.toString())
+        .contains(
+            "-n '__millrace_at' -f -a topic ",
+            "-n '__millrace_at group' -f -a list ",
+            "-n '__millrace_in group list' -l lagging -d ",
+            "-n '__millrace_in consume' -l decode -x -a 'text hex base64'",
+            "-l config -r -d 'Settings for TLS and logins, as Kafka\\'s tools take them'\n");
   }
 }

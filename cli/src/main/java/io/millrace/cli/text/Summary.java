@@ -27,7 +27,7 @@ public final class Summary {
       "Serves a console for the browsers of this machine, until Ctrl-C. It may do what"
           + " you may.";
   public static final String COMPLETION =
-      "Prints a script for bash and zsh: source <(millrace completion)";
+      "Prints a script for bash, zsh or fish: source <(millrace completion)";
   public static final String CLUSTER =
       "Starts a local cluster, shows how a cluster is, and changes who belongs to it.";
   public static final String LOG =
