@@ -1,38 +1,37 @@
 package io.millrace.cli;
 
-import java.io.BufferedReader;
+import io.millrace.nodes.NodeAddress;
+import io.millrace.nodes.NodeProcess;
+import io.millrace.nodes.NodeProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
 
 /// Runs the commands that people type all day, so that the JVM learns for an AOT cache of their own
 /// which classes they need. The one of the server has five times as many, and takes longer to load.
 /// Started by `bin/millrace aot-cache`.
 final class CommandTraining {
-  private static final Pattern READY = Pattern.compile("bootstrap (\\S+),");
-
   private CommandTraining() {}
 
   /// Arguments: a data directory that does not exist yet, and the command that starts Millrace.
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws IOException, InterruptedException {
+    NodeAddress address = NodeAddress.free(1).getFirst();
     List<String> server = new ArrayList<>(List.of(args).subList(1, args.length));
-    server.addAll(
-        List.of("server", "--data", args[0], "--set", "listeners=PLAINTEXT://127.0.0.1:0"));
-    Process process = new ProcessBuilder(server).redirectErrorStream(true).start();
-    try (BufferedReader output = process.inputReader()) {
-      for (String line = output.readLine(); line != null; line = output.readLine()) {
-        Matcher ready = READY.matcher(line);
-        if (ready.find()) {
-          run(ready.group(1), Path.of(args[0] + "-lines"));
-          break;
-        }
-      }
-    } finally {
-      process.destroy();
+    server.addAll(List.of("server", "--data", args[0], "--set", "http.listeners="));
+    server.addAll(List.of("--set", "listeners=PLAINTEXT://" + address.bootstrap()));
+    NodeProgram program =
+        new NodeProgram(
+            Path.of(args[0]),
+            List.of(),
+            server,
+            Map.of(),
+            line -> line.startsWith("millrace is ready"));
+    try (NodeProcess node = new NodeProcess(address, program, Path.of("."), _ -> {})) {
+      node.start();
+      run(node.bootstrap(), Path.of(args[0] + "-lines"));
     }
     System.exit(Millrace.OK);
   }
@@ -43,6 +42,8 @@ final class CommandTraining {
         List.of(
             List.of("--version"),
             List.of("--help"),
+            List.of("completion"),
+            List.of("completion", "fish"),
             List.of("topic", "create", "commands"),
             List.of("topic", "list", "--sizes"),
             List.of("topic", "describe", "commands"),
@@ -52,7 +53,7 @@ final class CommandTraining {
             List.of("group", "list"),
             List.of("group", "lag", "readers"))) {
       List<String> full = new ArrayList<>(command);
-      if (!command.getFirst().startsWith("-")) {
+      if (!command.getFirst().startsWith("-") && !command.getFirst().equals("completion")) {
         full.addAll(List.of("--bootstrap", bootstrap));
       }
       int exitCode = Millrace.run(full);
