@@ -12,6 +12,8 @@ import io.millrace.client.group.GroupSettings;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.client.work.Checkpoint;
+import io.millrace.client.work.CheckpointHandler;
 import io.millrace.client.work.GroupWork;
 import io.millrace.client.work.Handler;
 import io.millrace.client.work.Order;
@@ -24,11 +26,13 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a topic as a member of a group: the programs that name the same group share its
+/// Reads topics as a member of a group: the programs that name the same group share their
 /// partitions.
 ///
 /// Each record goes to a handler, many at a time. There is no loop to be kept running: how long a
@@ -58,13 +62,20 @@ public final class Consumption<K, V> {
     void handle(StoredRecord<K, V> record, Transaction transaction) throws Exception;
   }
 
+  /// Handles a record, and commits it now, later or never.
+  @FunctionalInterface
+  public interface ManualHandler<K, V> {
+    /// Any exception means that the record is tried again.
+    void handle(StoredRecord<K, V> record, Checkpoint checkpoint) throws Exception;
+  }
+
   /// Where a new group begins.
   private interface Start {
     Map<TopicPartition, Long> of(Offsets offsets, Collection<TopicPartition> partitions);
   }
 
   private final Consuming client;
-  private final Codec<K, V> codec;
+  private final Map<String, Codec<K, V>> codecs = new TreeMap<>();
   private final String groupId;
   private @Nullable String instanceId;
   private Order order = Order.KEY;
@@ -78,9 +89,17 @@ public final class Consumption<K, V> {
   private Duration handOver = Duration.ofMinutes(1);
   private Start start = Offsets::start;
 
-  Consumption(Consuming client, Codec<K, V> codec, String groupId) {
+  Consumption(Consuming client, List<Codec<K, V>> topics, String groupId) {
+    if (topics.isEmpty()) {
+      throw new IllegalArgumentException(
+          "group '" + groupId + "' needs at least one topic to read");
+    }
+    for (Codec<K, V> codec : topics) {
+      if (codecs.put(codec.topic(), codec) != null) {
+        throw new IllegalArgumentException("topic '" + codec.topic() + "' is named twice");
+      }
+    }
     this.client = client;
-    this.codec = codec;
     this.groupId = groupId;
   }
 
@@ -157,8 +176,8 @@ public final class Consumption<K, V> {
     return this;
   }
 
-  /// Reads only these partitions, and leaves membership alone: the group keeps the offsets, and
-  /// this program says itself who reads what.
+  /// Reads only these partitions of each topic, and leaves membership alone: the group keeps the
+  /// offsets, and this program assigns the partitions itself.
   public Consumption<K, V> partitions(List<Integer> indexes) {
     partitions = List.copyOf(indexes);
     return this;
@@ -166,7 +185,7 @@ public final class Consumption<K, V> {
 
   /// Joins the group and begins to work.
   public Subscription start(RecordHandler<K, V> handler) {
-    WorkSettings settings = settings();
+    WorkSettings settings = settings(order);
     Subscription subscription = new Subscription();
     return begin(subscription, GroupWork.of(parts(subscription), settings, new Bridge(handler)));
   }
@@ -175,7 +194,7 @@ public final class Consumption<K, V> {
   /// transaction counts together with the offset of the record, or neither does. Each partition has
   /// one handler at a time. What a handler does elsewhere may happen again.
   public Subscription startExactlyOnce(TransactionalHandler<K, V> handler) {
-    WorkSettings settings = settings();
+    WorkSettings settings = settings(order);
     Subscription subscription = new Subscription();
     return begin(
         subscription,
@@ -183,14 +202,27 @@ public final class Consumption<K, V> {
             parts(subscription), settings, client.produce(), new TransactionBridge(handler)));
   }
 
-  private WorkSettings settings() {
+  /// Joins the group, and commits records only when the program calls [Checkpoint#commit]. A commit
+  /// covers all earlier records, so each partition has one handler at a time, whatever the order.
+  public Subscription startManual(ManualHandler<K, V> handler) {
+    if (isAtMostOnce) {
+      throw new IllegalStateException(
+          "atMostOnce() commits by itself, and startManual leaves that to the handler: choose one");
+    }
+    WorkSettings settings = settings(Order.PARTITION);
+    Subscription subscription = new Subscription();
+    return begin(
+        subscription, GroupWork.manual(parts(subscription), settings, new ManualBridge(handler)));
+  }
+
+  private WorkSettings settings(Order lanes) {
     if (!retry.equals(retry.times(0)) && deadLetters == null && !leavesOut) {
       throw new IllegalStateException(
           "records are tried "
               + retry.attempts()
               + " times: say what becomes of them then, with deadLetters(TOPIC) or leaveOut()");
     }
-    return new WorkSettings(order, concurrency, retry, isAtMostOnce, COMMIT_INTERVAL, handOver);
+    return new WorkSettings(lanes, concurrency, retry, isAtMostOnce, COMMIT_INTERVAL, handOver);
   }
 
   private GroupWork.Parts parts(Subscription subscription) {
@@ -226,14 +258,21 @@ public final class Consumption<K, V> {
     Cluster cluster = client.cluster();
     if (partitions.isEmpty()) {
       GroupSettings group =
-          new GroupSettings(groupId, List.of(codec.topic()), instanceId, sessionTimeout, handOver);
+          new GroupSettings(
+              groupId, List.copyOf(codecs.keySet()), instanceId, sessionTimeout, handOver);
       work.join(owner -> new GroupMember(cluster, group, owner));
     } else {
       Set<TopicPartition> chosen = new TreeSet<>();
-      TopicView topic = cluster.metadata().await(codec.topic(), cluster.patience());
-      partitions.forEach(index -> chosen.add(topic.named(index)));
+      for (String name : codecs.keySet()) {
+        TopicView topic = cluster.metadata().await(name, cluster.patience());
+        partitions.forEach(index -> chosen.add(topic.named(index)));
+      }
       work.join(owner -> new FixedPartitions(chosen, owner));
     }
+  }
+
+  private StoredRecord<K, V> decode(StoredRecord<byte[], byte[]> record) {
+    return Objects.requireNonNull(codecs.get(record.topic()), record.topic()).decode(record);
   }
 
   /// Passes records to the program's handler in its formats.
@@ -246,7 +285,7 @@ public final class Consumption<K, V> {
 
     @Override
     public void handle(StoredRecord<byte[], byte[]> record) throws Exception {
-      handler.handle(codec.decode(record));
+      handler.handle(decode(record));
     }
 
     @Override
@@ -282,10 +321,30 @@ public final class Consumption<K, V> {
         throws Exception {
       Transaction transaction = new Transaction(producer, client.cluster().host().clock());
       try {
-        handler.handle(codec.decode(record), transaction);
+        handler.handle(decode(record), transaction);
       } finally {
         transaction.end();
       }
+    }
+
+    @Override
+    public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
+      putAside(record, reason);
+    }
+  }
+
+  /// The same with manual commits.
+  private final class ManualBridge implements CheckpointHandler {
+    private final ManualHandler<K, V> handler;
+
+    ManualBridge(ManualHandler<K, V> handler) {
+      this.handler = handler;
+    }
+
+    @Override
+    public void handle(StoredRecord<byte[], byte[]> record, Checkpoint checkpoint)
+        throws Exception {
+      handler.handle(decode(record), checkpoint);
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.produce.Outgoing;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
+import io.millrace.client.record.SendCallback;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,18 @@ public final class Topic<K, V> {
     return client.producer().send(name(), encode(record));
   }
 
+  /// Like [#sendAsync(NewRecord)], with a callback in place of the future.
+  ///
+  /// The callback has to return quickly. It runs on a thread of the client, or on the caller's if
+  /// the record fails at once. An exception that it throws is logged.
+  public void sendAsync(NewRecord<K, V> record, SendCallback callback) {
+    client.producer().send(name(), encode(record), callback);
+  }
+
+  public void sendAsync(@Nullable K key, @Nullable V value, SendCallback callback) {
+    sendAsync(NewRecord.of(key, value), callback);
+  }
+
   /// Sends a record without waiting for its receipt. Only if too many records wait already, it
   /// waits for room: a loop that sends goes as fast as the cluster.
   public CompletableFuture<Receipt> post(@Nullable K key, @Nullable V value) {
@@ -62,7 +76,7 @@ public final class Topic<K, V> {
 
   /// Reads the topic as a member of a group.
   public Consumption<K, V> consume(String groupId) {
-    return new Consumption<>(client.consuming(), codec, groupId);
+    return new Consumption<>(client.consuming(), List.of(codec), groupId);
   }
 
   private static Receipt await(CompletableFuture<Receipt> receipt) {

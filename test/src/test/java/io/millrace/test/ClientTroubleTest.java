@@ -37,12 +37,15 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.Compression;
 import io.millrace.security.ClientSecurity;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -478,5 +481,65 @@ final class ClientTroubleTest {
     assertThat(broker.records("ledger", 2))
         .extracting("value")
         .containsExactly("after it", "again");
+  }
+
+  @Test
+  void anOpenTransactionDoesNotMoveTheStartOfAReader(TestBroker broker) throws Exception {
+    Topic<String, String> news = broker.client().topic("news");
+    Instant now = Instant.now();
+    List<Records<String, String>> readers = new ArrayList<>();
+    try (Transactions transactions = broker.client().transactions("open")) {
+      transactions.run(
+          transaction -> {
+            transaction
+                .send(news, NewRecord.of("key", "early").withTime(now.minusSeconds(60)))
+                .join();
+            transaction.send(news, NewRecord.of("key", "wanted").withTime(now)).join();
+            readers.add(news.read().from(1).follow());
+            readers.add(news.read().from(now).follow());
+          });
+    }
+    for (Records<String, String> reader : readers) {
+      try (reader) {
+        assertThat(reader.iterator().next().value()).isEqualTo("wanted");
+      }
+    }
+  }
+
+  /// Both look-ups have a patience of one second, which must not limit a request.
+  @Test
+  void slowMetadataAreWaitedFor(TestBroker broker) {
+    broker.client().admin().topics().create(NewTopic.of("growing"));
+    broker.client().admin().topics().create(NewTopic.of("named"));
+    Uuid named = broker.client().describe("named").id();
+    JdkHost host = new JdkHost((_, failure) -> failure.printStackTrace());
+    try (Client client = Client.connect(broker.bootstrap());
+        Cluster cluster = new Cluster(host, cluster(broker))) {
+      Topic<String, String> growing = client.topic("growing");
+      growing.send("key", "in 0");
+      assertThat(cluster.metadata().describe("growing", cluster.patience()).partitions())
+          .hasSize(1);
+      broker.client().admin().topics().grow("growing", 2);
+      broker.delay(ApiKey.METADATA, Duration.ofMillis(1200), 2);
+      var receipt = growing.sendAsync(NewRecord.of("key", "in 1").withPartition(1));
+      assertThat(cluster.topicName(named)).isEqualTo("named");
+      assertThat(receipt.join().partition()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void callbacksGetReceiptsInOrderAndFailures(TestBroker broker) {
+    Topic<String, String> news = broker.client().topic("news");
+    List<Long> offsets = new CopyOnWriteArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      news.sendAsync(
+          "key", "value", (receipt, _) -> offsets.add(Objects.requireNonNull(receipt).offset()));
+    }
+    CompletableFuture<ClientException> refusal = new CompletableFuture<>();
+    news.sendAsync(
+        NewRecord.of("key", "value").withPartition(7), (_, failure) -> refusal.complete(failure));
+    broker.client().flush();
+    assertThat(offsets).hasSize(100).isSorted();
+    assertThat(refusal.join()).hasMessageEndingWith("7 is none");
   }
 }

@@ -25,8 +25,8 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// A command that works with a running cluster. What goes wrong there is one line.
@@ -44,6 +44,7 @@ abstract class ClientCommand implements Callable<Integer> {
   /// How results are printed.
   enum Output {
     table,
+    json,
     jsonl
   }
 
@@ -51,17 +52,22 @@ abstract class ClientCommand implements Callable<Integer> {
   @Spec
   private CommandSpec spec;
 
-  @Option(
-      names = "--bootstrap",
-      paramLabel = "HOST:PORT",
-      description = "Some nodes of the cluster. " + Bootstrap.HELP)
-  private String bootstrap = Bootstrap.DEFAULT;
-
-  @Option(names = "--config", paramLabel = "FILE", description = SecurityFile.HELP)
-  private @Nullable String config = SecurityFile.DEFAULT;
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   /// Where results go.
   private StandardOutput stdout = new StandardOutput();
+
+  /// Stands in for the terminal in tests.
+  private @Nullable PrintWriter screen;
+
+  void showProgressOn(PrintWriter standIn) {
+    screen = standIn;
+  }
+
+  /// The terminal for a line of progress; null if standard error is none.
+  final @Nullable PrintWriter terminal() {
+    return screen == null && Terminal.hasErrors() ? spec.commandLine().getErr() : screen;
+  }
 
   final StandardOutput stdout() {
     return stdout;
@@ -133,10 +139,11 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   private ClientSettings clientSettings() {
+    Profile chosen = cluster.choose(spec.commandLine());
     try {
-      return ClientSettings.of(bootstrap)
+      return ClientSettings.of(chosen.bootstrap())
           .clientId("millrace-cli")
-          .security(security("--config", config))
+          .security(security("--config", chosen.config()))
           .requestTimeout(Duration.ofSeconds(15))
           .createTopics(false);
     } catch (IllegalArgumentException e) {
@@ -184,7 +191,7 @@ abstract class ClientCommand implements Callable<Integer> {
     return Terminal.confirms("This will " + what + ". Go on?");
   }
 
-  /// Rows with the same cells, as a table or as lines of JSON.
+  /// Rows with the same cells, as a table or as JSON.
   static final class Rows {
     private final List<String> titles;
     private final List<List<Object>> rows = new ArrayList<>();
@@ -211,7 +218,8 @@ abstract class ClientCommand implements Callable<Integer> {
     }
 
     void print(PrintWriter out, Output how) {
-      if (how == Output.jsonl) {
+      if (how != Output.table) {
+        List<String> objects = new ArrayList<>();
         for (List<Object> row : rows) {
           JsonLine line = new JsonLine();
           for (int i = 0; i < titles.size(); i++) {
@@ -221,7 +229,12 @@ abstract class ClientCommand implements Callable<Integer> {
               line.put(name(titles.get(i)), row.get(i).toString());
             }
           }
-          out.println(line);
+          objects.add(line.toString());
+        }
+        if (how == Output.json) {
+          out.println("[" + String.join(",\n", objects) + "]");
+        } else {
+          objects.forEach(out::println);
         }
         return;
       }

@@ -5,6 +5,8 @@ import io.millrace.cli.text.Terminal;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Subscription;
+import io.millrace.client.Topic;
+import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.Format;
@@ -45,6 +47,13 @@ public class Consume extends ClientCommand {
   @Option(names = "-o", paramLabel = "FORMAT", description = RecordPrinter.HELP)
   private String output = "%v\\n";
 
+  @Option(
+      names = "--decode",
+      paramLabel = "HOW",
+      description =
+          "Shows keys and values as one of ${COMPLETION-CANDIDATES}. Default: text on a terminal, else the bytes.")
+  private RecordPrinter.@Nullable Decoding decoding;
+
   @Option(names = "--count", description = "Only counts the records.")
   private boolean isCount;
 
@@ -70,12 +79,16 @@ public class Consume extends ClientCommand {
     AtomicLong printed = new AtomicLong();
     try {
       check();
-      RecordPrinter printer = new RecordPrinter(lines, output, Terminal.isPresent() && !isCount);
+      RecordPrinter printer =
+          new RecordPrinter(lines, output, Terminal.isPresent() && !isCount, decoding);
       Predicate<StoredRecord<byte[], byte[]>> filter = selection.filter();
       if (group == null) {
         read(client, filter, printer, printed, lines);
       } else {
         join(client, group, filter, printer, printed, lines);
+      }
+      if (!isCount) {
+        printer.end();
       }
     } catch (IllegalArgumentException e) {
       throw mistake(String.valueOf(e.getMessage()));
@@ -93,11 +106,16 @@ public class Consume extends ClientCommand {
       throw new IllegalArgumentException(
           "--count waits for the end of the topic, which -f has not");
     }
+    boolean isEndless =
+        selection.follows && selection.to == null && selection.count == Long.MAX_VALUE;
+    if (isEndless && output.equals("json")) {
+      throw new IllegalArgumentException("-o json is one array, which would never end: use jsonl");
+    }
     boolean isPart =
         selection.from != null || selection.to != null || !selection.partitions.isEmpty();
-    if (group != null && (isPart || isCount || topics.size() > 1)) {
+    if (group != null && (isPart || isCount)) {
       throw new IllegalArgumentException(
-          "-g reads one topic from where the group is, and commits what it has printed: --from, --to,"
+          "-g reads from where the group is, and commits what it has printed: --from, --to,"
               + " -p and --count do not go with it");
     }
   }
@@ -145,13 +163,17 @@ public class Consume extends ClientCommand {
       AtomicLong printed,
       OutputStream lines)
       throws Exception {
-    List<TopicPartition> partitions = Partitions.of(client.describe(topics.getFirst()));
+    List<TopicPartition> partitions = new ArrayList<>();
+    List<Topic<byte[], byte[]>> sources = new ArrayList<>();
+    for (TopicView topic : Glob.topics(client, topics)) {
+      partitions.addAll(Partitions.of(topic));
+      sources.add(client.topic(topic.name(), Format.bytes(), Format.bytes()));
+    }
     Map<TopicPartition, Long> ends = client.offsets().end(partitions);
     AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
     Subscription subscription =
         client
-            .topic(topics.getFirst(), Format.bytes(), Format.bytes())
-            .consume(groupId)
+            .consume(groupId, sources)
             .order(Order.PARTITION)
             .handOver(HAND_OVER)
             .start(

@@ -21,11 +21,13 @@ public final class Summary {
   public static final String USER = "Lists users who log in with passwords, adds and deletes them.";
   public static final String ACL =
       "Lists access rules, adds and deletes them, and says which one decides.";
+  public static final String PROFILE =
+      "Names clusters, and chooses the one that commands work with.";
   public static final String CONSOLE =
       "Serves a console for the browsers of this machine, until Ctrl-C. It may do what"
           + " you may.";
   public static final String COMPLETION =
-      "Prints a script for bash and zsh: source <(millrace completion)";
+      "Prints a script for bash, zsh or fish: source <(millrace completion)";
   public static final String CLUSTER =
       "Starts a local cluster, shows how a cluster is, and changes who belongs to it.";
   public static final String LOG =

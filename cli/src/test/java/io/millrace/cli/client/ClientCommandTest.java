@@ -159,6 +159,8 @@ final class ClientCommandTest {
       assertThat(sample.leaderless()).containsExactly(lost);
       assertThat(run(cluster, new GroupLag(), "half", "--max-seconds", "100").err())
           .contains(lost + " has no leader");
+      assertThat(run(cluster, new GroupList(), "--lagging").out())
+          .containsPattern("half .* -1 +-1");
     }
   }
 
@@ -180,7 +182,7 @@ final class ClientCommandTest {
   @Test
   void aWrongPatternIsNamedBeforeAnythingIsRead() {
     client.topic("patterns").send("a", "b");
-    assertThat(mistake(1, new Find(), "patterns", "--key", "a", "-o", "json")).contains("jsonl");
+    assertThat(mistake(1, new Find(), "patterns", "--key", "a", "-o", "yaml")).contains("jsonl");
     assertThat(mistake(1, new Consume(), "patterns", "-g", "g", "-o", "%z")).contains("%z");
     assertThat(good(new Consume(), "patterns", "-o", "\\%%%%k")).isEqualTo("%%a");
   }
@@ -263,5 +265,101 @@ final class ClientCommandTest {
   void aNumberThatMakesNoSenseIsRefused() {
     client.admin().topics().create(NewTopic.of("narrow"));
     assertThat(mistake(1, new TopicSet(), "narrow", "--partitions", "-3")).contains("'narrow'");
+  }
+
+  @Test
+  void aGroupReadsSeveralTopics() {
+    List<String> topics = List.of("north-1", "north-2", "south");
+    topics.forEach(name -> client.topic(name).send("a", name));
+    assertThat(good(new Consume(), "north-*", "south", "-g", "compass").lines())
+        .containsExactlyInAnyOrderElementsOf(topics);
+    assertThat(client.admin().groups().offsets("compass").values()).containsExactly(1L, 1L, 1L);
+  }
+
+  @Test
+  void progressIsRedrawnAndErased() throws Exception {
+    client.topic("slow").send("a", "1");
+    client.admin().topics().create(NewTopic.of("slow-copy"));
+    StringWriter screen = new StringWriter();
+    FutureTask<String> copying =
+        new FutureTask<>(() -> good(on(screen, new Copy()), "slow", "slow-copy", "-f", "-n", "2"));
+    Thread.ofPlatform().daemon().start(copying);
+    while (!screen.toString().contains("\r1 records read")) {
+      assertThat(copying.isDone()).isFalse();
+    }
+    Path line = Files.writeString(folder.resolve("line"), "2\n");
+    StringWriter other = new StringWriter();
+    assertThat(good(on(other, new Produce()), "slow", line.toString())).isEmpty();
+    assertThat(good(on(other, new Find()), "slow", "--key", "a")).isEqualTo("1\n");
+    assertThat(other.toString()).contains("records stored", "records searched");
+    assertThat(copying.get()).isEqualTo("copied 2 records\n");
+    assertThat(screen.toString()).endsWith("read\r" + " ".repeat(14) + "\r");
+  }
+
+  private static ClientCommand on(StringWriter screen, ClientCommand command) {
+    command.showProgressOn(new PrintWriter(screen));
+    return command;
+  }
+
+  @Test
+  void listsAndDescriptionsShowTheLag() throws Exception {
+    TopicPartition partition = new TopicPartition("waiting", 0);
+    Topic<String, String> waiting = client.topic("waiting");
+    for (int i = 0; i < 3; i++) {
+      waiting.send(NewRecord.of("a", "b").withTime(Instant.now().minusSeconds(5_000)));
+    }
+    client.topic("aside").send("a", "b");
+    Map<TopicPartition, Long> aside = Map.of(new TopicPartition("aside", 0), 0L);
+    client.admin().groups().seek("stranger", aside);
+    client.admin().groups().seek("tardy", aside);
+    client.admin().groups().seek("tardy", Map.of(partition, 1L));
+    client.admin().groups().seek("prompt", Map.of(partition, 3L));
+    assertThat(good(new GroupList())).containsPattern("prompt .* 0 +0\n");
+    assertThat(good(new GroupList(), "--lagging"))
+        .containsPattern("tardy .* 3 +5\\d{3}\n")
+        .doesNotContain("prompt");
+    CountDownLatch hasBegun = new CountDownLatch(1);
+    try (Subscription _ = waiting.consume("tardy").startManual((_, _) -> hasBegun.countDown())) {
+      hasBegun.await();
+      assertThat(good(new GroupDescribe(), "tardy"))
+          .contains("1 members, 3 records and 5")
+          .containsPattern("waiting-0 +2 +5\\d{3}\n");
+      assertThat(good(new TopicDescribe(), "waiting"))
+          .contains("read by prompt: 0 members, 0 records", "read by tardy: 1 members, 2 records")
+          .doesNotContain("stranger");
+    }
+  }
+
+  @Test
+  void jsonIsAnArrayOfTheLines() {
+    client.admin().topics().create(NewTopic.of("array").withPartitions(2));
+    assertThat(good(new Consume(), "array", "-o", "json")).isEqualTo("[]\n");
+    client.topic("array").send("a", "1");
+    client.topic("array").send("a", "2");
+    assertThat(good(new Consume(), "array", "-o", "json"))
+        .isEqualTo(array(good(new Consume(), "array", "-o", "jsonl")));
+    assertThat(good(new TopicDescribe(), "array", "-o", "json"))
+        .isEqualTo(array(good(new TopicDescribe(), "array", "-o", "jsonl")));
+    assertThat(good(new Find(), "array", "--key", "a", "-o", "json")).matches("\\[\\{.*}]\n");
+    assertThat(mistake(1, new Tail(), "array", "-o", "json")).contains("use jsonl");
+    for (String group : List.of("x", "y")) {
+      client.admin().groups().seek(group, Map.of(new TopicPartition("array", 0), 0L));
+    }
+    assertThat(good(new GroupLag(), "x", "y", "-o", "json")).matches("\\[\\{.*},\n\\{.*}]\n");
+  }
+
+  private static String array(String lines) {
+    return "[" + lines.strip().replace("\n", ",\n") + "]\n";
+  }
+
+  @Test
+  void keysAndValuesAreDecodedAsAsked() {
+    client.topic("coded").send("k", "a\nb");
+    assertThat(good(new Consume(), "coded", "-o", "%k %v", "--decode", "hex"))
+        .isEqualTo("6b 610a62");
+    assertThat(good(new Consume(), "coded", "--decode", "base64")).isEqualTo("YQpi\n");
+    assertThat(good(new Consume(), "coded", "--decode", "text")).isEqualTo("a\\nb\n");
+    assertThat(mistake(1, new Consume(), "coded", "--decode", "hex", "-o", "jsonl"))
+        .contains("for patterns");
   }
 }

@@ -6,6 +6,9 @@ import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.record.Receipt;
+import io.millrace.client.record.SendCallback;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.host.StopSignal;
 import java.io.Closeable;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import java.util.function.Function;
 /// has batches, it is offered to the [NodeSender] of its leader, which takes one batch at a time.
 /// What fails comes back into the queue, and after a pause it is offered to whoever leads by then.
 public final class Producer implements Closeable {
+  private static final System.Logger LOG = System.getLogger(Producer.class.getName());
   private static final Duration EXPIRY_CHECK = Duration.ofMillis(500);
 
   private final Cluster cluster;
@@ -62,6 +66,27 @@ public final class Producer implements Closeable {
   /// Sends a record without waiting for anything. If there is no room for it, that is its failure.
   public CompletableFuture<Receipt> send(String topic, Outgoing record) {
     CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+    send(topic, record, receipt);
+    return receipt;
+  }
+
+  /// The same with a callback. It is registered first, so that no later outcome overtakes it.
+  public void send(String topic, Outgoing record, SendCallback callback) {
+    CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+    var unused =
+        receipt.whenComplete(
+            (stored, failure) -> {
+              try {
+                callback.completed(stored, (ClientException) failure);
+              } catch (Throwable e) {
+                LOG.log(
+                    System.Logger.Level.ERROR, "a callback for topic '" + topic + "' failed", e);
+              }
+            });
+    send(topic, record, receipt);
+  }
+
+  private void send(String topic, Outgoing record, CompletableFuture<Receipt> receipt) {
     if (isClosed) {
       receipt.completeExceptionally(closed());
     } else if (!memory.tryTake(record.size())) {
@@ -69,7 +94,6 @@ public final class Producer implements Closeable {
     } else {
       add(topic, record, receipt);
     }
-    return receipt;
   }
 
   /// Sends a record, and waits for room if there is none.
@@ -150,9 +174,11 @@ public final class Producer implements Closeable {
   /// Sends the records for partitions that were added lately, and refuses the other waiting ones.
   private void lookUp(TopicQueue topic, long number) {
     try {
-      TopicView view = cluster.metadata().describe(topic.name(), cluster.patience());
+      TopicView view = cluster.metadata().describeFresh(topic.name(), cluster.patience());
       update(topic, view);
       topic.refuseMissing(view, number);
+    } catch (ClientException.TimedOut e) {
+      // The records wait for the next look-up, until their own deadlines.
     } catch (ClientException e) {
       topic.expire(e);
     } finally {
@@ -300,14 +326,14 @@ public final class Producer implements Closeable {
   /// Waits until everything that was sent before is acknowledged or has failed, and whoever has
   /// sent it knows.
   public void flush() {
+    awaitReceipts(Deadline.NEVER);
+    announcements.await(cluster.host().clock(), Deadline.NEVER);
+  }
+
+  private void awaitReceipts(Deadline deadline) {
     List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
     topics.values().forEach(topic -> topic.addUnfinished(receipts));
-    for (CompletableFuture<Receipt> receipt : receipts) {
-      if (!receipt.isDone()) {
-        receipt.handle((stored, failure) -> true).join();
-      }
-    }
-    announcements.await();
+    receipts.forEach(receipt -> announcements.await(receipt, cluster.host().clock(), deadline));
   }
 
   /// Fails all that is not on its way.
@@ -319,10 +345,16 @@ public final class Producer implements Closeable {
   }
 
   /// Sends what is left, then ends.
+  ///
+  /// Both waits have a deadline. A callback that calls `System.exit` never returns while a shutdown
+  /// hook closes the client, and it holds up the later receipts of its node.
   @Override
   public void close() {
     isClosed = true;
-    flush();
+    Clock clock = cluster.host().clock();
+    awaitReceipts(
+        clock.deadlineIn(settings.deliveryTimeout().plus(cluster.settings().requestTimeout())));
+    announcements.await(clock, cluster.requestDeadline());
     hasEnded = true;
     // What came while it was closed.
     abandon(closed());
