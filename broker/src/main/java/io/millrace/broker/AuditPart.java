@@ -37,7 +37,7 @@ final class AuditPart implements Part {
 
   @Override
   public void start() {
-    trail.start(topics, controller.metadata()::committed, peers);
+    trail.start(topics, controller.metadata(), peers);
   }
 
   @Override

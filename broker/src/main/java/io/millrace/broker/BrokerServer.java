@@ -254,7 +254,7 @@ public final class BrokerServer {
   private BrokerPeers connectToBrokers(ClusterMetadata metadata) throws IOException {
     return new BrokerPeers(
         connect(config.network().nodes().brokers()),
-        metadata::committed,
+        metadata,
         config.network().interBroker());
   }
 

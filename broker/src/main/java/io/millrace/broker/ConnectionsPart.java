@@ -48,7 +48,7 @@ final class ConnectionsPart implements Part {
     this.controller = controller;
     this.listeners = listeners;
     this.settings = new ConnectionSettings(node.config().network(), node.settings());
-    this.quotas = new ClientQuotas(controller.metadata()::committed, node.host().clock());
+    this.quotas = new ClientQuotas(controller.metadata(), node.host().clock());
     this.rate =
         new ConnectionRate(
             () ->
@@ -58,7 +58,7 @@ final class ConnectionsPart implements Part {
             node.host().clock());
     this.observer =
         new Observer(
-            new Traffic(controller.metadata()::committed),
+            new Traffic(controller.metadata()),
             new RequestTimes(node.host().clock()),
             node.host().clock());
     this.server =
@@ -119,7 +119,7 @@ final class ConnectionsPart implements Part {
     for (Part part : parts) {
       part.handlers().forEach(handler -> handlers.add(gate.apply(observer.over(handler))));
     }
-    Metering metering = new Metering(quotas, controller.metadata()::committed, node.host().clock());
+    Metering metering = new Metering(quotas, controller.metadata(), node.host().clock());
     serve(listeners.clients(), handlers.stream().<ApiHandler<?>>map(metering::over).toList());
   }
 
@@ -134,7 +134,7 @@ final class ConnectionsPart implements Part {
           new ListenerLogins(
               node.host(),
               listener.settings().security(),
-              controller.metadata()::committed,
+              controller.metadata(),
               TokenSecrets.of(
                   node.config().settings().find(BrokerKeys.DELEGATION_TOKEN_SECRET_KEY))),
           apis);

@@ -69,7 +69,7 @@ final class ControllerPart implements Part {
     metadata = new ClusterMetadata(runtime::image, clock);
     metrics =
         new ClusterMetrics(
-            node.id(), runtime::image, runtime.quorum()::describe, runtime::commits, clock);
+            node.id(), metadata, runtime.quorum()::describe, runtime::commits, clock);
     sessions =
         new BrokerSessions(
             host,
@@ -96,7 +96,7 @@ final class ControllerPart implements Part {
         Authorizer.of(
             node.config().settings(),
             nodeUsers(node),
-            runtime::image,
+            metadata,
             refusal -> audit.ifPresent(trail -> trail.accept(refusal)),
             clock);
     areTopicsAutomatic = node.config().topics().autoCreate();
@@ -104,7 +104,7 @@ final class ControllerPart implements Part {
         new PageAccess(
             host,
             authorizer,
-            runtime::image,
+            metadata,
             node.config().network().web().stream()
                 .filter(listener -> listener.security().tls().isPresent())
                 .map(listener -> listener.security().names())

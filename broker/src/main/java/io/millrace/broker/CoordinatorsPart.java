@@ -57,14 +57,13 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
             host,
             StateTopics.OFFSETS,
             GroupMachine.SCHEMAS,
-            metadata::committed,
+            metadata,
             context ->
-                new GroupMachine(
-                    context, groupSettings(node.settings(), metadata), metadata::committed));
+                new GroupMachine(context, groupSettings(node.settings(), metadata), metadata));
     metrics =
         new GroupMetrics(
             groups,
-            new Backlogs(partitions::findHosted, metadata::committed, peers, host.clock()),
+            new Backlogs(partitions::findHosted, metadata, peers, host.clock()),
             host.clock());
     ProducerIds producerIds =
         new ProducerIds(

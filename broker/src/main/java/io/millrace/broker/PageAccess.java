@@ -9,12 +9,11 @@ import io.millrace.broker.login.Users;
 import io.millrace.broker.web.HttpReply;
 import io.millrace.broker.web.HttpRequest;
 import io.millrace.host.Host;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /// Decides who sees the metrics. With access rules, a user needs the right to describe the cluster.
 /// A certificate, or a name and a password, tells who the user is.
@@ -31,13 +30,13 @@ final class PageAccess {
   PageAccess(
       Host host,
       Optional<Authorizer> authorizer,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       CertificateNames names,
       Duration failureDelay) {
     this.host = host;
     this.authorizer = authorizer;
     this.names = names;
-    this.users = Users.ofCluster(image, host);
+    this.users = Users.ofCluster(metadata, host);
     this.failureDelay = failureDelay;
   }
 

@@ -96,9 +96,7 @@ final class ReplicasPart implements Part {
             node.directories(),
             node.settings(),
             new PeerRecords(host.clock(), node.id(), metadata, peers, assignments));
-    metrics =
-        new ReplicaMetrics(
-            node.id(), partitions, node.directories(), metadata::committed, host.clock());
+    metrics = new ReplicaMetrics(node.id(), partitions, node.directories(), metadata, host.clock());
     PartitionLocator locator = new PartitionLocator(partitions, metadata);
     sessions =
         new FetchSessions(

@@ -3,12 +3,12 @@ package io.millrace.broker;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.protocol.Uuid;
 import java.util.List;
-import java.util.function.Supplier;
 
 /// Images of clusters for tests.
 public final class ClusterImages {
@@ -35,8 +35,8 @@ public final class ClusterImages {
   }
 
   /// The metadata of a node that has heard of an image, and acted upon none.
-  public static ClusterMetadata committed(Supplier<ClusterImage> image) {
-    return new ClusterMetadata(image, new JdkHost((_, _) -> {}).clock());
+  public static ClusterMetadata committed(CommittedMetadata source) {
+    return new ClusterMetadata(source, new JdkHost((_, _) -> {}).clock());
   }
 
   private static ClusterImage applied(ClusterImage image, MetadataRecord record) {

@@ -2,7 +2,7 @@ package io.millrace.coordinator;
 
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.protocol.message.ErrorCode;
@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +33,7 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
   private final Host host;
   private final String topic;
   private final RecordSchemas schemas;
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final MachineFactory<M> factory;
   private final TimerQueue timers;
   private final ConcurrentSkipListMap<Integer, Shard<M>> shards = new ConcurrentSkipListMap<>();
@@ -44,12 +43,12 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
       Host host,
       String topic,
       RecordSchemas schemas,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       MachineFactory<M> factory) {
     this.host = host;
     this.topic = topic;
     this.schemas = schemas;
-    this.image = image;
+    this.metadata = metadata;
     this.factory = factory;
     this.timers = new TimerQueue(host.clock());
   }
@@ -121,8 +120,8 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
   /// Throws [CoordinatorException] with `COORDINATOR_NOT_AVAILABLE` if the topic does not exist.
   public int partitionFor(String key) throws CoordinatorException {
     int count =
-        image
-            .get()
+        metadata
+            .committed()
             .topic(topic)
             .map(found -> found.partitions().size())
             .orElseThrow(

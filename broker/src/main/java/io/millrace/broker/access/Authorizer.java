@@ -6,18 +6,18 @@ import io.millrace.broker.request.Notices;
 import io.millrace.host.Clock;
 import io.millrace.metadata.AccessRules;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Decides who may do what: by the rules in the metadata, for which `super.users` and
 /// `allow.everyone.if.no.acl.found` make exceptions.
 public final class Authorizer {
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final Set<String> superUsers;
   private final boolean isOpenWithoutRules;
   private final Notices refusals;
@@ -34,12 +34,12 @@ public final class Authorizer {
   }
 
   private Authorizer(
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       Set<String> superUsers,
       boolean isOpenWithoutRules,
       Consumer<Refusal> audit,
       Clock clock) {
-    this.image = image;
+    this.metadata = metadata;
     this.superUsers = superUsers;
     this.isOpenWithoutRules = isOpenWithoutRules;
     this.refusals = new Notices(clock);
@@ -54,7 +54,7 @@ public final class Authorizer {
   public static Optional<Authorizer> of(
       Config settings,
       Set<String> nodes,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       Consumer<Refusal> audit,
       Clock clock) {
     if (settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank()) {
@@ -67,7 +67,7 @@ public final class Authorizer {
     nodes.forEach(node -> superUsers.add(Principal.user(node).toString()));
     return Optional.of(
         new Authorizer(
-            image,
+            metadata,
             superUsers,
             settings.get(BrokerKeys.ALLOW_EVERYONE_IF_NO_ACL_FOUND),
             audit,
@@ -119,7 +119,7 @@ public final class Authorizer {
 
   @SuppressWarnings("ReferenceEquality") // to compare the rules would take longer than a question
   private RuleIndex index() {
-    AccessRules now = image.get().accessRules();
+    AccessRules now = metadata.committed().accessRules();
     Arranged known = arranged;
     if (known.rules() != now) {
       known = new Arranged(now);

@@ -8,7 +8,7 @@ import io.millrace.host.Host;
 import io.millrace.host.Mailbox;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.RecordData;
@@ -30,7 +30,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jose4j.json.JsonUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,8 +78,8 @@ public final class AuditTrail implements Consumer<Refusal> {
   }
 
   /// Begins to write.
-  public void start(TopicRequests topics, Supplier<ClusterImage> image, PeerConnections peers) {
-    task = host.tasks().start("audit trail", () -> run(topics, image, peers));
+  public void start(TopicRequests topics, CommittedMetadata metadata, PeerConnections peers) {
+    task = host.tasks().start("audit trail", () -> run(topics, metadata, peers));
   }
 
   /// Writes what waits, if that is possible at once.
@@ -92,7 +91,7 @@ public final class AuditTrail implements Consumer<Refusal> {
     }
   }
 
-  private void run(TopicRequests topics, Supplier<ClusterImage> image, PeerConnections peers)
+  private void run(TopicRequests topics, CommittedMetadata metadata, PeerConnections peers)
       throws InterruptedException {
     while (queue.awaitItem()) {
       stopping.await(PAUSE); // others share the batch
@@ -101,7 +100,7 @@ public final class AuditTrail implements Consumer<Refusal> {
       for (int from = 0; from < all.size(); ) {
         List<Refusal> some = firstBatch(all.subList(from, all.size()));
         from += some.size();
-        while (!write(some, topics, image, peers) && !stopping.await(PAUSE)) {
+        while (!write(some, topics, metadata, peers) && !stopping.await(PAUSE)) {
           // Others wait meanwhile, or are lost.
         }
       }
@@ -125,11 +124,11 @@ public final class AuditTrail implements Consumer<Refusal> {
   private boolean write(
       List<Refusal> refusals,
       TopicRequests topics,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       PeerConnections peers)
       throws InterruptedException {
     try {
-      if (image.get().topic(topic).isEmpty()) {
+      if (metadata.committed().topic(topic).isEmpty()) {
         var _ =
             topics.create(
                 List.of(
@@ -139,7 +138,7 @@ public final class AuditTrail implements Consumer<Refusal> {
                         .replicationFactor((short) -1)
                         .build()));
       }
-      Topic known = image.get().topic(topic).orElse(null);
+      Topic known = metadata.committed().topic(topic).orElse(null);
       if (known == null) {
         throw new IOException("there is no such topic, and it cannot be created");
       }

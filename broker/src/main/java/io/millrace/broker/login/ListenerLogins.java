@@ -5,7 +5,7 @@ import io.millrace.broker.config.LoginSettings;
 import io.millrace.host.Clock;
 import io.millrace.host.Entropy;
 import io.millrace.host.Host;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.security.sasl.PlainServer;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.sasl.ScramServer;
@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /// How the clients of a listener say who they are.
 public final class ListenerLogins {
@@ -26,12 +25,12 @@ public final class ListenerLogins {
   private final byte[] secret;
   private final Optional<Tokens> tokens;
 
-  /// @param image the metadata, with the users of the cluster
+  /// @param metadata has the users of the cluster
   /// @param secrets of delegation tokens, if there are any
   public ListenerLogins(
       Host host,
       ListenerSecurity security,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       Optional<TokenSecrets> secrets) {
     this.security = security;
     this.clock = host.clock();
@@ -45,7 +44,7 @@ public final class ListenerLogins {
     this.users =
         new Users(
             security.logins().map(LoginSettings::users).orElse(Collections.emptySortedMap()),
-            image,
+            metadata,
             random(entropy),
             secrets,
             host.clock());

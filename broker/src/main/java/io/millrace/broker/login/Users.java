@@ -2,7 +2,7 @@ package io.millrace.broker.login;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Host;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.sasl.ScramAccount;
@@ -13,13 +13,12 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The users of a listener: those in its settings, and those of the cluster.
 public final class Users {
   private final Map<String, String> passwords;
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final byte[] salt;
   private final Optional<TokenSecrets> tokens;
   private final Clock clock;
@@ -33,21 +32,21 @@ public final class Users {
   /// @param tokens the secrets of delegation tokens, if there are any
   Users(
       Map<String, String> passwords,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       byte[] salt,
       Optional<TokenSecrets> tokens,
       Clock clock) {
     this.passwords = passwords;
-    this.image = image;
+    this.metadata = metadata;
     this.salt = salt;
     this.tokens = tokens;
     this.clock = clock;
   }
 
   /// The users of the cluster alone.
-  public static Users ofCluster(Supplier<ClusterImage> image, Host host) {
+  public static Users ofCluster(CommittedMetadata metadata, Host host) {
     return new Users(
-        Map.of(), image, ListenerLogins.random(host.entropy()), Optional.empty(), host.clock());
+        Map.of(), metadata, ListenerLogins.random(host.entropy()), Optional.empty(), host.clock());
   }
 
   /// What a client can log in to: as a user, or with a delegation token.
@@ -59,8 +58,8 @@ public final class Users {
 
   /// The secret of the token is the password of its owner for a while.
   private Optional<ScramAccount> token(Scram scram, String id, TokenSecrets secrets) {
-    return image
-        .get()
+    return metadata
+        .committed()
         .tokens()
         .find(id)
         .filter(token -> token.expirationTimestamp() >= clock.wallMs())
@@ -90,7 +89,7 @@ public final class Users {
                       salt,
                       Scram.MIN_ITERATIONS)));
     }
-    return image.get().passwords().find(user, scram.id()).map(Users::credential);
+    return metadata.committed().passwords().find(user, scram.id()).map(Users::credential);
   }
 
   private static ScramCredential credential(UserScramCredentialRecord record) {

@@ -4,23 +4,23 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /// The cluster's metadata in two views.
 ///
 /// The *committed* image is the newest that this node has received. It answers questions about the
-/// cluster, such as who leads a partition. The image *in force* is the newest that all parts of
+/// cluster, such as the leader of a partition. The image *in force* is the newest that all parts of
 /// this node have acted upon, for example by opening the logs of new partitions. It lags behind
 /// while much changes at once.
 ///
 /// Safe for use by several tasks.
-public final class ClusterMetadata implements ImageListener {
-  private final Supplier<ClusterImage> committed;
+public final class ClusterMetadata implements CommittedMetadata, ImageListener {
+  private final CommittedMetadata source;
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -28,14 +28,14 @@ public final class ClusterMetadata implements ImageListener {
   @GuardedBy("lock")
   private ClusterImage inForce = ClusterImage.EMPTY;
 
-  public ClusterMetadata(Supplier<ClusterImage> committed, Clock clock) {
-    this.committed = committed;
+  public ClusterMetadata(CommittedMetadata source, Clock clock) {
+    this.source = source;
     this.clock = clock;
   }
 
-  /// The newest image that this node has received.
+  @Override
   public ClusterImage committed() {
-    return committed.get();
+    return source.committed();
   }
 
   /// The newest image that all parts of this node have acted upon.

@@ -87,7 +87,7 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
     this.clusterId = clusterId;
     this.metadata = metadata;
     this.quorum = quorum;
-    this.shared = new SharedSnapshot(host, metadata::committed);
+    this.shared = new SharedSnapshot(host, metadata);
   }
 
   @Override

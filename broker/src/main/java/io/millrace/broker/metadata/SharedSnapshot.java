@@ -3,11 +3,11 @@ package io.millrace.broker.metadata;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.log.MetadataLog.Snapshot;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The snapshot that followers receive in parts. There is one at a time, for all who need one:
@@ -17,7 +17,7 @@ final class SharedSnapshot {
   private static final Duration KEPT = Duration.ofSeconds(30);
 
   private final Host host;
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
 
   /// Held while a snapshot is made. Whoever comes meanwhile waits, and gets the same.
   private final ReentrantLock making = new ReentrantLock();
@@ -28,9 +28,9 @@ final class SharedSnapshot {
   /// A snapshot with a number that tells it from all others, also from those of other nodes.
   record Made(long id, Snapshot snapshot) {}
 
-  SharedSnapshot(Host host, Supplier<ClusterImage> image) {
+  SharedSnapshot(Host host, CommittedMetadata metadata) {
     this.host = host;
-    this.image = image;
+    this.metadata = metadata;
   }
 
   /// The snapshot to send from.
@@ -42,7 +42,7 @@ final class SharedSnapshot {
     try {
       Made current = made;
       if (current == null || !isFollowed.test(current.snapshot().offset())) {
-        ClusterImage now = image.get();
+        ClusterImage now = metadata.committed();
         current =
             new Made(
                 host.entropy().nextLong() | 1, // not 0

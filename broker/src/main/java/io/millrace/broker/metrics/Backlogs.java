@@ -3,7 +3,7 @@ package io.millrace.broker.metrics;
 import io.millrace.broker.peer.PeerConnections;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Partition;
 import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.TopicPartition;
@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +44,7 @@ public final class Backlogs {
   private static final short VERSION = 0;
 
   private final Function<PartitionKey, Optional<HostedPartition>> replicas;
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final PeerConnections peers;
   private final Clock clock;
   private final Map<Integer, Deadline> silent = new ConcurrentHashMap<>();
@@ -53,11 +52,11 @@ public final class Backlogs {
   /// @param replicas finds those on this broker
   public Backlogs(
       Function<PartitionKey, Optional<HostedPartition>> replicas,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       PeerConnections peers,
       Clock clock) {
     this.replicas = replicas;
-    this.image = image;
+    this.metadata = metadata;
     this.peers = peers;
     this.clock = clock;
   }
@@ -76,8 +75,8 @@ public final class Backlogs {
       if (here.isPresent()) {
         found.put(position, Backlog.of(here.get(), position.offset()));
       } else {
-        image
-            .get()
+        metadata
+            .committed()
             .partition(name)
             .filter(Partition::hasLeader)
             .ifPresent(

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.Partition;
@@ -24,7 +25,7 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
   private static final int STARTING = 1;
 
   private final int nodeId;
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final Supplier<Quorum.Description> quorum;
   private final Supplier<CommitTimes> commits;
   private final Clock clock;
@@ -39,14 +40,14 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
   /// @param commits those that this node has led
   public ClusterMetrics(
       int nodeId,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       Supplier<Quorum.Description> quorum,
       Supplier<CommitTimes> commits,
       Clock clock) {
     this.commits = commits;
     this.clock = clock;
     this.nodeId = nodeId;
-    this.image = image;
+    this.metadata = metadata;
     this.quorum = quorum;
   }
 
@@ -75,7 +76,7 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
 
   @Override
   public void writeTo(Exposition page) throws IOException {
-    ClusterImage now = image.get();
+    ClusterImage now = metadata.committed();
     Quorum.Description description = quorum.get();
     boolean isActive = description.leaderId() == nodeId;
     String controller = "kafka_controller_kafkacontroller_";

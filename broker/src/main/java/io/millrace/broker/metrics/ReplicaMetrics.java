@@ -1,7 +1,7 @@
 package io.millrace.broker.metrics;
 
 import io.millrace.host.Clock;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.Partition;
@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /// The replicas on this broker. What is known of a partition as a whole is written by its leader
@@ -28,7 +27,7 @@ public final class ReplicaMetrics implements MetricSource, ImageListener {
   private final int brokerId;
   private final Partitions partitions;
   private final LogDirectories directories;
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final Clock clock;
   private final AtomicLong shrinks = new AtomicLong();
   private final AtomicLong expands = new AtomicLong();
@@ -37,9 +36,9 @@ public final class ReplicaMetrics implements MetricSource, ImageListener {
       int brokerId,
       Partitions partitions,
       LogDirectories directories,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       Clock clock) {
-    this.image = image;
+    this.metadata = metadata;
     this.brokerId = brokerId;
     this.partitions = partitions;
     this.directories = directories;
@@ -159,7 +158,9 @@ public final class ReplicaMetrics implements MetricSource, ImageListener {
     for (Led each : led) {
       String name = each.partition.name().topic();
       Topic topic =
-          each.partition.name().partition() == 0 ? image.get().topic(name).orElse(null) : null;
+          each.partition.name().partition() == 0
+              ? metadata.committed().topic(name).orElse(null)
+              : null;
       if (topic != null) {
         page.sample(Labels.of("topic", name), topic.partitionCount());
       }

@@ -1,6 +1,7 @@
 package io.millrace.broker.metrics;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
@@ -9,22 +10,21 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// Counts what clients write and read, for each topic and altogether: Kafka's `BrokerTopicMetrics`.
 /// What brokers replicate is not part of it.
 public final class Traffic implements MetricSource {
   private static final String PREFIX = "kafka_server_brokertopicmetrics_";
 
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final Counts all = new Counts();
   private final ConcurrentHashMap<String, Counts> byName = new ConcurrentHashMap<>();
 
   /// The same counts by the ids of the topics, as newer requests name them.
   private final ConcurrentHashMap<Uuid, Counts> byId = new ConcurrentHashMap<>();
 
-  public Traffic(Supplier<ClusterImage> image) {
-    this.image = image;
+  public Traffic(CommittedMetadata metadata) {
+    this.metadata = metadata;
   }
 
   /// The counts of one topic, or of all.
@@ -71,14 +71,14 @@ public final class Traffic implements MetricSource {
     if (known != null) {
       return known;
     }
-    return image.get().topic(name).isPresent()
+    return metadata.committed().topic(name).isPresent()
         ? byName.computeIfAbsent(name, _ -> new Counts())
         : new Counts();
   }
 
   private Counts byIdOf(Uuid id) {
-    return image
-        .get()
+    return metadata
+        .committed()
         .topic(id)
         .map(Topic::name)
         .map(name -> byId.computeIfAbsent(id, _ -> of(name, id)))
@@ -87,7 +87,7 @@ public final class Traffic implements MetricSource {
 
   @Override
   public void writeTo(Exposition page) throws IOException {
-    ClusterImage now = image.get();
+    ClusterImage now = metadata.committed();
     byName.keySet().removeIf(name -> now.topic(name).isEmpty());
     byId.keySet().removeIf(id -> now.topic(id).isEmpty());
     Map<String, Counts> topics = new TreeMap<>(byName);

@@ -5,23 +5,22 @@ import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.metadata.Broker;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import java.io.IOException;
 import java.net.UnknownHostException;
-import java.util.function.Supplier;
 
 /// [PeerConnections] to the addresses that are in the cluster's metadata.
 public final class BrokerPeers implements PeerConnections {
   private final ConnectionPool pool;
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final String listener;
 
   /// @param listener the name of the listener that brokers use among themselves
-  public BrokerPeers(ConnectionPool pool, Supplier<ClusterImage> image, String listener) {
+  public BrokerPeers(ConnectionPool pool, CommittedMetadata metadata, String listener) {
     this.pool = pool;
-    this.image = image;
+    this.metadata = metadata;
     this.listener = listener;
   }
 
@@ -39,8 +38,8 @@ public final class BrokerPeers implements PeerConnections {
 
   private Net.Endpoint address(int brokerId) throws UnknownHostException {
     Broker.Endpoint found =
-        image
-            .get()
+        metadata
+            .committed()
             .broker(brokerId)
             .flatMap(broker -> broker.endpoint(listener))
             .orElseThrow(

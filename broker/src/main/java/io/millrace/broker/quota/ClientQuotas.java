@@ -2,7 +2,7 @@ package io.millrace.broker.quota;
 
 import io.millrace.broker.login.Principal;
 import io.millrace.host.Clock;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.QuotaOwner;
 import io.millrace.metadata.Quotas;
 import java.time.Duration;
@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the quota of a client and measures what it takes.
@@ -27,7 +26,7 @@ public final class ClientQuotas {
   /// Whoever makes up client ids must not fill the memory.
   private static final int MAX_METERS = 20_000;
 
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final Clock clock;
   private final Map<Subject, Meter> meters = new ConcurrentHashMap<>();
 
@@ -40,14 +39,14 @@ public final class ClientQuotas {
       Optional<String> ip,
       double perSecond) {}
 
-  public ClientQuotas(Supplier<ClusterImage> image, Clock clock) {
-    this.image = image;
+  public ClientQuotas(CommittedMetadata metadata, Clock clock) {
+    this.metadata = metadata;
     this.clock = clock;
   }
 
   /// Whether nobody has a quota.
   public boolean areNone() {
-    return image.get().quotas().byOwner().isEmpty();
+    return metadata.committed().quotas().byOwner().isEmpty();
   }
 
   /// Notes that a client takes something. Returns for how long it has to wait then.
@@ -66,7 +65,7 @@ public final class ClientQuotas {
 
   /// The same for a new connection from an address.
   public Duration chargeConnection(String ip) {
-    Quotas quotas = image.get().quotas();
+    Quotas quotas = metadata.committed().quotas();
     if (quotas.byOwner().isEmpty()) {
       return Duration.ZERO;
     }
@@ -110,7 +109,7 @@ public final class ClientQuotas {
   }
 
   private Optional<Subject> find(QuotaKey key, Principal principal, String clientId) {
-    Quotas quotas = image.get().quotas();
+    Quotas quotas = metadata.committed().quotas();
     if (quotas.byOwner().isEmpty() || principal.isNode()) {
       return Optional.empty();
     }

@@ -5,7 +5,7 @@ import io.millrace.broker.request.HandlerDecorator;
 import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
@@ -18,13 +18,12 @@ import io.millrace.protocol.message.DeleteTopicsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Limits how fast clients create and delete partitions (KIP-599). A request that comes too early
 /// is refused, if its version has an error for that; Kafka's clients send it again by themselves.
 record MutationLimit<Q extends ApiMessage>(
-    ApiHandler<Q> handler, ClientQuotas quotas, Supplier<ClusterImage> image)
+    ApiHandler<Q> handler, ClientQuotas quotas, CommittedMetadata metadata)
     implements HandlerDecorator<Q> {
   private static final ErrorCode ERROR = ErrorCode.THROTTLING_QUOTA_EXCEEDED;
 
@@ -74,8 +73,8 @@ record MutationLimit<Q extends ApiMessage>(
                   .mapToInt(
                       topic ->
                           topic.name() == null
-                              ? image
-                                  .get()
+                              ? metadata
+                                  .committed()
                                   .topic(topic.topicId())
                                   .map(Topic::partitionCount)
                                   .orElse(0)
@@ -86,7 +85,7 @@ record MutationLimit<Q extends ApiMessage>(
   }
 
   private int count(String topic) {
-    return image.get().topic(topic).map(Topic::partitionCount).orElse(0);
+    return metadata.committed().topic(topic).map(Topic::partitionCount).orElse(0);
   }
 
   private static ApiMessage refusal(ApiMessage request, int waitMs) {

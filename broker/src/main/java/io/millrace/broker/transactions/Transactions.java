@@ -56,7 +56,7 @@ public final class Transactions {
             host,
             StateTopics.TRANSACTIONS,
             TransactionMachine.SCHEMAS,
-            metadata::committed,
+            metadata,
             context ->
                 new TransactionMachine(
                     context,

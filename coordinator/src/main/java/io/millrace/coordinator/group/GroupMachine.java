@@ -42,12 +42,12 @@ import io.millrace.coordinator.group.record.StreamsGroupTargetAssignmentMemberKe
 import io.millrace.coordinator.group.record.StreamsGroupTargetAssignmentMetadataKey;
 import io.millrace.coordinator.group.record.StreamsGroupTopologyKey;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageReader;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 
 /// The groups of one partition of `__consumer_offsets`, and their offsets.
 ///
@@ -77,17 +77,17 @@ public final class GroupMachine implements Machine {
   final GroupSettings settings;
   final MachineFactory.Context<GroupMachine> context;
 
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final List<GroupPart<?>> parts;
   private ClusterImage announced = ClusterImage.EMPTY;
 
   public GroupMachine(
       MachineFactory.Context<GroupMachine> context,
       GroupSettings settings,
-      Supplier<ClusterImage> image) {
+      CommittedMetadata metadata) {
     this.context = context;
     this.settings = settings;
-    this.image = image;
+    this.metadata = metadata;
     this.offsets = new Offsets(contextFor(machine -> machine.offsets));
     this.classic = new ClassicGroups(contextFor(machine -> machine.classic), offsets::has);
     GroupContext<ConsumerTimeout> forConsumers = contextFor(machine -> machine.consumers);
@@ -138,7 +138,7 @@ public final class GroupMachine implements Machine {
   /// The newer one of two images: the last one that was announced, and the current one. Either can
   /// be ahead. A hash of older topics must not pass for the hash of the topics that were announced.
   private ClusterImage newestImage() {
-    ClusterImage published = image.get();
+    ClusterImage published = metadata.committed();
     return published.offset() >= announced.offset() ? published : announced;
   }
 

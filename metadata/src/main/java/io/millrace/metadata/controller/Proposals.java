@@ -6,6 +6,7 @@ import io.millrace.host.Host;
 import io.millrace.metadata.ClientRecords;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.PendingCommands.Pending;
 import io.millrace.metadata.log.MetadataLog;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides commands while this node leads, and keeps them until they are answered.
@@ -33,7 +33,7 @@ final class Proposals {
   private final Host host;
   private final Config started;
   private final MetadataLog log;
-  private final Supplier<ClusterImage> committed;
+  private final CommittedMetadata metadata;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition queued = lock.newCondition();
@@ -53,12 +53,11 @@ final class Proposals {
   private @Nullable CommandFailedException stopped;
 
   /// @param started the settings that this node was started with
-  /// @param committed the committed image
-  Proposals(Host host, Config started, MetadataLog log, Supplier<ClusterImage> committed) {
+  Proposals(Host host, Config started, MetadataLog log, CommittedMetadata metadata) {
     this.host = host;
     this.started = started;
     this.log = log;
-    this.committed = committed;
+    this.metadata = metadata;
   }
 
   /// Begins to take commands.
@@ -66,7 +65,7 @@ final class Proposals {
     lock.lock();
     try {
       leaderEpoch = epoch;
-      speculative = committed.get();
+      speculative = metadata.committed();
     } finally {
       lock.unlock();
     }
@@ -226,14 +225,14 @@ final class Proposals {
   private void refuse(Pending pending, String why) {
     commands.complete(pending, new CommandFailedException(ErrorCode.POLICY_VIOLATION, why));
     commands.failQueued(notController());
-    speculative = commands.withAppended(committed.get(), leaderEpoch);
+    speculative = commands.withAppended(metadata.committed(), leaderEpoch);
   }
 
   /// The offset of the last record that was appended.
   long lastAppended() {
     lock.lock();
     try {
-      return commands.lastAppended(committed.get().offset());
+      return commands.lastAppended(metadata.committed().offset());
     } finally {
       lock.unlock();
     }
@@ -250,7 +249,7 @@ final class Proposals {
         return;
       }
       commands.noteAppended(group, offset);
-      commands.complete(committed.get().offset());
+      commands.complete(metadata.committed().offset());
     } finally {
       lock.unlock();
     }
@@ -260,7 +259,7 @@ final class Proposals {
   void noteCommitted() {
     lock.lock();
     try {
-      commands.complete(committed.get().offset());
+      commands.complete(metadata.committed().offset());
     } finally {
       lock.unlock();
     }
@@ -285,7 +284,7 @@ final class Proposals {
   private void failAll(List<Pending> group, CommandFailedException failure) {
     group.forEach(pending -> commands.complete(pending, failure));
     commands.failAll(failure);
-    speculative = committed.get();
+    speculative = metadata.committed();
   }
 
   /// Takes no commands ever again, and fails those that wait.

@@ -4,18 +4,17 @@ import io.millrace.coordinator.Answers;
 import io.millrace.coordinator.BatchLimit;
 import io.millrace.coordinator.Computations;
 import io.millrace.metadata.ClusterImage;
-import java.util.function.Supplier;
+import io.millrace.metadata.CommittedMetadata;
 
 /// What a [GroupPart] works with.
 ///
-/// @param metadata the newest image of the cluster that this node has
 /// @param groups of all kinds
 /// @param computations whose results come back through [GroupPart#onTimeout]
 /// @param limit of the records of one decision
 /// @param <T> the timeouts of the part
 public record GroupContext<T>(
     GroupSettings settings,
-    Supplier<ClusterImage> metadata,
+    CommittedMetadata metadata,
     Groups groups,
     Timeouts<T> timeouts,
     Answers answers,
@@ -29,7 +28,7 @@ public record GroupContext<T>(
   private static final int STEP_BYTES = 256 * 1024;
 
   public ClusterImage image() {
-    return metadata.get();
+    return metadata.committed();
   }
 
   /// How many bytes the keys and values of one decision may take.

@@ -1,0 +1,9 @@
+package io.millrace.metadata;
+
+/// The committed view of the cluster's metadata. It may be ahead of the view in force on a broker:
+/// for example, the log of a new partition may not be open yet.
+@FunctionalInterface
+public interface CommittedMetadata {
+  /// The newest committed image that this node has received.
+  ClusterImage committed();
+}
