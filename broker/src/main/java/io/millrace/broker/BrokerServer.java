@@ -4,6 +4,8 @@ import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.PushSettings;
+import io.millrace.broker.listeners.Listeners;
+import io.millrace.broker.listeners.SecureNet;
 import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.membership.BrokerRegistration;
 import io.millrace.broker.membership.DataDirectories;
@@ -12,6 +14,7 @@ import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataLogFactory;
 import io.millrace.broker.metadata.QuorumLogs;
 import io.millrace.broker.metrics.MetricSource;
+import io.millrace.broker.pages.NodePages;
 import io.millrace.broker.peer.BrokerPeers;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
@@ -188,7 +191,9 @@ public final class BrokerServer {
       part.start();
     }
     connections.serveClients(parts, gate);
-    pages.begin(parts, controller.pageAccess(), this::obstacle);
+    List<MetricSource> metrics = new ArrayList<>();
+    parts.forEach(part -> metrics.addAll(part.metrics()));
+    pages.begin(metrics, controller.pageAccess(), this::obstacle);
     closings.push(pages::end);
     config.push().ifPresent(this::push);
   }

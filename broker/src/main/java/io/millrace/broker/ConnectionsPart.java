@@ -2,6 +2,7 @@ package io.millrace.broker;
 
 import io.millrace.broker.api.ApiVersionsHandler;
 import io.millrace.broker.api.LoginHandlers;
+import io.millrace.broker.listeners.Listeners;
 import io.millrace.broker.login.ListenerLogins;
 import io.millrace.broker.login.TokenSecrets;
 import io.millrace.broker.metrics.Exposition;

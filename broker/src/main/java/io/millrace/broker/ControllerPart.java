@@ -20,6 +20,7 @@ import io.millrace.broker.metadata.MetadataLogFactory;
 import io.millrace.broker.metadata.QuorumDescriber;
 import io.millrace.broker.metrics.ClusterMetrics;
 import io.millrace.broker.metrics.MetricSource;
+import io.millrace.broker.pages.PageAccess;
 import io.millrace.broker.peer.ControllerChannel;
 import io.millrace.broker.peer.QuorumChannel;
 import io.millrace.broker.request.ApiHandler;

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.listeners;
 
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
@@ -13,19 +13,19 @@ import java.util.stream.Stream;
 
 /// The sockets that a node listens on. All are bound at the start, so that the node can register
 /// with its addresses. Connections wait until they are served.
-final class Listeners implements Closeable {
+public final class Listeners implements Closeable {
   private final List<Bound> clients = new ArrayList<>();
   private final List<Bound> controllers = new ArrayList<>();
 
   /// A listener with its socket.
-  record Bound(Listener settings, Net.Listener socket, Optional<Tls> tls) {
-    String name() {
+  public record Bound(Listener settings, Net.Listener socket, Optional<Tls> tls) {
+    public String name() {
       return settings.name();
     }
   }
 
   /// Throws `IOException` with one line for people if an address cannot be used.
-  Listeners(SecureNet net, BrokerConfig config) throws IOException {
+  public Listeners(SecureNet net, BrokerConfig config) throws IOException {
     try {
       if (config.node().isBroker()) {
         for (Listener listener : config.network().listeners()) {
@@ -51,22 +51,22 @@ final class Listeners implements Closeable {
   }
 
   /// The listeners for clients and other brokers.
-  List<Bound> clients() {
+  public List<Bound> clients() {
     return clients;
   }
 
   /// The listener of the controller, if this node has one for other nodes.
-  List<Bound> controllers() {
+  public List<Bound> controllers() {
     return controllers;
   }
 
   /// All listeners.
-  List<Bound> all() {
+  public List<Bound> all() {
     return Stream.concat(clients.stream(), controllers.stream()).toList();
   }
 
   /// The addresses for clients, one per listener.
-  List<Net.Endpoint> endpoints() {
+  public List<Net.Endpoint> endpoints() {
     return clients.stream()
         .map(each -> each.settings().advertisedAt(each.socket().endpoint().port()))
         .toList();

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.listeners;
 
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.LoginSettings;
@@ -17,20 +17,20 @@ import org.slf4j.LoggerFactory;
 
 /// The network of a node, protected as its listeners ask for. Listeners and connections with the
 /// same settings share their keys. Used by the task that starts the node.
-final class SecureNet {
+public final class SecureNet {
   private static final Logger LOG = LoggerFactory.getLogger(SecureNet.class);
 
   private final Host host;
   private final Map<TlsSettings, Tls> known = new HashMap<>();
 
-  SecureNet(Host host) {
+  public SecureNet(Host host) {
     this.host = host;
   }
 
   /// The plain network, or TLS over it.
   ///
   /// @param what stands before complaints about keys and certificates
-  Net of(ListenerSecurity security, String what) throws IOException {
+  public Net of(ListenerSecurity security, String what) throws IOException {
     return tls(security, what).map(encrypted -> encrypted.over(host.net())).orElse(host.net());
   }
 
@@ -55,7 +55,8 @@ final class SecureNet {
   /// Connections to other nodes, which log this one in.
   ///
   /// @param security of the listener where the others are reached
-  ConnectionPool pool(ListenerSecurity security, int nodeId, int maxBytes) throws IOException {
+  public ConnectionPool pool(ListenerSecurity security, int nodeId, int maxBytes)
+      throws IOException {
     return new ConnectionPool(
         host.with(of(security, "connections to other nodes")),
         "node-" + nodeId,

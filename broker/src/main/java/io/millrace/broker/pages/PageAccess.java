@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.pages;
 
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
@@ -15,9 +15,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 
-/// Decides who sees the metrics. With access rules, a user needs the right to describe the cluster.
-/// A certificate, or a name and a password, tells who the user is.
-final class PageAccess {
+/// Guards the page of metrics. With access rules, a user needs the right to describe the cluster. A
+/// certificate, or a name and a password, identifies the user.
+public final class PageAccess {
   private static final String SCHEME = "basic ";
 
   private final Host host;
@@ -26,8 +26,8 @@ final class PageAccess {
   private final Users users;
   private final Duration failureDelay;
 
-  /// @param failureDelay how long somebody waits to hear that a password is wrong
-  PageAccess(
+  /// @param failureDelay how long a client waits to hear that a password is wrong
+  public PageAccess(
       Host host,
       Optional<Authorizer> authorizer,
       CommittedMetadata metadata,

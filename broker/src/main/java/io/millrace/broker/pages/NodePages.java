@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.pages;
 
 import io.millrace.broker.metrics.Exposition;
 import io.millrace.broker.metrics.GrafanaNames;
@@ -8,7 +8,6 @@ import io.millrace.broker.web.HttpReply;
 import io.millrace.broker.web.HttpRequest;
 import io.millrace.broker.web.Pages;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +15,7 @@ import java.util.function.Supplier;
 
 /// The pages of a node: its metrics and its health. They are there before the node serves clients,
 /// since it may have much data to recover.
-final class NodePages implements Pages, MetricSource {
+public final class NodePages implements Pages, MetricSource {
   private static final String INDEX =
       """
       /metrics   metrics for Prometheus
@@ -29,7 +28,7 @@ final class NodePages implements Pages, MetricSource {
   private final MetricSource process;
   private final boolean hasGrafanaNames;
 
-  /// What the node has to show while its parts run.
+  /// Present while the parts of the node run.
   private volatile Optional<Serving> serving = Optional.empty();
 
   /// @param obstacle why the node does not serve, if it does not
@@ -38,25 +37,24 @@ final class NodePages implements Pages, MetricSource {
 
   /// @param process the metrics of the process
   /// @param hasGrafanaNames whether some metrics are written under a second name
-  NodePages(MetricSource process, boolean hasGrafanaNames) {
+  public NodePages(MetricSource process, boolean hasGrafanaNames) {
     this.process = process;
     this.hasGrafanaNames = hasGrafanaNames;
   }
 
-  /// The parts have started.
-  void begin(List<Part> parts, PageAccess access, Supplier<Optional<String>> obstacle) {
-    List<MetricSource> metrics = new ArrayList<>();
-    parts.forEach(part -> metrics.addAll(part.metrics()));
+  /// Shows the metrics and the health of the parts, which have started.
+  public void begin(
+      List<MetricSource> metrics, PageAccess access, Supplier<Optional<String>> obstacle) {
     serving = Optional.of(new Serving(metrics, access, obstacle));
   }
 
   /// The parts are about to close.
-  void end() {
+  public void end() {
     serving = Optional.empty();
   }
 
   /// These pages, and `others` for the rest.
-  Pages and(Pages others) {
+  public Pages and(Pages others) {
     return (request, reply) ->
         (PATHS.contains(request.path()) ? this : others).answer(request, reply);
   }
