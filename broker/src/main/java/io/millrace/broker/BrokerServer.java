@@ -179,7 +179,7 @@ public final class BrokerServer {
       parts.add(new TelemetryPart(node, controller));
       controller
           .audit()
-          .ifPresent(trail -> parts.add(new AuditPart(node, controller, replicas, peers, trail)));
+          .ifPresent(queue -> parts.add(new AuditPart(node, controller, replicas, peers, queue)));
       broker = Optional.of(self);
     }
     parts.add(connections);
@@ -258,9 +258,7 @@ public final class BrokerServer {
 
   private BrokerPeers connectToBrokers(ClusterMetadata metadata) throws IOException {
     return new BrokerPeers(
-        connect(config.network().nodes().brokers()),
-        metadata,
-        config.network().interBroker());
+        connect(config.network().nodes().brokers()), metadata, config.network().interBroker());
   }
 
   private BrokerLifecycle lifecycle(Node node, ControllerPart controller) {

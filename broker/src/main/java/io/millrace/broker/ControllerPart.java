@@ -5,7 +5,7 @@ import io.millrace.broker.api.ConfigDescriber;
 import io.millrace.broker.api.ControllerHandlers;
 import io.millrace.broker.api.FollowMetadataHandler;
 import io.millrace.broker.api.QuorumMessageHandler;
-import io.millrace.broker.audit.AuditTrail;
+import io.millrace.broker.audit.AuditQueue;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.NetworkConfig;
 import io.millrace.broker.guard.Guards;
@@ -56,7 +56,7 @@ final class ControllerPart implements Part {
   private final ControllerHandlers decisions;
   private final List<ApiHandler<?>> handlers;
   private final ControllerChannel channel;
-  private final Optional<AuditTrail> audit;
+  private final Optional<AuditQueue> audit;
   private final Optional<Authorizer> authorizer;
   private final boolean areTopicsAutomatic;
   private final PageAccess access;
@@ -92,13 +92,13 @@ final class ControllerPart implements Part {
             .settings()
             .find(BrokerKeys.ACCESS_AUDIT_TOPIC)
             .filter(topic -> !topic.isBlank())
-            .map(topic -> new AuditTrail(host, topic.strip()));
+            .map(topic -> new AuditQueue(topic.strip()));
     authorizer =
         Authorizer.of(
             node.config().settings(),
             nodeUsers(node),
             metadata,
-            refusal -> audit.ifPresent(trail -> trail.accept(refusal)),
+            refusal -> audit.ifPresent(queue -> queue.offer(refusal)),
             clock);
     areTopicsAutomatic = node.config().topics().autoCreate();
     access =
@@ -200,8 +200,8 @@ final class ControllerPart implements Part {
     metrics.onImage(delta);
   }
 
-  /// Where refusals are written to, if they are.
-  Optional<AuditTrail> audit() {
+  /// The refusals for the audit topic, if there is one.
+  Optional<AuditQueue> audit() {
     return audit;
   }
 

@@ -5,7 +5,6 @@ import io.millrace.broker.peer.ControllerUnavailableException;
 import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.topics.TopicRequests;
 import io.millrace.host.Host;
-import io.millrace.host.Mailbox;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.CommittedMetadata;
@@ -28,25 +27,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.jose4j.json.JsonUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes what was refused to a topic (`access.audit.topic`): as JSON, with the user as the key.
-/// Requests do not wait for the write. While the topic cannot be written to, the first refusals are
-/// kept in memory, and later ones are lost.
-public final class AuditTrail implements Consumer<Refusal> {
+/// Writes refusals to a topic (`access.audit.topic`): as JSON, with the user as the key. Requests
+/// do not wait for the write. While the topic cannot be written to, the first refusals are kept in
+/// memory, and later ones are lost.
+public final class AuditTrail {
   private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
-  private static final int MOST_WAITING = 10_000;
 
   /// How much text a batch may have. Encoded it may take six times as much, and has to be below
   /// `max.message.bytes`: one that is too large would be refused for ever.
   private static final int MOST_TEXT = 150_000;
 
-  /// What a refusal has besides its names, and then some.
+  /// An upper bound for the text of a refusal without its names.
   private static final int OTHER_TEXT = 200;
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -57,32 +53,34 @@ public final class AuditTrail implements Consumer<Refusal> {
 
   private final Host host;
   private final String topic;
-  private final Mailbox<Refusal> queue = new Mailbox<>();
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final AuditQueue queue;
+  private final TopicRequests topics;
+  private final CommittedMetadata metadata;
+  private final PeerConnections peers;
   private final StopSignal stopping;
   private Tasks.@Nullable Task task;
 
-  public AuditTrail(Host host, String topic) {
+  public AuditTrail(
+      Host host,
+      AuditQueue queue,
+      TopicRequests topics,
+      CommittedMetadata metadata,
+      PeerConnections peers) {
     this.host = host;
-    this.topic = topic;
+    this.topic = queue.topic();
+    this.queue = queue;
+    this.topics = topics;
+    this.metadata = metadata;
+    this.peers = peers;
     this.stopping = new StopSignal(host.clock());
   }
 
-  @Override
-  public void accept(Refusal refusal) {
-    if (waiting.incrementAndGet() <= MOST_WAITING) {
-      queue.put(refusal);
-    } else {
-      waiting.decrementAndGet();
-    }
-  }
-
   /// Begins to write.
-  public void start(TopicRequests topics, CommittedMetadata metadata, PeerConnections peers) {
-    task = host.tasks().start("audit trail", () -> run(topics, metadata, peers));
+  public void start() {
+    task = host.tasks().start("audit trail", this::run);
   }
 
-  /// Writes what waits, if that is possible at once.
+  /// Writes the waiting refusals, if that is possible at once.
   public void close() throws IOException {
     stopping.give();
     queue.finish();
@@ -91,16 +89,14 @@ public final class AuditTrail implements Consumer<Refusal> {
     }
   }
 
-  private void run(TopicRequests topics, CommittedMetadata metadata, PeerConnections peers)
-      throws InterruptedException {
+  private void run() throws InterruptedException {
     while (queue.awaitItem()) {
       stopping.await(PAUSE); // others share the batch
       List<Refusal> all = queue.takeAll();
-      waiting.addAndGet(-all.size());
       for (int from = 0; from < all.size(); ) {
         List<Refusal> some = firstBatch(all.subList(from, all.size()));
         from += some.size();
-        while (!write(some, topics, metadata, peers) && !stopping.await(PAUSE)) {
+        while (!write(some) && !stopping.await(PAUSE)) {
           // Others wait meanwhile, or are lost.
         }
       }
@@ -121,12 +117,7 @@ public final class AuditTrail implements Consumer<Refusal> {
     return waiting.subList(0, count);
   }
 
-  private boolean write(
-      List<Refusal> refusals,
-      TopicRequests topics,
-      CommittedMetadata metadata,
-      PeerConnections peers)
-      throws InterruptedException {
+  private boolean write(List<Refusal> refusals) throws InterruptedException {
     try {
       if (metadata.committed().topic(topic).isEmpty()) {
         var _ =

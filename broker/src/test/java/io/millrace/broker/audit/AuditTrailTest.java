@@ -24,6 +24,16 @@ class AuditTrailTest {
   }
 
   @Test
+  void aFullQueueDropsRefusalsUntilItIsEmptied() throws InterruptedException {
+    AuditQueue queue = new AuditQueue("audit");
+    refusals(AuditQueue.MOST_WAITING + 5, 1).forEach(queue::offer);
+    assertThat(queue.takeAll()).hasSize(AuditQueue.MOST_WAITING);
+    refusals(AuditQueue.MOST_WAITING, 1).forEach(queue::offer);
+    queue.finish();
+    assertThat(queue.takeAll()).hasSize(AuditQueue.MOST_WAITING);
+  }
+
+  @Test
   void batchesStaySmallWhateverTheNames() {
     assertThat(AuditTrail.firstBatch(refusals(100, 10))).hasSize(100);
     assertThat(AuditTrail.firstBatch(refusals(5_000, 10))).hasSizeBetween(500, 1_000);

@@ -1,0 +1,51 @@
+package io.millrace.broker.audit;
+
+import io.millrace.broker.access.Refusal;
+import io.millrace.host.Mailbox;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// The refusals that wait for the [AuditTrail]. A node refuses requests before it can write to a
+/// topic, so the queue is made first. Safe for use by several tasks.
+public final class AuditQueue {
+  /// Further refusals are dropped.
+  static final int MOST_WAITING = 10_000;
+
+  private final String topic;
+  private final Mailbox<Refusal> refusals = new Mailbox<>();
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  /// @param topic the destination of the refusals
+  public AuditQueue(String topic) {
+    this.topic = topic;
+  }
+
+  String topic() {
+    return topic;
+  }
+
+  /// Adds a refusal, unless the queue is full. Never waits.
+  public void offer(Refusal refusal) {
+    if (waiting.incrementAndGet() <= MOST_WAITING) {
+      refusals.put(refusal);
+    } else {
+      waiting.decrementAndGet();
+    }
+  }
+
+  /// Waits for a refusal. Returns false once the queue is finished and empty.
+  boolean awaitItem() throws InterruptedException {
+    return refusals.awaitItem();
+  }
+
+  List<Refusal> takeAll() throws InterruptedException {
+    List<Refusal> all = refusals.takeAll();
+    waiting.addAndGet(-all.size());
+    return all;
+  }
+
+  /// Lets no more refusals in. The waiting ones can still be taken.
+  void finish() {
+    refusals.finish();
+  }
+}
