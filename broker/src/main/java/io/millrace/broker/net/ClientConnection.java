@@ -2,6 +2,7 @@ package io.millrace.broker.net;
 
 import io.millrace.broker.login.LoginSession;
 import io.millrace.broker.request.ApiRegistry;
+import io.millrace.broker.request.BareLogin;
 import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.Notices;
 import io.millrace.host.BrokenStateError;
@@ -81,7 +82,7 @@ public final class ClientConnection {
     Caller caller = new Caller(listener, socket.remote(), watch(), login);
     this.dispatcher =
         new RequestDispatcher(apis, caller, responses, shared.large(), failures, notices);
-    this.bareLogin = new BareLogin(apis, caller, socket);
+    this.bareLogin = new BareLogin(apis, caller);
     this.closed = new StopSignal(host.clock());
     this.openedNanos = host.clock().nanos();
     this.lastRequestNanos = openedNanos;
@@ -184,7 +185,18 @@ public final class ClientConnection {
   }
 
   private boolean answer(ByteBuffer frame) throws IOException, InterruptedException {
-    return login.awaitsBareMessage() ? bareLogin.answer(frame) : dispatcher.dispatch(frame);
+    return login.awaitsBareMessage() ? answerBare(frame) : dispatcher.dispatch(frame);
+  }
+
+  /// Writes directly to the socket, since no response is outstanding before a login.
+  private boolean answerBare(ByteBuffer frame) throws IOException, InterruptedException {
+    ByteBuffer answer = bareLogin.answer(frame).orElse(null);
+    if (answer == null) {
+      return false;
+    }
+    socket.write(
+        ByteBuffer.allocate(Integer.BYTES).putInt(answer.remaining()).flip(), answer.duplicate());
+    return true;
   }
 
   private void noteClosed(Exception mistake, String reason) {
