@@ -7,6 +7,7 @@ import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.consumer.ClassicProtocolMembers;
 import io.millrace.coordinator.group.consumer.ConsumerGroup;
 import io.millrace.coordinator.group.context.Caller;
+import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.Groups;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
@@ -36,7 +37,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// All requests to a [GroupMachine]. Each command calls the part of the machine that it concerns.
-/// Requests of the classic protocol go to the group with this id, of whichever kind it is.
+/// Requests of the classic protocol go to the classic group or the consumer group with this id. A
+/// group of any other kind refuses them.
 public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
 
   /// A member joins, or joins again because the group rebalances. The answer takes as long as the
@@ -54,7 +56,11 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
       }
       ConsumerGroup group = machine.consumers.find(request.groupId());
       if (group == null) {
-        return machine.classic.join(request, caller, now);
+        Group other = machine.groups.find(request.groupId());
+        return other == null || machine.migration.isClassic(other)
+            ? machine.classic.join(request, caller, now)
+            : ClassicProtocolMembers.refuseJoin(
+                request.memberId(), ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
       }
       return group.isEmpty()
           ? machine.migration.joinEmpty(group, request, caller, now)

@@ -60,6 +60,11 @@ final class Migration implements ProtocolChanges {
   }
 
   @Override
+  public boolean isClassic(Group group) {
+    return classic.find(group.id()) != null;
+  }
+
+  @Override
   public @Nullable Refusal addMembers(Group other, ConsumerDraft draft) {
     String why = addConsumers(other, draft);
     if (why == null) {

@@ -203,15 +203,15 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
 
   /// Finds the group of a request.
   ///
-  /// @param isJoining whether to create the group if it does not exist, or to convert a group of
-  ///   another kind
+  /// @param isJoining whether to create the group if it does not exist, or to convert a classic
+  ///   group
   private Opened open(String groupId, boolean isJoining) {
     Group found = context.groups().find(groupId);
     ConsumerGroup group = find(groupId);
     if (group != null) {
       return new Opened.Found(new ConsumerDraft(group));
     }
-    if (!isJoining) {
+    if (!isJoining || (found != null && !changes.isClassic(found))) {
       String message =
           found == null
               ? "Consumer group " + groupId + " not found."

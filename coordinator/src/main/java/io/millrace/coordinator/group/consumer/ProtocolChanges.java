@@ -7,8 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Changes the protocol of groups while their members go on.
 public interface ProtocolChanges {
-  /// Adds the members of a group of another protocol to the consumer group that replaces it.
-  /// Returns the reason if that is not possible, else null.
+  /// Whether a group is a classic group. No other kind can become a consumer group, even if it is
+  /// empty: it may have state elsewhere, as a share group has (KIP-932).
+  boolean isClassic(Group group);
+
+  /// Adds the members of a classic group to the consumer group that replaces it. Returns the reason
+  /// if that is not possible, else null.
   @Nullable Refusal addMembers(Group other, ConsumerDraft draft);
 
   /// Replaces a consumer group by a classic group if all its members speak the classic protocol.
