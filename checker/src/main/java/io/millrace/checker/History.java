@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the clients of a run did and saw, in the order in which it happened. Only grows. A process
-/// does one operation at a time, and nothing more after an operation with an unknown outcome.
+/// The operations of a run's clients and their results, in the order in which they happened. Only
+/// grows. A process does one operation at a time, and nothing more after an operation with an
+/// unknown outcome.
 ///
 /// Not safe for use by several threads at once.
 public final class History {

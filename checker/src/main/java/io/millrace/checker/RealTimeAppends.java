@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Rule: a record that is sent after an acknowledgement has arrived gets a higher offset than the
-/// acknowledged one, whoever sent them. And no offset is acknowledged twice. One pass over the
-/// events is enough: a send has to exceed the highest offset that was acknowledged when it began.
+/// acknowledged one, even from another producer. And no offset is acknowledged twice. One pass over
+/// the events is enough: a send has to exceed the highest offset that was acknowledged when it
+/// began.
 final class RealTimeAppends implements Pass {
   private record Acknowledged(long offset, Operation operation) {}
 

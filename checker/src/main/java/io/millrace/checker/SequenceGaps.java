@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rule: if a record of an idempotent producer was acknowledged, all its earlier records are there
-/// too, unless the producer knows that they failed. Transactions are exempt, because nobody sees
-/// aborted records.
+/// too, unless the producer knows that they failed. Transactions are exempt, because aborted
+/// records are invisible.
 final class SequenceGaps implements Pass {
 
   @Override

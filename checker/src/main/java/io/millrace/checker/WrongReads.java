@@ -4,7 +4,7 @@ import io.millrace.checker.Anomaly.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rule: nobody reads a value that was never written or has certainly failed (G1a), and no
+/// Rule: no consumer reads a value that was never written or has certainly failed (G1a), and no
 /// transaction reads its own uncommitted values.
 final class WrongReads implements Pass {
 

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// read by a task that waits for one. As a node answers in the order in which it was asked, that
 /// task may have to read the responses to earlier requests first. It keeps them for their owners.
 ///
-/// The first `IOException` ends the connection, and all who wait for a response get it. A response
-/// that is not there by its deadline is such a failure: those after it would be later still.
+/// The first `IOException` ends the connection, and all callers that wait for a response get it. A
+/// response that is not there by its deadline is such a failure: the responses after it would be
+/// later still.
 public final class ApiConnection implements Closeable {
   private final ConnectionPool pool;
   private final Frames frames;

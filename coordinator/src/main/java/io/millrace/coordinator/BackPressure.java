@@ -8,10 +8,10 @@ import java.time.Duration;
 /// Holds commands back that would write more while much of what was decided waits to be committed,
 /// for example because too few replicas are in sync.
 ///
-/// Whoever is refused for that may be a member of a group that gives its partitions up. Or its
-/// heartbeat is read only after the refusal, because both come over the same connection. So nobody
-/// may time out until those that were refused have had the time to come again. Nothing is lost by
-/// that, since no answer could leave meanwhile.
+/// A refused client may be a member of a group that gives its partitions up. Or its heartbeat is
+/// read only after the refusal, because both come over the same connection. So no member may time
+/// out until the refused clients have had time to retry. Nothing is lost by that, since no answer
+/// could leave meanwhile.
 final class BackPressure {
   /// The number of records that may wait to be committed.
   static final int MAX_UNCOMMITTED = 20_000;

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /// The machines of all partitions of an internal topic that this node leads.
 ///
-/// What a coordinator is asked for has a key, a group id or a transactional id, which says by its
-/// hash to which partition it belongs.
+/// Each request to a coordinator has a key: a group id or a transactional id. The hash of the key
+/// selects the partition.
 public final class Coordinator<M extends Machine> implements Closeable, ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 

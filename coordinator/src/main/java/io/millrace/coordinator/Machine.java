@@ -21,8 +21,8 @@ import io.millrace.metadata.ImageDelta;
 /// to be undone: an append that fails drops the machine, and the log is loaded again.
 ///
 /// All methods run under the lock of the machine's [Shard]: a machine has no locks, waits for
-/// nothing, and keeps no reference to a buffer of a request. What takes long to compute is left to
-/// a task ([Computations]).
+/// nothing, and keeps no reference to a buffer of a request. A long computation is left to a task
+/// ([Computations]).
 public interface Machine {
   /// Applies a record. Cannot fail: what a command decided is a fact.
   void apply(StateRecord record, Provenance provenance);

@@ -5,7 +5,7 @@ package io.millrace.coordinator;
 public interface MachineFactory<M extends Machine> {
   M create(Context<M> context);
 
-  /// What a machine has besides its state.
+  /// The services that a shard gives to its machine.
   ///
   /// @param leaderEpoch in which this node leads the partition of the internal topic
   /// @param limit of what one decision may write

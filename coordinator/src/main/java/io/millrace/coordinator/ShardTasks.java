@@ -12,12 +12,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a shard does in the background, until its term ends. Guarded by the lock of the shard; the
-/// tasks themselves run without it.
+/// The background tasks of a shard, which run until its term ends. Guarded by the lock of the
+/// shard; the tasks themselves run without it.
 final class ShardTasks<M extends Machine> {
   private static final Logger LOG = LoggerFactory.getLogger(ShardTasks.class);
 
-  /// A commit may take long when replicas are missing; who follows up on it waits that long anew.
+  /// A commit may take long when replicas are missing. A follow-up waits for it in rounds of this
+  /// length.
   private static final Duration FOLLOW_UP_WAIT = Duration.ofHours(1);
 
   private final Clock clock;

@@ -4,8 +4,7 @@ import io.millrace.protocol.ApiMessage;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One change of a machine's state as the log keeps it: what `key` stands for has now this value,
-/// or is gone.
+/// One change of a machine's state as the log keeps it: a new value for `key`, or its deletion.
 ///
 /// In the log, a key is its type (int16) and its fields; a value is its version (int16) and its
 /// fields, as Kafka writes them.

@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// The timers of all shards of a coordinator, in the order of their times.
 ///
-/// A timer that is moved to a later time stays where it is in the queue; it is queued anew when its
-/// old time has come. So moving is cheap, and a timer may be moved as often as one likes.
+/// A timer that is moved to a later time stays where it is in the queue; it is queued again when
+/// its old time has come. So moving is cheap, and a timer may be moved as often as one likes.
 final class TimerQueue {
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();

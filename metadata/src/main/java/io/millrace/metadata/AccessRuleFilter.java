@@ -2,7 +2,7 @@ package io.millrace.metadata;
 
 import org.jspecify.annotations.Nullable;
 
-/// Which access rules somebody asks for. The numbers are those of the protocol; a part that is null
+/// A filter that selects access rules. The numbers are those of the protocol; a part that is null
 /// or [#ANY] fits every rule.
 public record AccessRuleFilter(
     byte resourceType,

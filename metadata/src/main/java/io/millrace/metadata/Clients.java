@@ -11,7 +11,7 @@ import io.millrace.metadata.record.UserScramCredentialRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who the clients are, what they may do, and how much of it: a part of the [ClusterImage].
+/// The credentials, access rules and quotas of clients: a part of the [ClusterImage].
 public record Clients(
     Passwords passwords, DelegationTokens tokens, AccessRules accessRules, Quotas quotas) {
   static final Clients NONE =

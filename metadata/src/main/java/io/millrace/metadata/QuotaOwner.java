@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Whom quotas are for. A part that is there restricts it: to one name, or to [#DEFAULT], which
-/// stands for each that has no quota of its own.
+/// The entity that quotas apply to. Each part that is present restricts it to one name, or to
+/// [#DEFAULT]. The default stands for every name without a quota of its own.
 public record QuotaOwner(Optional<String> user, Optional<String> clientId, Optional<String> ip)
     implements Comparable<QuotaOwner> {
   public static final String DEFAULT = "";

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /// Finds stored settings that are not valid. A change is checked before it is stored, but an older
 /// version may have checked less, and the brokers' limits for groups may have become narrower.
-/// Whoever reads settings leaves out those that are not valid.
+/// Readers of settings skip the invalid ones.
 public final class StoredSettings {
   private StoredSettings() {}
 

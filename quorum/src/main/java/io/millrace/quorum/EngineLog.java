@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Repairs the engine's files before the engine opens them, because it cannot start after every
-/// crash. What the engine was doing, and had told nobody about, is finished or undone. If entries
-/// are missing that were known to be committed, the node does not start.
+/// crash. Interrupted operations that the engine had not acknowledged are finished or undone. If
+/// entries are missing that were known to be committed, the node does not start.
 ///
 /// Directory `current` has the files `log_<first>-<last>` and, as the newest one,
 /// `log_inprogress_<first>`:

@@ -23,11 +23,11 @@ import org.slf4j.LoggerFactory;
 /// Prevents a voter that has lost its directory from voting again as if it were new. It may have
 /// held one of two copies of committed records, and may have forgotten votes.
 ///
-/// Nobody formats directories by hand here, so a voter without a directory creates one, and cannot
-/// know whether there was one before. But the others can know. Every new directory gets a random
-/// mark, and a quorum begins when all its first voters have exchanged their marks. Each of them
-/// keeps all marks, and from then on refuses a node that comes with another one. So the first start
-/// needs all voters; later ones need only a majority.
+/// Directories are not formatted by hand here, so a voter without a directory creates one, and
+/// cannot know whether there was one before. But the others can know. Every new directory gets a
+/// random mark, and a quorum begins when all its first voters have exchanged their marks. Each of
+/// them keeps all marks, and from then on refuses a node that comes with another one. So the first
+/// start needs all voters; later ones need only a majority.
 ///
 /// File `founders`: magic, version, number of first voters, node id and mark of each whose mark is
 /// known, CRC32C.

@@ -13,8 +13,7 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
-/// Turns off the engine's metrics, which nobody reads. Public only because a `ServiceLoader` has to
-/// find it.
+/// Turns off the engine's unused metrics. Public only because a `ServiceLoader` has to find it.
 public final class NoMetrics extends MetricRegistries {
   private record NoRegistry(MetricRegistryInfo info) implements RatisMetricRegistry {
     private static final Timekeeper TIMER = () -> () -> 0;

@@ -48,7 +48,7 @@ final class QuorumRpc implements RaftServerRpc {
   /// Completed when nothing is answered any more.
   private final CompletableFuture<AppendEntriesReplyProto> stopped = new CompletableFuture<>();
 
-  /// What this class needs but cannot get as parameters, because the engine creates it.
+  /// The dependencies of this class. They cannot be parameters, because the engine creates it.
   interface Wiring {
     QuorumTransport transport();
 

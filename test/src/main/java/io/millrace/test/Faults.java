@@ -13,9 +13,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// What is to go wrong with the next requests, by API.
+/// The faults planned for the next requests, by API.
 final class Faults {
-  /// What happens to a request in place of its being handled, or before.
+  /// A fault that replaces or precedes the handling of a request.
   sealed interface Fault {
     /// It is refused with this error.
     record Refusal(ErrorCode error) implements Fault {}
@@ -41,7 +41,7 @@ final class Faults {
   @GuardedBy("lock")
   private int round;
 
-  /// Whether the next member that is heard of has to join anew.
+  /// Whether the next member that is heard of has to rejoin.
   @GuardedBy("lock")
   private boolean isRebalancing;
 

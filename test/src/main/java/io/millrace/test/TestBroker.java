@@ -185,7 +185,7 @@ public final class TestBroker implements AutoCloseable {
     faults.add(api, new Faults.Fault.LostAnswer(), times);
   }
 
-  /// Has the next member of a group that is heard of join anew, so that the group rebalances.
+  /// Makes the next group member that is heard of rejoin, so that the group rebalances.
   public void rebalance() {
     faults.rebalance();
   }
@@ -360,8 +360,8 @@ public final class TestBroker implements AutoCloseable {
     }
   }
 
-  /// Begins anew: without topics, groups, faults and time ahead. The address stays the same, so
-  /// clients that go on see a broker that was started again.
+  /// Resets the broker: removes its topics, groups and faults, and puts its clock back. The address
+  /// stays the same, so clients that go on see a broker that was started again.
   public void reset() {
     uninterrupted(
         () -> {

@@ -13,8 +13,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A clock that goes as the real one does, and can be put forward. Whoever waits for a time that is
-/// past then goes on at once.
+/// A clock that goes as the real one does, and can be put forward. A wait ends at once when the
+/// clock is put past its deadline.
 final class TestClock implements Clock {
   private final Clock real;
   private final ReentrantLock lock = new ReentrantLock();

@@ -24,7 +24,7 @@ public final class Authorizer {
   private final Consumer<Refusal> audit;
   private final Clock clock;
 
-  /// The rules that were used last. They are arranged anew when others are in the metadata.
+  /// The rules that were used last. The index is rebuilt when the rules in the metadata change.
   private volatile Arranged arranged = new Arranged(ClusterImage.EMPTY.accessRules());
 
   private record Arranged(AccessRules rules, RuleIndex index) {

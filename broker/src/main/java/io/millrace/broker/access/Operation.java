@@ -3,7 +3,7 @@ package io.millrace.broker.access;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// What may be allowed or denied.
+/// An operation that an access rule allows or denies.
 public enum Operation {
   UNKNOWN(0),
   ANY(1),

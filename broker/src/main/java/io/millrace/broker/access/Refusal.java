@@ -1,6 +1,6 @@
 package io.millrace.broker.access;
 
-/// Something that somebody wanted to do and may not.
+/// An operation that a user was not allowed to do.
 ///
 /// @param user as access rules name it
 /// @param host where the request came from

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What rules are about.
+/// The kind of resource that an access rule applies to.
 public enum ResourceType {
   UNKNOWN(0),
   ANY(1),

@@ -2,7 +2,7 @@ package io.millrace.broker.access;
 
 import io.millrace.broker.login.Principal;
 
-/// What the sender of one request may do.
+/// The permissions of the sender of one request.
 ///
 /// @param host the address of the sender
 public record Rights(Authorizer authorizer, Principal principal, String host) {

@@ -32,7 +32,7 @@ public final class RuleIndex {
     final Set<Integer> prefixLengths = new TreeSet<>();
   }
 
-  /// What the rules say to a question.
+  /// The result of looking up an operation in the rules.
   ///
   /// @param deciding the rule that decided; empty if none is about it
   /// @param hasRules whether there are any rules for the resource

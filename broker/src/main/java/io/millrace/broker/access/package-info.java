@@ -1,4 +1,4 @@
-/// Who may do what, by the rules of the cluster (ACLs).
+/// Authorization by the access rules of the cluster (ACLs).
 @NullMarked
 package io.millrace.broker.access;
 

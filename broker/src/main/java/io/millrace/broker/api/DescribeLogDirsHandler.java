@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 
 /// Describes the log directories of this broker: the size of each partition, and the space on the
 /// disk. An offline directory has only the error KAFKA_STORAGE_ERROR. A replica that is being moved
-/// is in two directories, and its copy is marked as a future one. What a log has lost is in a field
-/// of our own ([OwnField#LOSSES]).
+/// is in two directories, and its copy is marked as a future one. The losses of a log are in a
+/// field of our own ([OwnField#LOSSES]).
 ///
 /// Versions: 1 is the oldest; 2 has tagged fields; 3 adds a top-level error; 4 the total and usable
 /// bytes (KIP-827); 5 whether a directory is cordoned (KIP-1066).

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 /// A listener named in `controller.listener.names` is where other nodes, and tools, reach the
 /// controller; at most one is used.
 ///
-/// Nobody is told an address that does not lead here: an empty host becomes the name of this
-/// machine, as in Kafka, and `0.0.0.0` is refused where it would be told.
+/// Only addresses that lead to this node are advertised. An empty host becomes the name of this
+/// machine, as in Kafka. `0.0.0.0` is refused where it would be advertised.
 final class ListenerParser {
   private static final int MAX_PORT = 65_535;
   private static final ConfigKey<List<String>> LISTENERS = BrokerKeys.LISTENERS;
@@ -30,7 +30,7 @@ final class ListenerParser {
   private final boolean isBroker;
   private final Optional<Endpoint> named;
 
-  /// What was read: the listeners for clients, in the order of their names, and the controller's.
+  /// The parsed listeners: the clients', in the order of their names, and the controller's.
   record Parsed(List<Listener> clients, Optional<Listener> controller) {}
 
   /// @param named where the voters that were given say that the controller of this node is

@@ -3,7 +3,7 @@ package io.millrace.broker.config;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// What defaults depend on that is not a setting.
+/// The properties of the machine that defaults depend on.
 ///
 /// @param hostName the name of this machine, for listeners on all interfaces; asked only if needed,
 ///   since it may take a look-up

@@ -38,7 +38,7 @@ public record NetworkConfig(
     web = List.copyOf(web);
   }
 
-  /// What is asked of this node when it connects to others.
+  /// The settings for connections from this node to other nodes.
   ///
   /// @param brokers at the listener that brokers use among themselves
   /// @param controllers at the controller listener

@@ -5,7 +5,7 @@ import io.millrace.metadata.config.Config;
 import java.util.List;
 import java.util.Optional;
 
-/// What this node is in its cluster.
+/// The identity and the roles of this node in its cluster.
 ///
 /// @param id `node.id`, or `broker.id` if only that is given
 /// @param rack `broker.rack`

@@ -22,10 +22,10 @@ import java.util.regex.Pattern;
 /// The settings a broker was started with: every one known, its value allowed, and where it was
 /// given. Immutable.
 ///
-/// What was given later wins: first the file, line by line, then what the command line sets. Names
-/// are Kafka's. Slips in names, bad values, and what asks for protection that there is not are
-/// refused with an [InvalidConfigException] of one line that ends with the place, as in
-/// `(server.properties:12)` or `(--set)`. Other names that a broker does not know are ignored.
+/// Later values win: the file is read line by line, and then the command line. Names are Kafka's.
+/// Misspelt names, bad values, and settings that ask for unsupported protection are refused with an
+/// [InvalidConfigException] of one line that ends with the place, as in `(server.properties:12)` or
+/// `(--set)`. Other names that a broker does not know are ignored.
 public final class ServerProperties {
   private static final Pattern QUOTED = Pattern.compile("([\"']).*\\1|[\u201c\u201e\u2018].*");
   private static final Pattern COMMENTED = Pattern.compile("\\s(#|//)");

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Where the data is and what is done to it in the background. What holds for single logs is in the
-/// settings of their topics.
+/// The data directories and the settings of their background jobs. The settings of single logs come
+/// from their topics.
 ///
 /// @param directories `log.dirs`, or else `log.dir`: the directories of the partitions
 /// @param metadataDirectory `metadata.log.dir`, or else the first of the others

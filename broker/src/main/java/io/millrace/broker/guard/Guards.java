@@ -50,8 +50,8 @@ import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import io.millrace.protocol.message.WriteTxnMarkersRequest;
 
-/// Puts a guard before each handler. What an API takes is what Kafka's takes; an API without an
-/// entry here is for nodes only.
+/// Puts a guard before each handler. Each API requires the same permissions as in Kafka. An API
+/// without an entry here is for nodes only.
 public final class Guards {
   private final Authorizer authorizer;
   private final RecordGuards records;

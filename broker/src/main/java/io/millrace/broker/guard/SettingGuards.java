@@ -14,8 +14,8 @@ import io.millrace.protocol.message.IncrementalAlterConfigsRequest;
 import io.millrace.protocol.message.IncrementalAlterConfigsResponse;
 import java.io.IOException;
 
-/// Guards settings: those of a topic or a group by the rules for it, all others by those for the
-/// cluster.
+/// Guards the APIs for settings. The settings of a topic or a group fall under its own access
+/// rules, all others under the cluster's.
 final class SettingGuards {
   private SettingGuards() {}
 

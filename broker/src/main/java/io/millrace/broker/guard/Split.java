@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// What of a list is let through, and what is not.
+/// A list, divided into allowed and refused items.
 record Split<T>(List<T> allowed, List<T> refused) {
   static <T> Split<T> of(List<T> all, Predicate<T> isAllowed) {
     List<T> allowed = new ArrayList<>();

@@ -29,7 +29,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Guards topics as such. Of a topic that may not be described, nobody learns whether there is one.
+/// Guards topics as such. A client that may not describe a topic does not learn whether it exists.
 ///
 /// @param areAutomatic whether topics are created when clients ask for them
 record TopicGuards(TopicIds ids, boolean areAutomatic) {

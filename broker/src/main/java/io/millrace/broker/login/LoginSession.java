@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Who is at the other end of a connection, and how that becomes known. Used by the reading task of
-/// the connection; others may ask [#isOpen].
+/// The authentication state of a connection: its principal, and the login in progress. Used by the
+/// reading task of the connection; others may ask [#isOpen].
 public final class LoginSession {
   private static final LoginSession NODE = new LoginSession(null, Principal.NODE);
 

@@ -1,6 +1,6 @@
 package io.millrace.broker.login;
 
-/// Who sends requests.
+/// The identity under which requests are sent.
 ///
 /// @param name of the user
 /// @param isNode whether it is this node itself, which may do everything

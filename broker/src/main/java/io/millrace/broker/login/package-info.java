@@ -1,5 +1,4 @@
-/// Who the clients of a node are: by a login, by the certificate that they show, or nobody in
-/// particular.
+/// Authentication of clients, by a login or by a certificate. Other clients are anonymous.
 @NullMarked
 package io.millrace.broker.login;
 

@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out which cluster a new data directory belongs to, so that nobody has to format
+/// Finds out which cluster a new data directory belongs to, so that operators need not format
 /// directories or hand out ids.
 ///
 /// The first voters of a cluster all derive its id from the list of voters, which each was given. A

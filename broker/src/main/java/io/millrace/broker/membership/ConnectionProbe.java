@@ -9,8 +9,8 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 
-/// Tells a process that has died from one that is slow. If nobody listens at its address any more,
-/// its machine refuses a connection. A machine that is down or cut off refuses nothing.
+/// Tells a process that has died from one that is slow. The machine of a dead process refuses
+/// connections to its address. A machine that is down or cut off refuses nothing.
 ///
 /// Only the address for other brokers tells anything. An address for clients may mean another
 /// machine from here: `localhost`, for example, which containers give to clients outside.

@@ -10,7 +10,7 @@ import java.util.OptionalDouble;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What waits in a partition for a reader that has come to an offset.
+/// The records of a partition that a reader at some offset has yet to read.
 ///
 /// @param end after the last record that can be read
 /// @param stable the same for readers of committed records, which an open transaction holds back

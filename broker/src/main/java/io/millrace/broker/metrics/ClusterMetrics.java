@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/// The cluster and its metadata. What concerns the whole cluster is written by the active
+/// The metrics of the cluster and its metadata. Cluster-wide metrics are written by the active
 /// controller only, so that sums over all nodes are right.
 public final class ClusterMetrics implements MetricSource, ImageListener {
   /// Kafka's numbers for the state of a broker.

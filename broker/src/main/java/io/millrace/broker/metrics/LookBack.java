@@ -3,8 +3,8 @@ package io.millrace.broker.metrics;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers how something was when somebody looked at it, to tell how it changes. Looks that
-/// follow each other closely would show chance more than change.
+/// Keeps an earlier sample of a value, to tell how the value changes. Samples that are too close in
+/// time would show mostly noise.
 final class LookBack<T> {
   /// Consumers commit their offsets every five seconds.
   private static final double APART_SECONDS = 10;

@@ -21,8 +21,8 @@ import java.util.OptionalDouble;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
-/// The replicas on this broker. What is known of a partition as a whole is written by its leader
-/// only, so that sums over all brokers are right.
+/// The metrics of the replicas on this broker. Metrics of a whole partition are written by its
+/// leader only, so that sums over all brokers are right.
 public final class ReplicaMetrics implements MetricSource, ImageListener {
   private final int brokerId;
   private final Partitions partitions;

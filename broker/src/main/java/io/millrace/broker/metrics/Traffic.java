@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
-/// Counts what clients write and read, for each topic and altogether: Kafka's `BrokerTopicMetrics`.
-/// What brokers replicate is not part of it.
+/// Counts the writes and reads of clients, for each topic and altogether: Kafka's
+/// `BrokerTopicMetrics`. Replication is not counted.
 public final class Traffic implements MetricSource {
   private static final String PREFIX = "kafka_server_brokertopicmetrics_";
 

@@ -1,4 +1,4 @@
-/// What a node counts and measures, in the text format of Prometheus.
+/// The metrics of a node, in the text format of Prometheus.
 @NullMarked
 package io.millrace.broker.metrics;
 

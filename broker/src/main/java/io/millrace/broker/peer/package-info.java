@@ -1,4 +1,4 @@
-/// Who a node talks to: other brokers by their ids, and whichever node is the controller.
+/// Requests to other nodes: to brokers by their ids, and to the active controller.
 @NullMarked
 package io.millrace.broker.peer;
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the quota of a client and measures what it takes.
 ///
 /// The quota for both its user and its client id comes first, then that for its user, then that for
-/// its client id; each time one by name before the default. Whoever has the same quota by the same
-/// names shares it.
+/// its client id; each time one by name before the default. Clients that match the same quota by
+/// the same names share it.
 public final class ClientQuotas {
   private static final Optional<String> DEFAULT = Optional.of(QuotaOwner.DEFAULT);
 
@@ -30,8 +30,8 @@ public final class ClientQuotas {
   private final Clock clock;
   private final Map<Subject, Meter> meters = new ConcurrentHashMap<>();
 
-  /// Who shares a quota. A name that the quota does not depend on is empty. After a change of the
-  /// quota all begin anew: what they owe was measured by the old one.
+  /// The clients that share a quota. A name that the quota does not depend on is empty. A change of
+  /// the quota resets their debt, which was measured against the old quota.
   private record Subject(
       QuotaKey key,
       Optional<String> user,

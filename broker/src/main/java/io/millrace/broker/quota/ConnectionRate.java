@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /// Limits how many connections come a second, all clients together
-/// (`max.connection.creation.rate`). Those that come too early are accepted, and their first
+/// (`max.connection.creation.rate`). Connections that come too early are accepted, and their first
 /// requests wait.
 public final class ConnectionRate {
   private static final Duration BURST = Duration.ofSeconds(1);

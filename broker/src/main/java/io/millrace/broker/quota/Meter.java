@@ -2,7 +2,7 @@ package io.millrace.broker.quota;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Measures how far somebody is ahead of a rate.
+/// Measures how far a client is ahead of a rate.
 final class Meter {
   /// When all that was taken so far is earned, at the rate.
   private final AtomicLong earnedNanos;

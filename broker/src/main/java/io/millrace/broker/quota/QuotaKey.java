@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What is limited.
+/// The quantity that a quota limits.
 public enum QuotaKey {
   /// Bytes of records a second that clients send.
   PRODUCER_BYTE_RATE(1, 15),

@@ -19,7 +19,7 @@ public record Caller(
     return login.principal();
   }
 
-  /// What a handler may want of a connection.
+  /// The operations of a connection that handlers may use.
   public interface Connection {
     /// One that does not exist.
     Connection NONE =

@@ -31,8 +31,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What responses say of topics and their partitions that are refused. Clients take a response
-/// without the partitions for one in which nothing went wrong.
+/// Builds error responses that list each refused topic and partition. Clients take a response
+/// without the partitions for a success.
 public final class Refusals {
   private Refusals() {}
 

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What clients have pushed last. It is shown until they end, or miss their next pushes.
+/// The latest metrics that each client has pushed. They are shown until the client ends, or misses
+/// its next pushes.
 final class ClientMetrics implements MetricSource {
   private static final int MOST_CLIENTS = 1_000;
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// What a client is asked to push, from the subscriptions that match it (KIP-714).
+/// The metrics that a client is asked to push, from the subscriptions that match it (KIP-714).
 ///
 /// @param metrics prefixes of their names; none if the client is to push nothing
 record MetricSubscription(List<String> metrics, int intervalMs) {

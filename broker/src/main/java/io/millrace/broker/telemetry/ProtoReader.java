@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /// Reads the fields of a message in the format of Protocol Buffers, one after the other. A field
-/// that nobody asks for is skipped.
+/// that the caller does not ask for is skipped.
 ///
 /// ```java
 /// while (reader.next()) {

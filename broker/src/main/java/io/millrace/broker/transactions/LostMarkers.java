@@ -93,7 +93,7 @@ public final class LostMarkers {
   }
 
   /// Waits until every transaction has ended that is open now, or until this broker does not lead
-  /// the partition any more. The time counts anew from when a coordinator was not at work: a
+  /// the partition any more. The timeout restarts whenever a coordinator is not at work: a
   /// transaction that is to be committed has to wait for it.
   private void awaitEnds(LedPartition partition) throws InterruptedException {
     Clock clock = host.clock();

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What a client asks for.
+/// A parsed HTTP request.
 ///
 /// @param path of the address, decoded, without the query
 /// @param query the parameters behind the path, decoded
@@ -25,7 +25,7 @@ public record HttpRequest(
     Map<String, String> headers,
     ByteBuffer body,
     Sender sender) {
-  /// Who sends a request.
+  /// The address and the certificate of a request's sender.
   ///
   /// @param certificate the name in it, if one was shown
   public record Sender(String host, Optional<Principal> certificate) {

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks a server of somebody else, behind a `https` or `http` URL.
+/// Sends a request to an external server at a `https` or `http` URL.
 public record WebCall(Host host, URI uri) {
   private static final Logger LOG = LoggerFactory.getLogger(WebCall.class);
   private static final Duration LIMIT = Duration.ofSeconds(10);

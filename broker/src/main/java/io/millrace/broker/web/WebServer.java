@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Serves [Pages] over HTTP, one request per connection.
 ///
 /// There are at most [#MAX_VISITS] connections. The oldest one ends when another comes, so clients
-/// that send nothing, or take nothing, keep nobody out.
+/// that send nothing, or take nothing, cannot lock others out.
 public final class WebServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
 

@@ -284,7 +284,7 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
-  /// What the log says of a marker that is to be written.
+  /// The result of checking a marker against the log before it is written.
   ///
   /// @param error why it must not be written, else `NONE`
   /// @param isLast whether it is there, and nothing of its producer follows: it was sent again, as

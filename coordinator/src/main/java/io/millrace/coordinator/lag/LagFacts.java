@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What is known of a group that may lag.
+/// The facts from which the lag of a group is explained.
 ///
 /// @param isReadFromOutside whether clients that are no members commit offsets for it
 /// @param dropouts the last members that dropped out

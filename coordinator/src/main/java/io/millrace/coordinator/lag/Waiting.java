@@ -2,7 +2,7 @@ package io.millrace.coordinator.lag;
 
 import java.util.OptionalDouble;
 
-/// What waits for a group in one partition.
+/// The lag of a group in one partition.
 ///
 /// @param committed the offset of the next record that the group reads
 /// @param end after the last record that can be read

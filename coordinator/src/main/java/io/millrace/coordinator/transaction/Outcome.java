@@ -2,7 +2,7 @@ package io.millrace.coordinator.transaction;
 
 import io.millrace.protocol.message.ErrorCode;
 
-/// What a producer's request came to.
+/// The result of a producer's request.
 public sealed interface Outcome {
   /// Done. The id and epoch are what the producer has from now on; -1 where the request is none
   /// that gives them.

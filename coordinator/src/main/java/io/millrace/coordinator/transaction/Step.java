@@ -1,6 +1,6 @@
 package io.millrace.coordinator.transaction;
 
-/// What [TransactionRules] say of a request, given what is known of the transactional id.
+/// The verdict of [TransactionRules] on a request, given the state of the transactional id.
 sealed interface Step<A> {
   /// Nothing changes.
   record Answered<A>(A answer) implements Step<A> {}

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// What is known of a transactional id: its producer, and its transaction. A value: each change
-/// makes another one, which is written down whole.
+/// The state of a transactional id: its producer, and its transaction. A value: each change makes
+/// another one, which is written down whole.
 ///
 /// @param timeoutMs after which an ongoing transaction is aborted
 /// @param partitions of the transaction that are still to get a marker or may be written to

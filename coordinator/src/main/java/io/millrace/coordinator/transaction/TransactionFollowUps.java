@@ -5,7 +5,8 @@ import io.millrace.coordinator.Machine;
 import io.millrace.protocol.TopicPartition;
 import java.util.List;
 
-/// What a machine wants done outside its lock. Each call is a task of its own and may take long.
+/// The follow-up work of a machine, outside its lock. Each call is a task of its own and may take
+/// long.
 public interface TransactionFollowUps {
   /// Writes the markers of a transaction whose end is committed, then has the machine complete it.
   void finish(Commands<TransactionMachine> machine, Ending ending) throws InterruptedException;

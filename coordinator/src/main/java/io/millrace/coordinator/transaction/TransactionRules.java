@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What producers may do with a transactional id, as functions of what is known of it (KIP-98,
-/// KIP-360, KIP-890). `known` is null where nothing is.
+/// The rules for producers' requests, as functions of the state of a transactional id (KIP-98,
+/// KIP-360, KIP-890). `known` is null for an id without state.
 ///
 /// Where Kafka has a producer come again with `CONCURRENT_TRANSACTIONS`, a step is [Busy] here, and
-/// whoever asked decides how long to wait.
+/// the caller decides how long to wait.
 final class TransactionRules {
   private TransactionRules() {}
 

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is shown of transactions to people and their tools (KIP-664, KIP-994, KIP-1152).
+/// Describes and lists transactions for admin tools (KIP-664, KIP-994, KIP-1152).
 public final class TransactionViews {
   private TransactionViews() {}
 

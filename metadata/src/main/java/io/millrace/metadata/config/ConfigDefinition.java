@@ -18,7 +18,7 @@ public record ConfigDefinition(
     Related related,
     String about) {
 
-  /// What is special about a setting.
+  /// A special property of a setting.
   enum Trait {
     /// It has an effect in this version.
     USED,

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Adds access rules. Those that are there already stay as they are.
+/// Adds access rules. Existing rules stay as they are.
 public record AddAccessRules(List<AccessRule> rules) implements Command<Outcome> {
   @Override
   public Decision<Outcome> decide(Situation situation) {

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Adds, changes and removes users with their passwords (KIP-554). What concerns one user is done
-/// as a whole or not at all.
+/// Adds, changes and removes users with their passwords (KIP-554). The changes to one user are
+/// atomic.
 ///
 /// @param refused users whose part of the request is not valid, with the reason
 public record AlterPasswords(

@@ -4,8 +4,8 @@ import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.Uuid;
 import java.time.Duration;
 
-/// What the active controller knows of the heartbeats of a registered broker. Guarded by the lock
-/// of [BrokerSessions].
+/// The heartbeat state of a registered broker on the active controller. Guarded by the lock of
+/// [BrokerSessions].
 final class BrokerSession {
   final int brokerId;
   final long brokerEpoch;

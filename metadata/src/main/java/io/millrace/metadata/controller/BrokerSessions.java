@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// and the broker is fenced at once. Each probe is a task of its own, so that heartbeats and
 /// timeouts do not wait for it.
 ///
-/// The broker of this node is not probed, because nobody listens while it is starting.
+/// The broker of this node is not probed, because it does not listen while it is starting.
 public final class BrokerSessions implements LeadershipListener, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSessions.class);
 

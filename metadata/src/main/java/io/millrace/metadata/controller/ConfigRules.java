@@ -21,8 +21,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Checks the settings that clients give to resources. Only known settings are allowed, and none
-/// that would make a broker load a class, open a file or run a program of the client's choice.
-/// Those have to be in `server.properties`.
+/// that would make a broker load a class, open a file or run a program of the client's choice. Such
+/// settings have to be in `server.properties`.
 final class ConfigRules {
   private final Config started;
   private final Config brokers;

@@ -13,8 +13,8 @@ import java.util.Map;
 /// replicas, counting those that were chosen before.
 ///
 /// In Kafka the broker chooses a directory and reports it later (KIP-858). If a directory fails
-/// before that, nobody knows which replicas are lost, and one could start again, empty, while it
-/// counts as in sync. Here the metadata always say where a replica is.
+/// before that, the controller does not know which replicas are lost, and one could start again,
+/// empty, while it counts as in sync. Here the metadata always say where a replica is.
 final class DirectoryPlacer {
   private final ClusterImage image;
 

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Finds what a request names more than once. Nobody knows which of the two is meant, so neither is
-/// done.
+/// Finds the items that a request names more than once. Such entries are ambiguous, so none of them
+/// is carried out.
 final class Repeated {
   private Repeated() {}
 

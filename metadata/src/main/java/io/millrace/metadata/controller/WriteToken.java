@@ -15,7 +15,7 @@ import java.util.Optional;
 public record WriteToken(DelegationTokenRecord token, Change change) implements Command<ErrorCode> {
   private static final int MOST_EXPIRED = 100;
 
-  /// What happens to the token.
+  /// The change to the token.
   public enum Change {
     CREATE(0),
     PROLONG(1),

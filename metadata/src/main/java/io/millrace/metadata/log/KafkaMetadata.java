@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
 /// The metadata of an Apache Kafka cluster, read from the log directory of a controller, and the
 /// first records of a Millrace node that takes its topics over.
 ///
-/// The records of both have the same schemas. What Millrace has no use for yet is not dropped in
-/// silence: [#leftOut] lists it.
+/// The records of both have the same schemas. [#leftOut] lists the metadata that Millrace does not
+/// use yet.
 public final class KafkaMetadata implements MetadataLog.Follower {
   /// The epoch of the broker in [#recordsFor]: the offset of its registration.
   public static final long BROKER_EPOCH = 0;

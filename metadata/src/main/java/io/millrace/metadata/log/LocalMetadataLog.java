@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 /// - F: There is an unfinished snapshot, or there are files older than the snapshot. They are
 ///   deleted.
 ///
-/// What was read is forced to disk before it is used, because after a crash it may have been in the
-/// page cache only. Each start begins a new leader epoch. A failed write or force is final: the log
-/// refuses every append after it. Only when the disk is full nothing is lost, and the next append
-/// may succeed.
+/// After it is read, the log is forced to disk before it is used, because after a crash it may have
+/// been in the page cache only. Each start begins a new leader epoch. A failed write or force is
+/// final: the log refuses every append after it. Only when the disk is full nothing is lost, and
+/// the next append may succeed.
 public final class LocalMetadataLog implements MetadataLog {
   /// The name of the directory, which is like that of a partition.
   public static final TopicPartition PARTITION = new TopicPartition(TopicNames.CLUSTER_METADATA, 0);

@@ -7,9 +7,9 @@ import java.util.BitSet;
 
 /// Copies batches without some of their records, for compaction.
 ///
-/// What is left keeps its offsets, sequence numbers, timestamps and compression, so readers and
-/// producers notice only that records are missing. A batch that keeps all of its records is not
-/// copied. Used by one thread.
+/// The remaining records keep their offsets, sequence numbers, timestamps and compression, so
+/// readers and producers notice only that records are missing. A batch that keeps all of its
+/// records is not copied. Used by one thread.
 ///
 /// A batch with tombstones gets a delete horizon: the time from which on they may go (KIP-534). It
 /// takes the place of the base timestamp, so the records get other timestamp deltas.

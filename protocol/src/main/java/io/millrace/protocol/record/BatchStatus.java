@@ -1,6 +1,6 @@
 package io.millrace.protocol.record;
 
-/// What is at a cursor's position: a batch, or one of the ways in which bytes are not a batch.
+/// The status of the bytes at a cursor's position: a batch, or the reason why they are none.
 ///
 /// A scan of a log file that may end with a torn write decides by it, so none of these is an
 /// exception. Only the framing is checked: a complete batch may still have a wrong checksum.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class BatchValidator {
   private static final int KNOWN_ATTRIBUTES = 0x7f;
 
-  /// What a log demands of producers' batches.
+  /// The requirements of a log for producers' batches.
   ///
   /// @param maxMessageBytes the limit for a batch as sent (`max.message.bytes`)
   /// @param timestampType the type of the log (`message.timestamp.type`). Timestamps are checked

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /// Compresses bytes step by step, and holds at most one block of the codec.
 ///
-/// Used by one thread, and closed by whoever opened it.
+/// Used by one thread, and closed by the caller that opened it.
 sealed interface Compressor extends AutoCloseable
     permits Compressor.Storing,
         Gzip.Writer,

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 /// A stream of decompressed bytes, which throws an exception before it exceeds its limit.
 ///
 /// Whatever the compressed bytes claim, it needs only memory for the requested bytes and a block of
-/// the codec. Used by one thread, and closed by whoever opened it.
+/// the codec. Used by one thread, and closed by the caller that opened it.
 public final class Decompressor implements AutoCloseable {
   private static final int FIRST_READ_BYTES = 4 << 10;
 

@@ -2,7 +2,7 @@ package io.millrace.security.sasl;
 
 import java.util.Optional;
 
-/// What a client can log in to with SCRAM.
+/// An account that a client can log in to with SCRAM.
 ///
 /// @param user who the client is then
 /// @param endMs up to when that holds, in milliseconds since the Unix epoch, if not for ever

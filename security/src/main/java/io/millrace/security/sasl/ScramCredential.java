@@ -2,8 +2,8 @@ package io.millrace.security.sasl;
 
 import java.security.MessageDigest;
 
-/// What a server keeps of a password. It tells whether somebody knows the password, and does not
-/// let anybody log in.
+/// The salted keys that a server stores in place of a password. They can verify a password, but are
+/// not enough to log in.
 public final class ScramCredential {
   private final byte[] salt;
   private final byte[] storedKey;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Lets a client log in with SCRAM. For a user that does not exist it goes on as for one that does,
-/// and refuses at the end: nobody can find out who has an account.
+/// and refuses at the end: a client cannot find out which accounts exist.
 public final class ScramServer implements ServerExchange {
   private final Scram scram;
   private final ScramAccount.Directory accounts;

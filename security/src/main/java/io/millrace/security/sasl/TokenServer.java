@@ -23,7 +23,7 @@ public final class TokenServer implements ServerExchange {
     Verified verify(String token) throws LoginException;
   }
 
-  /// Whom a token names, and up to when it holds.
+  /// The user and the expiry of a verified token.
   public record Verified(String user, long endMs) {}
 
   public TokenServer(Verifier verifier) {

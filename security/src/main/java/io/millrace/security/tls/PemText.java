@@ -20,8 +20,8 @@ import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
-/// What a PEM text holds: certificates, and at most one private key. Whatever stands between the
-/// blocks is ignored, as `openssl` writes descriptions there.
+/// The content of a PEM text: certificates, and at most one private key. Text between the blocks is
+/// ignored, as `openssl` writes descriptions there.
 ///
 /// @param certificates in the order of the text
 record PemText(List<X509Certificate> certificates, Optional<PrivateKey> key) {

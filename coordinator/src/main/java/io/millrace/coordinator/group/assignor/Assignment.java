@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Partitions of topics: what a member has to read. Immutable; topics and partitions are in order.
+/// The partitions that a member has to read, by topic. Immutable; topics and partitions are in
+/// order.
 public final class Assignment {
   public static final Assignment EMPTY = new Assignment(new Uuid[0], new int[0][]);
 

@@ -6,7 +6,7 @@ import io.millrace.coordinator.Computations;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
 
-/// What a [GroupPart] works with.
+/// The settings, metadata and services that a [GroupPart] works with.
 ///
 /// @param groups of all kinds
 /// @param computations whose results come back through [GroupPart#onTimeout]

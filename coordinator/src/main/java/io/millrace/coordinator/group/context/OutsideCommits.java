@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /// Tells whether clients that are no members read for a group: they commit offsets again and again.
-/// Somebody who moves its offsets by hand does so once.
+/// An operator who resets the group's offsets does so once.
 public final class OutsideCommits {
   /// Consumers commit every five seconds.
   private static final long SHORTEST_MS = 10_000;

@@ -83,7 +83,7 @@ public final class Rebalances {
     }
   }
 
-  /// What has happened to a group.
+  /// The rebalances of a group by cause, and the departures of its members.
   ///
   /// @param departures the last ones, the oldest first
   public record History(Map<Cause, Long> counts, List<Departure> departures) {
