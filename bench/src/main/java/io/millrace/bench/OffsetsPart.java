@@ -17,8 +17,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 
-/// What many committed offsets leave behind: how large `__consumer_offsets` is a minute after the
-/// last commit, and how long the coordinator takes to load it.
+/// Measures the cost of many committed offsets: how large `__consumer_offsets` is a minute after
+/// the last commit, and how long the coordinator takes to load it.
 final class OffsetsPart implements Part {
   private static final int GROUPS = 1000;
   private static final int PARTITIONS = 20;

@@ -1,7 +1,7 @@
 package io.millrace.bench;
 
-/// What producers write as fast as they can in [WorkloadsPart]. Everything that is not said here is
-/// as in Kafka's producer by default, so batches are small when there are many partitions.
+/// A load that producers write as fast as they can in [WorkloadsPart]. All other settings are the
+/// defaults of Kafka's producer, so batches are small when there are many partitions.
 enum Workload {
   ONE_PARTITION(1, 1000, Measure.LOAD_ONE_PARTITION, "compression.type=none"),
   SIX_PARTITIONS(6, 100, Measure.LOAD_SIX_PARTITIONS, "compression.type=none"),

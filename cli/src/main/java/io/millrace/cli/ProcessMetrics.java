@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The metrics of this process, under the names that Prometheus' own clients give them. What the
-/// platform does not tell is left out.
+/// The metrics of this process, under the names that Prometheus' own clients give them. Values that
+/// the platform does not provide are left out.
 final class ProcessMetrics implements MetricSource {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final Path IO = Path.of("/proc/self/io");

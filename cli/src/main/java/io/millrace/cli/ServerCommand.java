@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `millrace server` as picocli sees it: the text of `--help`, and the words for mistakes. What a
-/// good command line means is read by [ServerOptions]; a test holds the two together.
+/// `millrace server` as picocli sees it: the text of `--help`, and the words for mistakes.
+/// [ServerOptions] parses valid command lines; a test checks that the two agree.
 @Command(
     name = "server",
     description = Summary.SERVER,

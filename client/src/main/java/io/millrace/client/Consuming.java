@@ -8,7 +8,7 @@ import io.millrace.client.record.StoredRecord;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What subscriptions need of their client.
+/// The parts of a client that its subscriptions use.
 ///
 /// @param forward sends a record to another topic
 /// @param register has a subscription end before the connections do. Throws

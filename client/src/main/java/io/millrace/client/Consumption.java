@@ -44,14 +44,14 @@ import org.jspecify.annotations.Nullable;
 public final class Consumption<K, V> {
   private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
-  /// What a program does with a record.
+  /// A program's code for handling a record.
   @FunctionalInterface
   public interface RecordHandler<K, V> {
     /// Any exception means that the record is not done.
     void handle(StoredRecord<K, V> record) throws Exception;
   }
 
-  /// What a program does with a record in a transaction.
+  /// A program's code for handling a record in a transaction.
   @FunctionalInterface
   public interface TransactionalHandler<K, V> {
     /// Any exception aborts the transaction.

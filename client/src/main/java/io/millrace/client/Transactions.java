@@ -22,7 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class Transactions implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /// What is done in a transaction.
+  /// The body of a transaction.
   @FunctionalInterface
   public interface Work {
     /// Any exception aborts the transaction, and goes on to the caller.

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// The answer to a command. It is *given* by a machine, *settled* when its shard knows what has to
 /// be committed for it to be true, and leaves when that is committed.
 ///
-/// [#complete] is for machines, under the lock of their shard; [#await] is for whoever asked.
+/// [#complete] is for machines, under the lock of their shard; [#await] is for the task that
+/// submitted the command.
 public final class Answer<A> {
   private final Clock clock;
   private final @Nullable ShardTerm term;

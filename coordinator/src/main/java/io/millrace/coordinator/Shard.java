@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
 /// A machine on one partition of an internal topic, for as long as this node leads it.
 ///
 /// A command is decided by the task that submits it, under the lock, and its records are applied at
-/// once; so the next command is decided on the newest state. They are appended by whoever finds
-/// that nobody is appending: it goes on until nothing is left, so commands that come meanwhile
-/// share an append. An answer leaves when everything up to its decision is committed; so no answer,
-/// not even one that changes nothing, tells of a state that could still be lost.
+/// once; so the next command is decided on the newest state. The first task that finds no append in
+/// progress appends them. It goes on until nothing is left, so commands that come meanwhile share
+/// an append. An answer leaves when everything up to its decision is committed; so no answer, not
+/// even one that changes nothing, tells of a state that could still be lost.
 ///
-/// An append that fails ends the term of this shard: what was applied and not written goes with it.
-/// The [Coordinator] then begins another one with what is in the log.
+/// An append that fails ends the term of this shard, which discards the state that was applied but
+/// not written. The [Coordinator] then begins another term from the log.
 final class Shard<M extends Machine> implements Commands<M> {
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 

@@ -6,7 +6,8 @@ package io.millrace.host;
 /// This is the only error of a request that ends the process. The next start recovers, as after a
 /// crash. Any other failure of a request is answered with an error and the process goes on, even
 /// after an `OutOfMemoryError` or a stack overflow. [Change] lists all cases. A task of the node
-/// itself, such as a flusher, ends the process with any failure, because nobody else does its work.
+/// itself, such as a flusher, ends the process with any failure, because no other task does its
+/// work.
 public final class BrokenStateError extends Error {
   private static final long serialVersionUID = 1L;
 

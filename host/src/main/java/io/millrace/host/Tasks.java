@@ -5,9 +5,8 @@ import java.io.InterruptedIOException;
 
 /// Starts the threads of a node. A task is plain blocking code that ends when its body returns.
 ///
-/// An exception that leaves a body is a bug, or a failure of the environment that nobody has
-/// handled. It goes to the failure handler of the host, which logs it and stops the process in
-/// production.
+/// An exception that leaves a body is a bug, or an unhandled failure of the environment. It goes to
+/// the failure handler of the host, which logs it and stops the process in production.
 public interface Tasks {
   /// Starts `body` on a cheap (virtual) thread. The name appears in thread dumps, logs and traces.
   Task start(String name, Body body);

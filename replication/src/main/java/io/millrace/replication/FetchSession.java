@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// cannot starve others.
 ///
 /// News arrive while other sessions fetch: the fetch of one replica moves the high watermark, which
-/// is news to others. So whoever brings news takes only `newsLock`, which is held for moments, and
-/// never waits for a session that reads. Locks are taken in this order: lock of a session, lock of
-/// a partition, `newsLock`.
+/// is news to others. So a task that brings news takes only `newsLock`, which is held for moments,
+/// and never waits for a session that reads. Locks are taken in this order: lock of a session, lock
+/// of a partition, `newsLock`.
 public final class FetchSession {
   /// The id that stands for "no session".
   public static final int NO_SESSION = 0;

@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The in-sync replicas of a partition that this broker leads: those that the controller knows,
-/// those that the leader has proposed, and how far each has come (KIP-497, KIP-841, KIP-903).
+/// The in-sync replicas of a partition that this broker leads: the set that the controller knows,
+/// the set that the leader has proposed, and the progress of each replica (KIP-497, KIP-841,
+/// KIP-903).
 ///
 /// A replica that a proposal adds counts from the moment the proposal is sent. One that it removes
 /// counts until the controller has accepted. The high watermark goes by this *maximal* set, since

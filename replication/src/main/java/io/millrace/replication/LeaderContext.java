@@ -3,7 +3,7 @@ package io.millrace.replication;
 import io.millrace.host.Clock;
 import java.time.Duration;
 
-/// What the partitions that a broker leads have in common.
+/// The settings and services shared by all partitions that a broker leads.
 ///
 /// @param brokerId the id of this broker
 /// @param brokers the brokers of the cluster

@@ -1,7 +1,7 @@
 package io.millrace.storage;
 
-/// What a log knows of a producer, as DescribeProducers reports it (KIP-664). Numbers that are not
-/// known are -1. Timestamps are those of the records, in milliseconds since the epoch.
+/// The state of a producer in a log, as DescribeProducers reports it (KIP-664). Numbers that are
+/// not known are -1. Timestamps are those of the records, in milliseconds since the epoch.
 ///
 /// `transactionStartOffset` is the first offset of the open transaction, -1 if none is open.
 public record ActiveProducer(

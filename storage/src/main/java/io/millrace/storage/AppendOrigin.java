@@ -1,6 +1,6 @@
 package io.millrace.storage;
 
-/// Who made the appended batches. That decides what is checked and what is assigned.
+/// The origin of appended batches. It decides which checks run and which fields are assigned.
 public enum AppendOrigin {
   /// A producer: exactly one batch. It is validated in full, its sequence is checked, and it gets
   /// its offsets.

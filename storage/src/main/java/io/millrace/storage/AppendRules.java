@@ -12,7 +12,7 @@ import io.millrace.protocol.record.TimestampType;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// What the configuration of a log demands of producers' batches. Everything that a batch alone
+/// The requirements of a log's configuration for producers' batches. Everything that a batch alone
 /// tells (checksum, records, compression, timestamps) is checked here, before the lock of the log
 /// is taken.
 ///

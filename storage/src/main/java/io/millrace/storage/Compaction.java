@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// all segments up to there are rewritten without the records that have a later one. Small segments
 /// are written together.
 ///
-/// What Kafka's compaction keeps stays here, too: the last record of a key even if it is a
-/// tombstone, until `delete.retention.ms` are over; the marker of a transaction as long as the
-/// transaction has a batch, and for the same time after that; the last batches of each producer, by
-/// which it is recognised. Of batches that are needed but have no record any more the header stays.
-/// So does that of the first batch of each leader epoch and of the last one of each segment: a log
-/// without a checkpoint can be opened from its batches.
+/// Compaction keeps the same data as Kafka's: the last record of a key even if it is a tombstone,
+/// until `delete.retention.ms` are over; the marker of a transaction as long as the transaction has
+/// a batch, and for the same time after that; the last batches of each producer, by which it is
+/// recognised. Of batches that are needed but have no record any more the header stays. So does
+/// that of the first batch of each leader epoch and of the last one of each segment: a log without
+/// a checkpoint can be opened from its batches.
 final class Compaction {
   /// Waits if the work goes faster than allowed, and ends it if the directory is being closed.
   interface Pace {
@@ -173,8 +173,8 @@ final class Compaction {
     return groups;
   }
 
-  /// Writes a group of segments anew and lets the result take their place. Returns its size; empty
-  /// if the log does not have these segments any more.
+  /// Rewrites a group of segments and replaces them by the result. Returns its size; empty if the
+  /// log does not have these segments any more.
   private OptionalLong write(
       List<Segment> group, LatestOffsets latest, long mapped, PassingTransactions transactions)
       throws IOException, InterruptedException {

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The file `damaged` of a log that lacks records. It stays until somebody has dealt with the loss:
-/// without it the log would look whole after another crash.
+/// The file `damaged` of a log that lacks records. It stays until the loss is dealt with: without
+/// it the log would look whole after another crash.
 ///
 /// @param lostFrom the first offset that is missing; `Long.MAX_VALUE` if the log ends before it
 /// @param nextOffset no offset below this one may be given to a new record

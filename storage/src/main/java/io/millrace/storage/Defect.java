@@ -8,7 +8,7 @@ package io.millrace.storage;
 /// @param fromOffset the first offset that is concerned
 /// @param toOffset the offset of what follows; -1 if nothing does
 public record Defect(String file, long position, long fromOffset, long toOffset, Effect effect) {
-  /// What the start of a broker makes of it.
+  /// The effect of the defect at the start of a broker.
   public enum Effect {
     /// It is the unfinished write of a crash, which is cut off. Nothing that was acknowledged is
     /// lost.

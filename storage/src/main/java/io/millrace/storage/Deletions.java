@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Removes files `file.delete.delay.ms` after they were renamed, or when the directory is closed.
-/// What is still left after a crash is removed after the next start.
+/// Files left by a crash are removed after the next start.
 final class Deletions {
   private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
 

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// What has to be written to a log directory before a log in it is opened: the identity of a new
-/// directory, and what the [Journal] has of the last process. If the disk has no room for that, it
-/// is tried again every second, and whenever a log is to be opened.
+/// The writes to a log directory that precede the opening of its logs: the identity of a new
+/// directory, and the replay of the [Journal]. If the disk has no room for them, they are tried
+/// again every second, and whenever a log is to be opened.
 final class DirectoryPreparation {
   /// How long an attempt in vain counts. There may be thousands of logs to open.
   private static final Duration PAUSE = Duration.ofSeconds(1);

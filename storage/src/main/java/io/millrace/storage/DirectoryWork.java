@@ -1,6 +1,6 @@
 package io.millrace.storage;
 
-/// What was done in a log directory since it was opened.
+/// Counters of the work in a log directory since it was opened.
 ///
 /// @param flushes rounds, each of which makes everything durable that was appended before it
 /// @param flushNanos how long they took altogether

@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
 /// checkpoints, and whatever it takes to delete something.
 ///
 /// Producers are refused when less is free than the reserve. Copies of a leader's records are
-/// refused when less than half of it is free: what producers were allowed to append there, the
-/// followers can copy, although their disks are not equally full. The last eighth is for the
-/// metadata and for deleting, and groups and transactions have to wait, too.
+/// refused when less than half of it is free. So followers can copy the records that the leader has
+/// accepted, although their disks are not equally full. The last eighth is for the metadata and for
+/// deleting, and groups and transactions have to wait, too.
 ///
 /// The free space is looked at every second ([#review]), and after a number of appended bytes that
-/// gets smaller the closer the reserve is. So nobody gets through it between two looks, and between
-/// them an append makes no system call.
+/// gets smaller the closer the reserve is. So appends cannot use up the reserve between two checks,
+/// and make no system call for it in between.
 final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
 
@@ -63,7 +63,7 @@ final class DiskReserve {
   /// The last of the uses that are refused now; null if none is.
   private volatile @Nullable Use refused;
 
-  /// What is appended, in the order in which it is refused when room gets short.
+  /// The kinds of appends, in the order in which they are refused when space gets short.
   enum Use {
     /// Records of producers.
     PRODUCED,

@@ -1,6 +1,6 @@
 package io.millrace.storage;
 
-/// The time between two truncations of a log. What a flush has found in a term that is over says
+/// The time between two truncations of a log. The result of a flush from an earlier term says
 /// nothing about the log.
 final class FlushTerm {
   private volatile boolean isOver;

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /// Group commit for a log directory. One task flushes the logs that have something to flush, in
 /// rounds: all that is appended while a round runs becomes durable with the next. So the number of
-/// flushes follows what the disk can do, and nobody waits for an idle disk. A log sees to it that
-/// it is queued only once.
+/// flushes follows the speed of the disk, and no append waits for an idle disk. A log sees to it
+/// that it is queued only once.
 ///
 /// The small flushes of a round go to the [Journal] together. For the others the segments are
 /// forced, several at the same time: file systems write one commit of their own journal for all

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The background job of a log directory: checkpoints, retention, removal of deleted files,
-/// `flush.ms`, expiry of producers, and closing files that nobody uses. It also looks at the free
-/// space, and what finds no room on the disk is done later, even what a start has to write.
+/// `flush.ms`, expiry of producers, and closing idle files. It also checks the free space, and
+/// retries writes that found the disk full, including the writes of a start.
 final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// What is written to a [Journal] at once: a header and entries.
+/// One write to a [Journal]: a header and entries.
 ///
 /// Format: magic "MRJL", CRC32C of all that follows, size of the entries in bytes, sequence number
 /// of the frame, generation of the last [DirectoryCheckpoint]; then the entries. An entry is the

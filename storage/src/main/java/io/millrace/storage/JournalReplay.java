@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes what the [Journal] has to the segments again, after a crash and before a log is opened:
-/// what was acknowledged is then in the segments, whatever the crash has taken from them. If the
-/// disk is full, the same is done again later.
+/// Replays the [Journal] into the segments, after a crash and before a log is opened. The segments
+/// then hold every acknowledged record again. If the disk is full, the same is done again later.
 final class JournalReplay {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// Segments whose files another directory has too, as hard links: [LogImport] has taken them over.
-/// What was written to such a file, or cut off, would change the other directory. So they are only
+/// Writing to such a file, or truncating it, would change the other directory. So they are only
 /// read, renamed and deleted. One that has to be cut is replaced by a copy.
 ///
 /// The file `linked-below` of a log has the offset below which its segments may be links.

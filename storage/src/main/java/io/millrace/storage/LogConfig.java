@@ -60,7 +60,7 @@ public record LogConfig(
     }
   }
 
-  /// What compaction does to a log with `cleanup.policy=compact`.
+  /// The compaction settings of a log with `cleanup.policy=compact`.
   ///
   /// @param minDirtyRatio `min.cleanable.dirty.ratio`: the share of the log that has to be dirty
   /// @param minLagMs `min.compaction.lag.ms`: how long a record stays in any case

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 
-/// What was wrong with a log when it was opened, or turned out to be later. If acknowledged records
-/// are missing, a [DamageMark] in its directory says so until somebody has dealt with that.
+/// The damage found in a log, when it was opened or later. If acknowledged records are missing, a
+/// [DamageMark] in its directory says so until the loss is dealt with.
 public final class LogDamage {
   private final LogView log;
   private final Disk disk;

@@ -24,7 +24,7 @@ public record LogDirectoryOptions(
     int maxProducersPerPartition,
     Space space) {
 
-  /// What a directory takes of its disk, and what it leaves free.
+  /// The disk space that a directory takes for its journal, and the reserve that it leaves free.
   ///
   /// @param journalBytes `log.journal.bytes`: the size of the [Journal], 0 for none
   /// @param reserveBytes `disk.reserve.bytes`: the size of the [DiskReserve]; empty for a share of

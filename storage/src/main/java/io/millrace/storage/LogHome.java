@@ -2,7 +2,7 @@ package io.millrace.storage;
 
 import io.millrace.host.Host;
 
-/// What a log knows of its directory. All logs of the directory share it.
+/// The services of a directory that a log uses. All logs of the directory share it.
 ///
 /// @param failure a failed write or fsync of one log takes all logs offline
 /// @param names makes the names of the logs' directories durable

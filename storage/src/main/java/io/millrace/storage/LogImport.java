@@ -15,10 +15,10 @@ import java.util.TreeMap;
 /// as they are.
 ///
 /// Sealed segments become hard links if possible ([LinkedSegments]); the active one is copied,
-/// since it is written to. Indexes are made anew when the log is opened, which checks every batch.
+/// since it is written to. Indexes are rebuilt when the log is opened, which checks every batch.
 ///
 /// Until [#finish] a file in the new directory says that it is not complete. No broker starts
-/// there, and the next import to it begins anew.
+/// there, and the next import to it starts over.
 public final class LogImport implements Closeable {
   static final String UNFINISHED = "millrace-import-unfinished";
 

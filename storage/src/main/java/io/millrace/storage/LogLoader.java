@@ -46,8 +46,8 @@ final class LogLoader {
     this.preparation = preparation;
   }
 
-  /// What Kafka's checkpoints say of the logs, for a directory without a checkpoint of our own:
-  /// where each log starts, and an offset that it had reached.
+  /// The offsets from Kafka's checkpoints, for a directory without a checkpoint of our own: where
+  /// each log starts, and an offset that it had reached.
   record KnownOffsets(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> reached) {
     static final KnownOffsets NONE = new KnownOffsets(Map.of(), Map.of());
 
@@ -113,7 +113,7 @@ final class LogLoader {
   }
 
   /// Makes the directory of a log. If there is no room for it, nothing is left of it, so that the
-  /// next attempt makes it anew.
+  /// next attempt starts from scratch.
   private LogRecovery.Opened create(
       TopicPartition partition,
       Path path,

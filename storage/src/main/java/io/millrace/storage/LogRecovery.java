@@ -23,14 +23,14 @@ final class LogRecovery {
       long snapshotOffset,
       Findings findings) {}
 
-  /// What was wrong with the log.
+  /// The defects that recovery found in the log.
   ///
   /// @param setAside the files that were renamed because they could not be read whole
   record Findings(Set<RecoveryCase> cases, DamageMark damage, List<String> setAside) {
     static final Findings NONE = new Findings(Set.of(), DamageMark.NONE, List.of());
   }
 
-  /// What is known of a log before its directory is looked at.
+  /// The checkpointed state and offsets of a log, known before its directory is read.
   ///
   /// @param state the log in the last checkpoint; null if it is not there
   /// @param startOffset the offset below which the records are deleted

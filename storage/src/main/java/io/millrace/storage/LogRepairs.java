@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Repairs the logs of a directory while they are in use, wherever somebody has reported damage.
+/// Repairs the logs of a directory while they are in use, wherever damage was reported.
 final class LogRepairs {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepairs.class);
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/// What the files of a log hold, and what the start of a broker would make of them.
+/// A report on the files of a log: their content, and how the start of a broker would treat them.
 ///
 /// @param startOffset the log start offset after a start
 /// @param endOffset the log end offset after a start

@@ -86,7 +86,7 @@ public final class LogSlice implements RecordData, Closeable {
     return isCut;
   }
 
-  /// What the headers of some batches say.
+  /// A summary of the headers of some batches.
   ///
   /// @param firstTimestamp the time of the newest record in the first of them, in milliseconds
   ///   since the epoch; -1 if there is none

@@ -29,7 +29,7 @@ final class LogTruncation {
   /// Whether the log has changed. Whatever may find no room on the disk comes before that.
   private boolean hasBegun;
 
-  /// What is to be cut off.
+  /// A planned truncation or reset.
   ///
   /// @param offset what holds it and all after it is removed
   /// @param isReset whether everything is removed; the log then starts and ends at `offset`

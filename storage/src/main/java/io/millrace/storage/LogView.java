@@ -1,7 +1,7 @@
 package io.millrace.storage;
 
-/// What may be read of a log without its lock. Each value is published after the writes that it
-/// refers to.
+/// The values of a log that may be read without its lock. Each value is published after the writes
+/// that it refers to.
 ///
 /// A reader of committed data reads the high watermark first, then [#firstUndecidedOffset]. So it
 /// sees every transaction that is undecided below that high watermark.

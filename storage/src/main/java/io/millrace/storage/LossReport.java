@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// What a log has lost, for people.
+/// A report for operators on the records that a log has lost.
 ///
 /// @param missing the offsets whose records are lost, in their order
 /// @param setAside the damaged files that were kept

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /// The other replicas of a partition, from which a damaged log gets back what it has lost.
 public interface OtherReplicas {
-  /// What is known of the records that a log lacks.
+  /// The result of asking other replicas for the records that a log lacks.
   sealed interface Answer {
     /// Whole batches of another replica, from the first missing one on. They may go on behind the
     /// missing ones.

@@ -2,8 +2,8 @@ package io.millrace.storage;
 
 import io.millrace.protocol.record.RecordBatches;
 
-/// What a log knows of one idempotent producer: its epoch, its transaction, and its last batches,
-/// by which a batch that is sent again is recognised. Guarded by the lock of the log.
+/// The state of one idempotent producer in a log: its epoch, its transaction, and its last batches.
+/// The batches serve to recognise duplicates. Guarded by the lock of the log.
 final class ProducerState {
   /// The number of batches that are remembered: as many as an idempotent producer has in flight
   /// (KIP-98).

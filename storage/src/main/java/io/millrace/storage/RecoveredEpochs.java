@@ -2,8 +2,8 @@ package io.millrace.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/// The leader epochs of a log that is being opened: those of the last checkpoint, and what the
-/// batches after it say. Used by one task.
+/// Recovers the leader epochs of a log that is being opened, from the last checkpoint and the
+/// batches after it. Used by one task.
 final class RecoveredEpochs {
   /// The latest epoch that the checkpoint knows. A lower one after that is damaged.
   private final int checkpointedEpoch;

@@ -24,7 +24,7 @@ final class RecoveredProducers {
   /// The offset from which on the transaction indexes are incomplete.
   private long unindexedFrom;
 
-  /// What was collected.
+  /// The recovered states of the producers.
   ///
   /// @param snapshotOffset the offset of the snapshot that was used; -1 if none was
   /// @param unreadable a segment that could not be read; null if all is well

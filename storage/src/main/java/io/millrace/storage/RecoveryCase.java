@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 /// Every state that a log can be found in when it is opened, and what is done about it. More than
 /// one may apply to a log. "Flushed" is what the last checkpoint says was on stable storage.
 ///
-/// The rule behind the table: what may have been acknowledged is never dropped silently. Only bytes
-/// beyond the flushed point with nothing valid after them are cut off; all else that cannot be read
-/// is set aside under another name and reported.
+/// The rule behind the table: a record that may have been acknowledged is never dropped silently.
+/// Only bytes beyond the flushed point with nothing valid after them are cut off; all else that
+/// cannot be read is set aside under another name and reported.
 public enum RecoveryCase {
   /// Closed in order, and every segment has the size that was noted: opened without reading.
   CLEAN("was closed in order"),

@@ -8,7 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
-/// What is wrong with a log that is being opened, and which offsets it lacks. Damage is noted in
+/// Collects the defects and the missing offsets of a log that is being opened. Damage is noted in
 /// the directory of the log before anything is changed there. Used by one task.
 final class RecoveryFindings {
   private final Disk disk;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives a log back what it has lost. Somebody has put a file `<base offset>.log.restored` into its
+/// Restores lost records to a log. An operator has put a file `<base offset>.log.restored` into its
 /// directory: a damaged segment that can be read by now, or one from a backup. Its batches are
 /// taken in where the log has none. Offsets that the log has skipped stay skipped.
 ///

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// How far the [Scrubber] has come in a directory. The file `scrub-progress` keeps it across
-/// restarts. Without the file, a round begins anew.
+/// restarts. Without the file, a round starts over.
 ///
 /// @param startedMs when the round began, by the wall clock
 /// @param partition the partition that was read last; null if none was in this round

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// Reads all durable data of a directory in the background, slowly and round after round, and
 /// checks the checksums of its batches. So damage is found while other replicas still have the
-/// records, and not only when somebody asks for them.
+/// records, and not only when a reader asks for them.
 ///
 /// It reads past the page cache. There the data would look whole after the disk has lost it.
 final class Scrubber {

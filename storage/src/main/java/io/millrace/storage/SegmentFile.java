@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /// The `.log` file of a segment. It is opened when it is first needed, shared by its users, and
 /// closed when it has not been used for a while, so that thousands of idle partitions hold no file
-/// handles. Whoever has acquired the file may use it until they release it, even if it is renamed
-/// or deleted meanwhile.
+/// handles. An acquired file stays usable until it is released, even if it is renamed or deleted
+/// meanwhile.
 final class SegmentFile {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentFile.class);
 

@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 /// Repairs a damaged segment of a log in use. Another segment takes its place, with all batches
 /// that can still be read, and in between those that another replica has.
 ///
-/// What nobody has is lost. Then there is a jump in offsets, which readers pass, and the damaged
-/// file is kept under another name. As long as a replica may have it, nothing is given up.
+/// Records that no replica has are lost. Then there is a jump in offsets, which readers pass, and
+/// the damaged file is kept under another name. As long as a replica may have them, nothing is
+/// given up.
 ///
 /// One object does it once.
 final class SegmentRepair {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class TrialDisk implements Disk {
   private static final Space SPACE = new Space(1L << 50, 1L << 50);
 
-  /// What a name stands for, if that is not simply what the other disk has.
+  /// An entry that overrides the entry of the same name on the real disk.
   private sealed interface Named {
     record Content(TrialFile file) implements Named {}
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// A file of a [TrialDisk]: a sequence of pieces, each of which is a range of an unchanged file,
 /// bytes that were written on trial, or zeros. Closing it does nothing.
 final class TrialFile implements Disk.File {
-  /// What is from one position on, up to the next piece.
+  /// The content of the file from one position up to the next piece.
   private sealed interface Piece {
     Piece after(long bytes);
 

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// markers are not committed yet, so that a crash could open them again.
 ///
 /// Changed under the lock of the log. [#firstOffset] is read without it, and is published before
-/// the log end offset passes the first record of a transaction. So whoever reads the high watermark
-/// first, and then this, sees every undecided transaction below that high watermark.
+/// the log end offset passes the first record of a transaction. So a task that reads the high
+/// watermark first, and then this, sees every undecided transaction below that high watermark.
 final class UndecidedTransactions {
   /// No transaction is undecided.
   static final long NONE = Long.MAX_VALUE;

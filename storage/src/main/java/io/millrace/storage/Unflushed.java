@@ -3,7 +3,7 @@ package io.millrace.storage;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What has to become durable so that a log is on stable storage up to one moment.
+/// The pending work of a flush, which puts a log on stable storage up to one moment.
 ///
 /// @param directory the directory of the log, with the names of its files
 /// @param isDirectoryNew whether the name of the directory is not durable yet

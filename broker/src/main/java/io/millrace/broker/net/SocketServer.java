@@ -138,7 +138,7 @@ public final class SocketServer {
     }
   }
 
-  /// What holds for all connections of a listener.
+  /// The name, logins and APIs that all connections of a listener share.
   private record Entrance(String name, ListenerLogins logins, ApiRegistry apis) {}
 
   private void accept(Net.Listener listener, Entrance entrance) throws InterruptedException {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `millrace acl`: who may do what.
+/// `millrace acl`: manages access rules.
 @Command(name = "acl", description = Summary.ACL, mixinStandardHelpOptions = true)
 public final class AclCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init") // set by picocli

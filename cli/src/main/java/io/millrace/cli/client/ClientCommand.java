@@ -29,7 +29,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// A command that works with a running cluster. What goes wrong there is one line.
+/// A command that works with a running cluster. A failure is reported in one line.
 abstract class ClientCommand implements Callable<Integer> {
   static final int OK = 0;
   static final int MISTAKE = 1;

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What waits for a group at a time.
+/// The lag of a group at one moment.
 ///
 /// @param leaderless partitions of the group of which nobody can say what waits there
 public record LagSample(

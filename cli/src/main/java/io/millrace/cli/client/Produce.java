@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 /// `millrace produce`
 @Command(name = "produce", description = Summary.PRODUCE, mixinStandardHelpOptions = true)
 public final class Produce extends ClientCommand {
-  /// What a record is in the input.
+  /// The format of records in the input.
   enum Input {
     text,
     jsonl,

@@ -5,7 +5,7 @@ import io.millrace.client.Client;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 
-/// `millrace tail`: what `tail -f` is for files.
+/// `millrace tail`: follows a topic, as `tail -f` follows a file.
 @Command(name = "tail", description = Summary.TAIL, mixinStandardHelpOptions = true)
 public final class Tail extends Consume {
   @Override

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `millrace user`: who can log in.
+/// `millrace user`: manages the users that can log in.
 @Command(name = "user", description = Summary.USER, mixinStandardHelpOptions = true)
 public final class UserCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init") // set by picocli

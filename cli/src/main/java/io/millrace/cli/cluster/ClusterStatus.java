@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/// `millrace cluster status`: who leads, who lags, which partitions lack replicas and since when,
-/// and which have lost records, on one screen.
+/// `millrace cluster status`: shows which nodes lead or lag, which partitions lack replicas and
+/// since when, and which have lost records, on one screen.
 @Command(
     name = "status",
     description =

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Which brokers take over the replicas of one that is to hold none ([Successors]). Each takes the
-/// place of the old one, so that whoever is preferred to lead stays.
+/// Chooses the brokers that take over the replicas of a drained broker ([Successors]). Each takes
+/// the old one's position among the replicas, so the order of preferred leaders stays.
 final class DrainPlan {
   private final int drained;
   private final Successors successors;

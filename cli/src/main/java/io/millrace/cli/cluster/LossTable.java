@@ -7,7 +7,8 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the partitions of a cluster have lost to damaged disks, and where the damaged files are.
+/// A table of the records that partitions have lost to damaged disks, with the paths of the damaged
+/// files.
 final class LossTable {
   /// Partitions are named up to this many, and counted beyond.
   private static final int MAX_NAMED = 20;

@@ -28,7 +28,7 @@ final class PartitionReport {
   private final List<Impaired> impaired = new ArrayList<>();
   private int partitions;
 
-  /// What one node has to do.
+  /// The load of one node.
   static final class Load {
     int leads;
     int replicas;

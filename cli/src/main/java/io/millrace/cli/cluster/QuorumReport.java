@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What the active controller says of the metadata log, in words: who leads it, who votes, and how
-/// far each node is.
+/// The active controller's description of the metadata quorum, as text: the leader, the voters, and
+/// the progress of each node.
 ///
 /// @param states by node
 /// @param addresses of the voters

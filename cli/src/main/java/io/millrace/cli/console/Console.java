@@ -16,10 +16,10 @@ import java.util.function.Supplier;
 
 /// The pages of the console: files for the browser, and what these ask for under `/api/`.
 ///
-/// Whoever opens the console can do what its `Client` may do. So it is served to this machine only,
-/// and other web sites that are open in the same browser can neither read nor change anything: a
-/// request has to name this machine as its host, and a change has to carry a header that browsers
-/// let no other site send.
+/// Every visitor of the console has the permissions of its `Client`. So it is served to this
+/// machine only. Other web sites that are open in the same browser can neither read nor change
+/// anything: a request has to name this machine as its host, and a change has to carry a header
+/// that browsers let no other site send.
 public final class Console implements Pages {
   static final String GUARD = "x-millrace-console";
 

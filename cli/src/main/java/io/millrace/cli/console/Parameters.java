@@ -2,7 +2,7 @@ package io.millrace.cli.console;
 
 import java.util.Map;
 
-/// What stands behind the path of a request.
+/// The query parameters of a request.
 record Parameters(Map<String, String> given) {
   /// Throws `IllegalArgumentException` if it is missing.
   String text(String name) {

@@ -9,8 +9,8 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/// What SLF4J finds: loggers that write lines to standard error at the level that the environment
-/// variable `MILLRACE_LOG_LEVEL` names (`info` if it names none), until that is changed.
+/// The SLF4J provider, whose loggers write lines to standard error. The environment variable
+/// `MILLRACE_LOG_LEVEL` sets their initial level (default `info`).
 public final class LineLogging implements SLF4JServiceProvider {
   /// The name of this class. Reading a constant does not load the class.
   public static final String NAME = "io.millrace.cli.log.LineLogging";

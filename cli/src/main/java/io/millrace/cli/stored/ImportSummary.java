@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// What an import prints: a row for each topic, and what was left out.
+/// The report of an import: a row for each topic, and a list of omissions.
 final class ImportSummary {
   private static final int MOST_OFFSETS = 8;
 

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 
-/// `millrace log verify`: what a log directory holds, and what is damaged.
+/// `millrace log verify`: reports the content of a log directory and any damage.
 @Command(
     name = "verify",
     description = {

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads the metadata log of a node as its start does. It has rules of its own: what is damaged
-/// there keeps the node from starting.
+/// Reads the metadata log of a node as its start does. Unlike damage in other logs, damage in this
+/// one keeps the node from starting.
 final class MetadataCheck implements MetadataLog.Follower {
   private long offset = -1;
   private long records;

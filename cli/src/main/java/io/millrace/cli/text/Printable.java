@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Text of users as a terminal can show it. What the terminal would obey, or show as something
-/// else, is escaped: control characters, invisible ones, and those that turn the direction.
+/// Escapes users' text for a terminal. This applies to characters that the terminal would obey or
+/// misrepresent: control characters, invisible ones, and changes of direction.
 public final class Printable {
   private Printable() {}
 

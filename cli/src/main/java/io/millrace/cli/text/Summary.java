@@ -1,6 +1,6 @@
 package io.millrace.cli.text;
 
-/// What each command is for, in a sentence. The help of `millrace` itself lists them, and does not
+/// The one-sentence summary of each command. The help of `millrace` itself lists them, and does not
 /// read the annotations of the commands for that: it would take longer than the rest of a start.
 public final class Summary {
   public static final String SERVER =

@@ -4,7 +4,7 @@ import java.io.Console;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The terminal that somebody looks at, if there is one.
+/// The user's terminal, if there is one.
 public final class Terminal {
   private Terminal() {}
 

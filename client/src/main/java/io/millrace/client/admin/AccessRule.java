@@ -20,7 +20,7 @@ public record AccessRule(
     String host,
     boolean isAllowed) {
 
-  /// What is allowed or denied, with the number that the protocol has for it.
+  /// An operation that a rule allows or denies, with its code in the protocol.
   public enum Operation {
     ALL(2),
     READ(3),

@@ -3,7 +3,7 @@ package io.millrace.client.admin;
 import java.util.List;
 import java.util.Map;
 
-/// What has happened to a group since its coordinator took it over.
+/// The rebalances and departures of a group since its coordinator took it over.
 ///
 /// @param isReadFromOutside whether clients that are no members go on committing offsets for it
 /// @param rebalances how many there were, by cause

@@ -1,6 +1,6 @@
 package io.millrace.client.admin;
 
-/// What settings belong to.
+/// The kind of resource that settings belong to.
 public enum SettingsOf {
   TOPIC(2),
   BROKER(4),

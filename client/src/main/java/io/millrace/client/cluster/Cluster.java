@@ -30,7 +30,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Sends single requests to whoever can answer them: any node, the leader of a partition, the
+/// Sends single requests to a node that can answer them: any node, the leader of a partition, the
 /// coordinator of a group. Tries again as long as that may help and there is time.
 public final class Cluster implements Closeable {
   private static final System.Logger LOG = System.getLogger(Cluster.class.getName());

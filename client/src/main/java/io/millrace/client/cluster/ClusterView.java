@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of a cluster at a time. Immutable.
+/// A snapshot of the client's metadata of a cluster. Immutable.
 ///
 /// @param topics by name, those that somebody has asked for
 public record ClusterView(
@@ -74,7 +74,7 @@ public record ClusterView(
   /// This view with a leader that a node has named while it refused a request (KIP-951).
   ///
   /// @param id of the topic that was asked for. Another one may have its name by now, whose epochs
-  ///   begin anew: with one of the old topic, no later leader would be believed.
+  ///   start over: with one of the old topic, no later leader would be believed.
   ClusterView withLeader(TopicPartition partition, Uuid id, int leader, int epoch) {
     TopicView topic = topics.get(partition.topic());
     if (topic == null

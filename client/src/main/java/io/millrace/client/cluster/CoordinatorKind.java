@@ -1,6 +1,6 @@
 package io.millrace.client.cluster;
 
-/// What a coordinator keeps.
+/// The kind of a coordinator: for groups or for transactions.
 public enum CoordinatorKind {
   GROUP(0),
   TRANSACTION(1);

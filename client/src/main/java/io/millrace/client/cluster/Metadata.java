@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// Follows the metadata of a cluster: which nodes there are, and who leads the partitions of the
 /// topics that this client uses.
 ///
-/// One task asks for news when somebody needs them, and every few minutes. If no node that is known
+/// One task refreshes the metadata on demand, and every few minutes. If no node that is known
 /// answers, it begins again with the bootstrap addresses (KIP-899).
 ///
-/// To ask for a topic may create it. That is for those who begin to use it: to go on with one that
-/// somebody has deleted must not bring it back.
+/// A request for a topic may create it. Only the first use of a topic allows that: continued use
+/// must not bring a deleted topic back.
 public final class Metadata implements Closeable {
   private static final int NEWEST = 13;
   private static final Duration MAX_AGE = Duration.ofMinutes(5);

@@ -11,10 +11,10 @@ import java.util.TreeMap;
 
 /// A topic as the cluster described it last.
 ///
-/// @param id changes when a topic is deleted and made anew under its name
+/// @param id changes when a topic is deleted and recreated under its name
 /// @param partitions by index
 public record TopicView(String name, Uuid id, boolean isInternal, List<Partition> partitions) {
-  /// Who leads a partition, and who has it.
+  /// The leader and the replicas of a partition.
   ///
   /// @param leader the id of the node that leads, -1 if there is none
   /// @param leaderEpoch grows with every leader

@@ -1,4 +1,4 @@
-/// What a client knows of a cluster, and how it reaches the right node.
+/// A client's metadata of a cluster, and the routing of requests to nodes.
 @NullMarked
 package io.millrace.client.cluster;
 

@@ -4,8 +4,8 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// What the client could not do. Whatever can be tried again was tried again, until its time was
-/// over, so a program need not repeat anything for the sake of the network or of a restart.
+/// A failure of an operation of the client. The client has already retried transient failures until
+/// its timeout, so a program needs no retries of its own for network faults or restarts.
 ///
 /// The kinds are what a program can act upon. Each message says what failed and what helps.
 public abstract sealed class ClientException extends RuntimeException {
@@ -73,7 +73,7 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// A transaction was aborted, and nothing of it counts. It can be tried anew.
+  /// A transaction was aborted, and nothing of it counts. It can be retried.
   public static final class Aborted extends ClientException {
     private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-/// What can go wrong for a program that uses the client.
+/// The exceptions that the client throws to programs.
 @NullMarked
 package io.millrace.client.error;
 

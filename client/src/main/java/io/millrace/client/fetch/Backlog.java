@@ -1,6 +1,6 @@
 package io.millrace.client.fetch;
 
-/// What waits in a partition for a reader.
+/// The records of a partition that a reader has yet to read.
 ///
 /// @param end after the last record that can be read
 /// @param stable the same for readers of committed records, which an open transaction holds back

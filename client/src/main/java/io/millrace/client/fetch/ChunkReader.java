@@ -20,8 +20,8 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the records of a [Chunk] for programs: without those that were asked for by nobody, those
-/// of aborted transactions, and markers.
+/// Reads the records of a [Chunk] for programs. Skips records that were not asked for, records of
+/// aborted transactions, and markers.
 public final class ChunkReader implements AutoCloseable {
   private final TopicPartition partition;
   private final long next;

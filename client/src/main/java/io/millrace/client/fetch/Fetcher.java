@@ -29,7 +29,7 @@ public final class Fetcher implements Closeable {
   private final Map<Integer, NodeFetcher> nodes = new ConcurrentHashMap<>();
   private final ReadAhead ahead;
 
-  /// Partitions without room are asked for when their topic was made anew.
+  /// Partitions without room are asked for when their topic was recreated.
   private final Runnable onMetadata = this::wake;
 
   private volatile boolean isClosed;

@@ -6,7 +6,7 @@ import io.millrace.protocol.record.RecordBatches;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// What can be read of the batches in an answer: those at the beginning that are whole.
+/// The readable part of a fetch response: its batches up to the first one that is not whole.
 ///
 /// The header of a batch says where reading goes on, and no checksum covers its offset and its
 /// length. So these are compared with what is known, and with the other batches.

@@ -119,7 +119,7 @@ public final class Offsets {
     }
   }
 
-  /// Who is asked, and until when it may answer.
+  /// The node to ask, and the deadline for its answer.
   private record Leader(Node node, Deadline deadline) {}
 
   /// A question to a leader.

@@ -205,8 +205,8 @@ public final class PartitionFeed {
     }
   }
 
-  /// If the topic seems to be made anew, a node is asked in any case: the records of the old one
-  /// may be held until that is known.
+  /// If the topic seems to have been recreated, a node is asked in any case: the records of the old
+  /// one may be held until that is known.
   @GuardedBy("lock")
   private boolean hasRoom() {
     return held == 0 || before != null || (held < enough() && ahead.hasRoom());

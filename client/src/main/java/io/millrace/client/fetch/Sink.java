@@ -11,7 +11,7 @@ public interface Sink {
   /// deleted before they were read, and earlier if the log has lost its end.
   default void moved(PartitionFeed feed, long from, long to) {}
 
-  /// The topic was deleted and made anew. Reading goes on at the beginning of the new one, unless
+  /// The topic was deleted and recreated. Reading goes on at the beginning of the new one, unless
   /// the feed is closed.
   default void renewed(PartitionFeed feed) {}
 

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What members of a classic group tell each other, through a coordinator that does not read it:
-/// what they subscribe to and have, and what they are given. Each begins with a version.
+/// The subscriptions and assignments that members of a classic group exchange. The coordinator
+/// passes them on unread. Each begins with a version.
 final class ClassicProtocol {
   private static final short VERSION = 3;
   private static final int VERSION_BYTES = 2;

@@ -317,7 +317,7 @@ public final class ConsumerMember implements Membership {
     }
   }
 
-  /// What has changed since the task that takes over assignments looked last.
+  /// The changes that the task which applies assignments has not seen yet.
   ///
   /// @param before what this member worked on
   /// @param isLost whether that belongs to others by now

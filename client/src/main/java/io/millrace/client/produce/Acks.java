@@ -1,6 +1,6 @@
 package io.millrace.client.produce;
 
-/// Who has to have a record before it counts as sent.
+/// The replicas that must have a record before it counts as sent.
 public enum Acks {
   /// Nobody: records can be lost without a word, and receipts have no offset.
   NONE(0),

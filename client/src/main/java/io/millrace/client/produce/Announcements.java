@@ -8,8 +8,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Tells senders what became of their records, without the locks of the queues. Whoever flushes
-/// waits for that, too: the program may end then, and what it does with its receipts with it.
+/// Reports the results of records to their senders, outside the locks of the queues. A flush waits
+/// for these reports, too: the program may exit after it, which would cut off the handling of its
+/// receipts.
 final class Announcements {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();

@@ -34,9 +34,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Sends batches to one node. While a request is on its way, records gather for the next one: so a
-/// slow stream is sent at once and a fast one in large requests, without a time to wait that
-/// somebody has to choose. Full batches do not wait; up to five requests are on their way then,
-/// which is as many as a partition can tell apart from repetitions.
+/// slow stream is sent at once and a fast one in large requests, without a linger time to
+/// configure. Full batches do not wait; up to five requests are on their way then, which is as many
+/// as a partition can tell apart from repetitions.
 final class NodeSender implements Closeable {
   private static final int MAX_IN_FLIGHT = 5;
   private static final int MAX_REQUEST_BYTES = 1 << 20;

@@ -4,7 +4,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What became of a batch that was sent.
+/// The result of sending a batch.
 ///
 /// @param code `NETWORK_EXCEPTION` if no answer came
 /// @param baseOffset -1 if it is not known

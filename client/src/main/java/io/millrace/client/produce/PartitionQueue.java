@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// Batches are numbered when they are sent for the first time, and keep their numbers when they are
 /// sent again: so the partition finds out whether it has them. If one fails, no other is sent until
 /// all that are on their way have come back, and then they go in their old order. If a number is
-/// left out for good, because a batch was refused, the partition counts anew under the next epoch
-/// (KIP-360). That waits until the outcome of all earlier batches is known. The first batch goes
-/// alone, also after a long silence.
+/// left out for good, because a batch was refused, the partition restarts its sequence numbers
+/// under the next epoch (KIP-360). That waits until the outcome of all earlier batches is known.
+/// The first batch goes alone, also after a long silence.
 final class PartitionQueue {
-  /// What the caller has to do with the queue.
+  /// The caller's next action on the queue.
   enum Next {
     NOTHING,
     /// It has batches to send, and no sender was told of them.
@@ -43,9 +43,9 @@ final class PartitionQueue {
   /// A batch to send.
   record Shipment(PartitionQueue queue, Batch batch, ProducerId producer) {}
 
-  /// Who knows that there is something to send.
+  /// The place where the queue waits for its turn to send.
   private enum Place {
-    /// Nobody: there is nothing, or what was sent has to come back first.
+    /// The queue is empty, or waits for the responses to its batches.
     NOWHERE,
     /// The sender for a node.
     SENDER,

@@ -1,7 +1,7 @@
 package io.millrace.client.produce;
 
 /// Chooses the partition of a key as Kafka's Java client does, so that records of one key meet,
-/// whoever writes them.
+/// whichever client writes them.
 public final class Partitioner {
   private static final int SEED = 0x9747b28c;
   private static final int M = 0x5bd1e995;

@@ -20,8 +20,8 @@ import java.util.function.Function;
 /// Sends records to the leaders of their partitions. Start here.
 ///
 /// A record goes to the [TopicQueue] of its topic and from there to a [PartitionQueue]. While that
-/// has batches, it is offered to the [NodeSender] of its leader, which takes one batch at a time.
-/// What fails comes back into the queue, and after a pause it is offered to whoever leads by then.
+/// has batches, it is offered to the [NodeSender] of its leader, which takes one batch at a time. A
+/// failed batch returns to the queue, and after a pause it is offered to the current leader.
 public final class Producer implements Closeable {
   private static final Duration EXPIRY_CHECK = Duration.ofMillis(500);
 

@@ -4,8 +4,8 @@ package io.millrace.client.produce;
 record ProducerId(long id, short epoch) {
   static final ProducerId NONE = new ProducerId(-1, (short) -1);
 
-  /// For a partition that has to start counting anew. Other partitions keep their epoch, since each
-  /// compares for itself.
+  /// For a partition that has to restart its sequence numbers. Other partitions keep their epoch,
+  /// since each compares for itself.
   ProducerId next() {
     return new ProducerId(id, (short) (epoch + 1));
   }

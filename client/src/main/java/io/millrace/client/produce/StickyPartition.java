@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Chooses a partition for records without a key: the same one until it has got enough for a batch,
-/// then another. Those with few batches waiting are likelier, so slow nodes get less (KIP-480,
+/// then another. Partitions with few batches waiting are likelier, so slow nodes get less (KIP-480,
 /// KIP-794).
 final class StickyPartition {
   private final Entropy entropy;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Spreads the records of a topic over its partitions. Records that come before their partition is
 /// known wait here.
 final class TopicQueue {
-  /// What happened to a queue of the topic.
+  /// Receives the events of the topic's queues.
   interface Listener {
     void next(PartitionQueue queue, PartitionQueue.Next next);
   }

@@ -10,10 +10,10 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Who sends the records of a transaction. Knows which partitions belong to it, and whether it can
+/// The producer identity of a transaction. Knows which partitions belong to it, and whether it can
 /// still be committed.
 final class TransactionIdentity implements Identity {
-  /// What has to happen after a change here. Neither may be called with a lock held.
+  /// Reacts to changes of the transaction. Neither method may be called with a lock held.
   interface Listener {
     void placeWaiting();
 

@@ -46,7 +46,7 @@ final class Commits {
 
   /// Returns false if the partitions belong to somebody else by now, or are not there.
   ///
-  /// @param wanted asked anew with every attempt, since partitions may go meanwhile
+  /// @param wanted asked again for every attempt, since partitions may go meanwhile
   boolean commit(Supplier<Map<TopicPartition, Done>> wanted) {
     lock.lock();
     try {

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Begins partitions of which nothing is committed, as soon as their leaders say where. Those that
-/// do not answer hold up neither the partitions of others nor the group.
+/// Starts partitions without a committed offset, as soon as their leaders report where to start. A
+/// leader that does not answer holds up neither other leaders' partitions nor the group.
 final class FreshPartitions {
   /// How long the group waits for leaders. Those of a new topic are there a moment later.
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /// What this needs of the work on all partitions.
+  /// The callbacks to the work on all partitions.
   interface Owner {
     /// Begins the partitions that have a position. Returns the others, without those that were
     /// taken away meanwhile.

@@ -60,7 +60,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   private volatile @Nullable Membership membership;
 
-  /// What partitions need of this.
+  /// The callbacks from held partitions to this work.
   private final class HeldOwner implements Held.Owner {
     @Override
     public void beginAnew(Held held, PartitionFeed feed) {
@@ -115,7 +115,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         new TransactionMaker(parts.cluster, produce, parts.offsets, settings.retry(), handler));
   }
 
-  /// What any group needs.
+  /// The collaborators that every group needs.
   ///
   /// @param instanceId the name of the member that outlives the process; null for none
   public record Parts(
@@ -226,7 +226,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Begins a partition anew whose offsets mean nothing any more, and has the group know where.
+  /// Restarts a partition whose offsets are no longer valid, and tells the group the new position.
   private void beginAnew(Held old, PartitionTask work) throws InterruptedException {
     long done = work.finish(cluster.host().clock().deadlineIn(settings.handOver()));
     for (int failures = 0; isHeldNow(old); failures++) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// A partition that the group has given to this program. Passes its records to the work on it, and
 /// knows what the group may be told of that: offsets mean nothing when the topic is another one.
 final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
-  /// What a partition needs of the work on all of them.
+  /// The callbacks from one partition to the work on all partitions.
   interface Owner {
     /// The work has to end, and to begin again where [Held#restart] says.
     void beginAnew(Held held, PartitionFeed feed);
@@ -48,7 +48,7 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
   /// The id of the topic whose records the work has got; zero if it has none.
   private volatile Uuid topic = Uuid.ZERO;
 
-  /// Where to begin anew; null as long as this work goes on.
+  /// Where to restart; null as long as this work goes on.
   private volatile @Nullable Done beginning;
 
   Held(
@@ -109,13 +109,13 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
     return new Origin(topic, cluster.metadata().view().topicId(partition.topic()), beginning);
   }
 
-  /// Whether the work has to begin anew.
+  /// Whether the work has to restart.
   boolean isOutdated() {
     return beginning != null || origin().isReplaced();
   }
 
-  /// Where an outdated partition has to begin anew. Without this, what is committed could have
-  /// records left out: the first ones of a new topic, or those that take the place of a lost end.
+  /// Where an outdated partition has to restart. Without this, the committed offset could skip
+  /// records: the first ones of a new topic, or those that take the place of a lost end.
   ///
   /// @param done up to where the work has come; -1 if it has committed that itself
   Done restart(long done) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param topic the id of the topic whose records the work has got; zero if it has none
 /// @param named the id of the topic that has the name now, as the metadata say; zero if none is
 ///   known
-/// @param beginning where the reader has begun anew; null if it has not
+/// @param beginning where the reader has restarted; null if it has not
 record Origin(Uuid topic, Uuid named, @Nullable Done beginning) {
   /// Whether another topic has the name by now. The reader may not have come to it yet.
   boolean isReplaced() {

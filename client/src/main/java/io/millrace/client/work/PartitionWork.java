@@ -20,14 +20,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Hands out the records of one partition. Records that have to wait for each other form a lane; a
-/// lane has one task as long as it has records. Those of other lanes pass by, up to a limit.
+/// lane has one task as long as it has records. Records of other lanes pass by, up to a limit.
 final class PartitionWork implements PartitionTask {
   /// How many records may wait in lanes, for each handler that may run.
   private static final int WAITING_PER_HANDLER = 20;
 
   private static final int LEAST_WAITING = 1000;
 
-  /// What the partition needs of its group.
+  /// The operations of the group that the partition uses.
   interface Group {
     /// Stores how far the partition is done. Returns false if it is no longer ours.
     boolean commit(long offset);

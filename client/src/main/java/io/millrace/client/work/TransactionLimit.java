@@ -5,8 +5,8 @@ import java.time.Duration;
 
 /// How long the transactions of a partition may stay open until the cluster aborts them.
 ///
-/// What a crash leaves open holds up all who read committed records, so that is as short as with
-/// Kafka Streams. It grows for handlers that need more. For one task.
+/// A transaction that a crash leaves open holds up all readers of committed records, so the timeout
+/// starts as short as in Kafka Streams. It grows for handlers that need more. For one task.
 final class TransactionLimit {
   static final Duration FIRST = Duration.ofSeconds(10);
 

@@ -9,8 +9,8 @@ import java.util.Collection;
 
 /// Has the records of each partition handled in transactions.
 ///
-/// The transactional id belongs to the partition. So whoever gets the partition next ends what this
-/// program may have left open.
+/// The transactional id belongs to the partition. So the partition's next owner ends any
+/// transaction that this program has left open.
 record TransactionMaker(
     Cluster cluster,
     ProduceSettings produce,

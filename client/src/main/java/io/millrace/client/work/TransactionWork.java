@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Works on a partition in transactions, one record after the other. What the handlers send and the
-/// offsets of what they have handled count together (KIP-447).
+/// Works on a partition in transactions, one record after the other. The records that handlers send
+/// are committed atomically with the offsets of the handled records (KIP-447).
 final class TransactionWork implements PartitionTask {
   /// How long a transaction stays open for more records.
   private static final Duration LONGEST = Duration.ofMillis(200);
 
-  /// What the partition needs of its group.
+  /// The operations of the group that the partition uses.
   interface Group {
     /// The next offset to be handled, as the group knows it; -1 if it knows none.
     long committed();

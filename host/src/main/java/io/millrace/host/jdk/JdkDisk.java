@@ -75,7 +75,7 @@ final class JdkDisk implements Disk {
   }
 
   /// Null if there is no such file. [Files#exists] says the same if the disk cannot be read, and
-  /// then what is there would be made anew.
+  /// then an existing file would be created again.
   private static @Nullable BasicFileAttributes attributes(Path path) throws IOException {
     try {
       return path.getFileSystem()

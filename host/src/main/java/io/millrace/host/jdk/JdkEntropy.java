@@ -3,7 +3,7 @@ package io.millrace.host.jdk;
 import io.millrace.host.Entropy;
 import java.security.SecureRandom;
 
-/// Random numbers that nobody can guess, since ids of clusters and sessions are made from them.
+/// Unpredictable random numbers, since ids of clusters and sessions are made from them.
 final class JdkEntropy implements Entropy {
   @Override
   public long nextLong() {
