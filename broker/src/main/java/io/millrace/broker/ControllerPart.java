@@ -5,7 +5,7 @@ import io.millrace.broker.api.ConfigDescriber;
 import io.millrace.broker.api.ControllerHandlers;
 import io.millrace.broker.api.FollowMetadataHandler;
 import io.millrace.broker.api.QuorumMessageHandler;
-import io.millrace.broker.audit.AuditTrail;
+import io.millrace.broker.audit.AuditQueue;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.NetworkConfig;
 import io.millrace.broker.guard.Guards;
@@ -20,6 +20,7 @@ import io.millrace.broker.metadata.MetadataLogFactory;
 import io.millrace.broker.metadata.QuorumDescriber;
 import io.millrace.broker.metrics.ClusterMetrics;
 import io.millrace.broker.metrics.MetricSource;
+import io.millrace.broker.pages.PageAccess;
 import io.millrace.broker.peer.ControllerChannel;
 import io.millrace.broker.peer.QuorumChannel;
 import io.millrace.broker.request.ApiHandler;
@@ -55,7 +56,7 @@ final class ControllerPart implements Part {
   private final ControllerHandlers decisions;
   private final List<ApiHandler<?>> handlers;
   private final ControllerChannel channel;
-  private final Optional<AuditTrail> audit;
+  private final Optional<AuditQueue> audit;
   private final Optional<Authorizer> authorizer;
   private final boolean areTopicsAutomatic;
   private final PageAccess access;
@@ -69,7 +70,7 @@ final class ControllerPart implements Part {
     metadata = new ClusterMetadata(runtime::image, clock);
     metrics =
         new ClusterMetrics(
-            node.id(), runtime::image, runtime.quorum()::describe, runtime::commits, clock);
+            node.id(), metadata, runtime.quorum()::describe, runtime::commits, clock);
     sessions =
         new BrokerSessions(
             host,
@@ -91,20 +92,20 @@ final class ControllerPart implements Part {
             .settings()
             .find(BrokerKeys.ACCESS_AUDIT_TOPIC)
             .filter(topic -> !topic.isBlank())
-            .map(topic -> new AuditTrail(host, topic.strip()));
+            .map(topic -> new AuditQueue(topic.strip()));
     authorizer =
         Authorizer.of(
             node.config().settings(),
             nodeUsers(node),
-            runtime::image,
-            refusal -> audit.ifPresent(trail -> trail.accept(refusal)),
+            metadata,
+            refusal -> audit.ifPresent(queue -> queue.offer(refusal)),
             clock);
     areTopicsAutomatic = node.config().topics().autoCreate();
     access =
         new PageAccess(
             host,
             authorizer,
-            runtime::image,
+            metadata,
             node.config().network().web().stream()
                 .filter(listener -> listener.security().tls().isPresent())
                 .map(listener -> listener.security().names())
@@ -199,8 +200,8 @@ final class ControllerPart implements Part {
     metrics.onImage(delta);
   }
 
-  /// Where refusals are written to, if they are.
-  Optional<AuditTrail> audit() {
+  /// The refusals for the audit topic, if there is one.
+  Optional<AuditQueue> audit() {
     return audit;
   }
 

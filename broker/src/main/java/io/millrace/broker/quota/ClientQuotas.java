@@ -2,7 +2,7 @@ package io.millrace.broker.quota;
 
 import io.millrace.broker.login.Principal;
 import io.millrace.host.Clock;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.QuotaOwner;
 import io.millrace.metadata.Quotas;
 import java.time.Duration;
@@ -10,14 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the quota of a client and measures what it takes.
 ///
 /// The quota for both its user and its client id comes first, then that for its user, then that for
-/// its client id; each time one by name before the default. Whoever has the same quota by the same
-/// names shares it.
+/// its client id; each time one by name before the default. Clients that match the same quota by
+/// the same names share it.
 public final class ClientQuotas {
   private static final Optional<String> DEFAULT = Optional.of(QuotaOwner.DEFAULT);
 
@@ -27,12 +26,12 @@ public final class ClientQuotas {
   /// Whoever makes up client ids must not fill the memory.
   private static final int MAX_METERS = 20_000;
 
-  private final Supplier<ClusterImage> image;
+  private final CommittedMetadata metadata;
   private final Clock clock;
   private final Map<Subject, Meter> meters = new ConcurrentHashMap<>();
 
-  /// Who shares a quota. A name that the quota does not depend on is empty. After a change of the
-  /// quota all begin anew: what they owe was measured by the old one.
+  /// The clients that share a quota. A name that the quota does not depend on is empty. A change of
+  /// the quota resets their debt, which was measured against the old quota.
   private record Subject(
       QuotaKey key,
       Optional<String> user,
@@ -40,14 +39,14 @@ public final class ClientQuotas {
       Optional<String> ip,
       double perSecond) {}
 
-  public ClientQuotas(Supplier<ClusterImage> image, Clock clock) {
-    this.image = image;
+  public ClientQuotas(CommittedMetadata metadata, Clock clock) {
+    this.metadata = metadata;
     this.clock = clock;
   }
 
   /// Whether nobody has a quota.
   public boolean areNone() {
-    return image.get().quotas().byOwner().isEmpty();
+    return metadata.committed().quotas().byOwner().isEmpty();
   }
 
   /// Notes that a client takes something. Returns for how long it has to wait then.
@@ -66,7 +65,7 @@ public final class ClientQuotas {
 
   /// The same for a new connection from an address.
   public Duration chargeConnection(String ip) {
-    Quotas quotas = image.get().quotas();
+    Quotas quotas = metadata.committed().quotas();
     if (quotas.byOwner().isEmpty()) {
       return Duration.ZERO;
     }
@@ -110,7 +109,7 @@ public final class ClientQuotas {
   }
 
   private Optional<Subject> find(QuotaKey key, Principal principal, String clientId) {
-    Quotas quotas = image.get().quotas();
+    Quotas quotas = metadata.committed().quotas();
     if (quotas.byOwner().isEmpty() || principal.isNode()) {
       return Optional.empty();
     }

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.pages;
 
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
@@ -9,16 +9,15 @@ import io.millrace.broker.login.Users;
 import io.millrace.broker.web.HttpReply;
 import io.millrace.broker.web.HttpRequest;
 import io.millrace.host.Host;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.function.Supplier;
 
-/// Decides who sees the metrics. With access rules, a user needs the right to describe the cluster.
-/// A certificate, or a name and a password, tells who the user is.
-final class PageAccess {
+/// Guards the page of metrics. With access rules, a user needs the right to describe the cluster. A
+/// certificate, or a name and a password, identifies the user.
+public final class PageAccess {
   private static final String SCHEME = "basic ";
 
   private final Host host;
@@ -27,17 +26,17 @@ final class PageAccess {
   private final Users users;
   private final Duration failureDelay;
 
-  /// @param failureDelay how long somebody waits to hear that a password is wrong
-  PageAccess(
+  /// @param failureDelay how long a client waits to hear that a password is wrong
+  public PageAccess(
       Host host,
       Optional<Authorizer> authorizer,
-      Supplier<ClusterImage> image,
+      CommittedMetadata metadata,
       CertificateNames names,
       Duration failureDelay) {
     this.host = host;
     this.authorizer = authorizer;
     this.names = names;
-    this.users = Users.ofCluster(image, host);
+    this.users = Users.ofCluster(metadata, host);
     this.failureDelay = failureDelay;
   }
 
