@@ -42,6 +42,7 @@ final class CompareCommand implements Callable<Integer> {
     TRANSACTIONS,
     IDLE_GROUPS,
     CLIENTS,
+    HANDLERS,
     FAILOVER,
     FAILOVER_TUNED,
     CONTROLLER,
@@ -219,6 +220,7 @@ final class CompareCommand implements Callable<Integer> {
       case OFFSETS -> alone(new OffsetsPart(offsetCommits));
       case TRANSACTIONS -> alone(new TransactionsPart(repository, warmUp, measured));
       case CLIENTS -> alone(new ClientsPart(warmUp));
+      case HANDLERS -> alone(new HandlersPart());
       case IDLE_GROUPS -> alone(new IdleGroupsPart(idleGroups, idle, measured));
       case FAILOVER -> clustered(FailoverPart.withDefaults(kills));
       case FAILOVER_TUNED -> clustered(FailoverPart.tuned(kills));

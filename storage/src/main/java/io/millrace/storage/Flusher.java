@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /// Group commit for a log directory. One task flushes the logs that have something to flush, in
 /// rounds: all that is appended while a round runs becomes durable with the next. So the number of
-/// flushes follows the speed of the disk, and no append waits for an idle disk. A log sees to it that
-/// it is queued only once. A writer that finds the flusher idle may run a round itself
+/// flushes follows the speed of the disk, and no append waits for an idle disk. A log sees to it
+/// that it is queued only once. A writer that finds the flusher idle may run a round itself
 /// ([PartitionLog#borrowFlush]).
 ///
 /// The small flushes of a round go to the [Journal] together. For the others the segments are
