@@ -177,7 +177,11 @@ final class TransactionCalls {
         groupId,
         VersionedRequest.of(ApiKey.TXN_OFFSET_COMMIT, isSecondVersion ? 5 : 4, request),
         TxnOffsetCommitResponse.class,
-        TransactionCalls::error);
+        answer -> {
+          ErrorCode error = error(answer);
+          // The transaction has ended while the coordinator verified it (KIP-890).
+          return error == ErrorCode.INVALID_TXN_STATE ? ErrorCode.TRANSACTION_ABORTABLE : error;
+        });
   }
 
   private static ErrorCode error(TxnOffsetCommitResponse response) {
