@@ -6,6 +6,7 @@ import io.millrace.broker.SimulatedCluster.Node;
 import io.millrace.metadata.Partition;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.DiskFaults.Operation;
+import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,10 +36,8 @@ class AloneInSyncTest {
           SimulatedCluster.Seams.NONE);
 
   private final ClusterHistory history = new ClusterHistory(simulation, List.of(NAME.topic()), 1);
-  private final ClusterClient client =
-      new ClusterClient(
-          simulation.host("client"), cluster.addresses(), List.of(NAME.topic()), cluster::leads);
-  private final ClusterAdmin admin = new ClusterAdmin(client, history, 3, 2);
+  private final SimulatedHost client = simulation.host("client");
+  private final ClusterAdmin admin = new ClusterAdmin(client, cluster.addresses(), history, 3, 2);
 
   /// Has all committed records.
   private Node complete;
@@ -49,7 +48,7 @@ class AloneInSyncTest {
   @BeforeEach
   void loseTheDisk() {
     cluster.start(LIMIT);
-    simulation.run(client.host(), "create topics", () -> admin.create(List.of(NAME.topic()), 1));
+    simulation.run(client, "create topics", () -> admin.create(List.of(NAME.topic()), 1));
     complete = cluster.node(partition().leader());
     other = cluster.node(partition().replicas().getLast());
     assertThat(other).isNotSameAs(complete);
@@ -75,13 +74,12 @@ class AloneInSyncTest {
   private void write() {
     AtomicBoolean isOver = new AtomicBoolean();
     client
-        .host()
         .tasks()
         .start(
             "producer",
             () ->
                 new ProductProducer(
-                        ProductProducer.connect(client.host(), cluster), client.host(), history)
+                        new ProductClients(cluster.addresses()).connect(client), client, history)
                     .run(isOver::get));
     simulation.runFor(Duration.ofSeconds(2));
     isOver.set(true);

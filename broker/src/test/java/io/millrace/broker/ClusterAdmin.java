@@ -1,36 +1,54 @@
 package io.millrace.broker;
 
-import io.millrace.broker.ClusterClient.Lost;
+import io.millrace.client.Client;
+import io.millrace.client.admin.NewTopic;
+import io.millrace.client.error.ClientException;
+import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Net;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
 import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.message.CreateTopicsRequest;
-import io.millrace.protocol.message.CreateTopicsResponse;
 import io.millrace.protocol.message.ElectLeadersRequest;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.simulator.SimulatedHost;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// What administrators do; whether it works out nobody waits for.
+/// The administrator of a simulated cluster.
+///
+/// Elections and moves of replicas are raw requests, because the product's client does not offer
+/// them. Each is sent once, and its outcome is ignored.
 final class ClusterAdmin {
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
   private static final int TIMEOUT_MS = 1_000;
+  private static final Duration ATTEMPT = Duration.ofMillis(1_500);
+  private static final int MAX_RESPONSE = 16 << 20;
 
-  private final ClusterClient client;
+  private final SimulatedHost host;
+  private final List<Net.Endpoint> nodes;
+  private final ConnectionPool pool;
   private final ClusterHistory history;
   private final int brokers;
   private final int replicas;
 
-  ClusterAdmin(ClusterClient client, ClusterHistory history, int brokers, int replicas) {
-    this.client = client;
+  ClusterAdmin(
+      SimulatedHost host,
+      List<Net.Endpoint> nodes,
+      ClusterHistory history,
+      int brokers,
+      int replicas) {
+    this.host = host;
+    this.nodes = nodes;
+    this.pool = new ConnectionPool(host, host.name(), MAX_RESPONSE);
     this.history = history;
     this.brokers = brokers;
     this.replicas = replicas;
@@ -38,30 +56,29 @@ final class ClusterAdmin {
 
   /// Creates topics; returns when they are there.
   void create(List<String> topics, int partitions) throws InterruptedException {
-    for (String topic : topics) {
-      CreateTopicsRequest request =
-          CreateTopicsRequest.builder()
-              .timeoutMs(TIMEOUT_MS)
-              .topics(
-                  List.of(
-                      CreateTopicsRequest.CreatableTopic.builder()
-                          .name(topic)
-                          .numPartitions(partitions)
-                          .replicationFactor((short) replicas)
-                          .build()))
-              .build();
-      ErrorCode error = ErrorCode.REQUEST_TIMED_OUT;
-      while (error != ErrorCode.NONE && error != ErrorCode.TOPIC_ALREADY_EXISTS) {
-        try {
-          CreateTopicsResponse answer =
-              client.once(
-                  CreateTopicsResponse.class, client.anyone(), ApiKey.CREATE_TOPICS, 7, request);
-          error = ErrorCode.forCode(answer.topics().getFirst().errorCode());
-        } catch (Lost e) {
-          client.backOff();
+    try (Client client = new ProductClients(nodes).connect(host)) {
+      for (String topic : topics) {
+        while (!isCreated(
+            client, NewTopic.of(topic).withPartitions(partitions).withReplicas(replicas))) {
+          host.clock().sleep(Duration.ofMillis(50));
         }
       }
     }
+  }
+
+  private static boolean isCreated(Client client, NewTopic topic) {
+    try {
+      client.admin().topics().create(topic);
+      return true;
+    } catch (ClientException.TimedOut e) {
+      return false;
+    } catch (ClientException.Refused e) {
+      return e.code() == ErrorCode.TOPIC_ALREADY_EXISTS;
+    }
+  }
+
+  private Net.Endpoint anyNode() {
+    return nodes.get(host.entropy().nextInt(nodes.size()));
   }
 
   void electLeaders() {
@@ -76,7 +93,7 @@ final class ClusterAdmin {
   private void electLeaders(byte type) {
     send(
         "elect leaders",
-        client::anyone,
+        this::anyNode,
         ApiKey.ELECT_LEADERS,
         2,
         ElectLeadersRequest.builder()
@@ -133,20 +150,19 @@ final class ClusterAdmin {
                                     .build()))
                         .build()))
             .build();
-    send("reassign", client::anyone, ApiKey.ALTER_PARTITION_REASSIGNMENTS, 0, request);
+    send("reassign", this::anyNode, ApiKey.ALTER_PARTITION_REASSIGNMENTS, 0, request);
   }
 
   private void send(
       String task, Supplier<Net.Endpoint> to, ApiKey api, int version, ApiMessage request) {
-    client
-        .host()
-        .tasks()
+    host.tasks()
         .start(
             task,
             () -> {
               try {
-                client.once(ApiMessage.class, to.get(), api, version, request);
-              } catch (Lost e) {
+                pool.call(
+                    to.get(), api, (short) version, request, host.clock().deadlineIn(ATTEMPT));
+              } catch (IOException e) {
                 // It is no matter.
               }
             });

@@ -1,8 +1,12 @@
 package io.millrace.broker;
 
 import io.millrace.checker.Action;
+import io.millrace.checker.Checker;
 import io.millrace.checker.Event;
 import io.millrace.checker.History;
+import io.millrace.checker.Mop;
+import io.millrace.checker.Report;
+import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.Simulation;
 import java.nio.ByteBuffer;
@@ -41,6 +45,33 @@ final class ClusterHistory {
 
   TopicPartition partition(int key) {
     return keys.get(key);
+  }
+
+  List<TopicPartition> partitions() {
+    return List.copyOf(keys);
+  }
+
+  int key(String topic, int partition) {
+    return keys.indexOf(new TopicPartition(topic, partition));
+  }
+
+  /// The step of reading a record. Fails if no producer of the run has made it for its partition.
+  Mop.Read read(StoredRecord<byte[], byte[]> record) {
+    byte[] value = record.value();
+    if (value == null) {
+      throw new AssertionError("a record without a value is none of ours");
+    }
+    int key = key(record.topic(), record.partition());
+    return new Mop.Read(key, record.offset(), value(key, ByteBuffer.wrap(value)));
+  }
+
+  /// Has the checker judge the history, after the final reads. Returns the number of operations.
+  int check() {
+    Report report = Checker.checkWithFinalReads(history);
+    if (!report.isClean()) {
+      throw new AssertionError(report.toString());
+    }
+    return report.operations();
   }
 
   int newProcess() {

@@ -1,79 +1,150 @@
 package io.millrace.broker;
 
+import io.millrace.broker.ClientWire.Exchange;
+import io.millrace.broker.ClientWire.Tap;
+import io.millrace.protocol.message.EndTxnRequest;
+import io.millrace.protocol.message.EndTxnResponse;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.OffsetCommitRequest;
+import io.millrace.protocol.message.OffsetCommitResponse;
+import io.millrace.protocol.message.OffsetFetchRequest;
+import io.millrace.protocol.message.OffsetFetchResponse;
+import io.millrace.protocol.message.TxnOffsetCommitRequest;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What the members of one group tried to commit and what was acknowledged, to judge what is
-/// fetched by.
+/// Records the commits of one group on one topic, and judges every fetched offset by them.
 ///
-/// Every commit carries metadata of its own, so that it is known which one a fetched offset is of.
-final class CommitLedger {
+/// The tap gives each commit unique metadata, so a fetched offset tells which commit it is from.
+final class CommitLedger implements Tap {
   private final String group;
-  private final Map<Integer, Partition> partitions = new TreeMap<>();
-  private int acknowledged;
-  private int fetched;
 
-  private static final class Partition {
-    private final Set<String> tried = new HashSet<>();
-    private long acknowledgedOffset = -1;
-  }
+  /// The commits that a fetch may find.
+  private final Set<Entry> tried = new HashSet<>();
+
+  /// The least offset that a fetch has to find, by partition.
+  private final Map<Integer, Long> bounds = new TreeMap<>();
+
+  /// The commits in open transactions, by producer id and epoch.
+  private final Map<String, List<Entry>> pending = new TreeMap<>();
+
+  private int stamps;
+  private int acknowledged;
+
+  private record Entry(int partition, long offset, String metadata) {}
 
   CommitLedger(String group) {
     this.group = group;
-  }
-
-  String group() {
-    return group;
-  }
-
-  /// A commit is about to be sent; from now on it may be found.
-  void tried(int partition, long offset, String metadata) {
-    of(partition).tried.add(offset + " " + metadata);
-  }
-
-  /// From now on at least this offset has to be found.
-  void acknowledged(int partition, long offset) {
-    Partition known = of(partition);
-    known.acknowledgedOffset = Math.max(known.acknowledgedOffset, offset);
-    acknowledged++;
-  }
-
-  /// What has to be found by a fetch that begins now, at least; -1 if that is nothing.
-  long bound(int partition) {
-    return of(partition).acknowledgedOffset;
-  }
-
-  /// Judges what was fetched.
-  ///
-  /// @param bound of the time when the request was sent
-  void fetched(int partition, long bound, long offset, String metadata) {
-    fetched++;
-    if (offset < bound) {
-      throw new AssertionError(
-          "%s-%d: offset %d was fetched after %d was acknowledged"
-              .formatted(group, partition, offset, bound));
-    }
-    if (offset >= 0 && !of(partition).tried.contains(offset + " " + metadata)) {
-      throw new AssertionError(
-          "%s-%d: nobody committed the offset %d (%s) that was fetched"
-              .formatted(group, partition, offset, metadata));
-    }
-    // Whoever committed it may have died before it was told; what was seen must stay, too.
-    Partition known = of(partition);
-    known.acknowledgedOffset = Math.max(known.acknowledgedOffset, offset);
   }
 
   int acknowledgedCommits() {
     return acknowledged;
   }
 
-  int fetches() {
-    return fetched;
+  @Override
+  public void sending(Exchange exchange) {
+    switch (exchange.request()) {
+      case OffsetCommitRequest commit -> commit(exchange, commit);
+      case TxnOffsetCommitRequest commit -> commit(exchange, commit);
+      case EndTxnRequest end -> end(exchange, end);
+      case OffsetFetchRequest _ -> {
+        Map<Integer, Long> before = new TreeMap<>(bounds);
+        exchange.onAnswer(OffsetFetchResponse.class, answer -> fetched(answer, before));
+      }
+      default -> {}
+    }
   }
 
-  private Partition of(int partition) {
-    return partitions.computeIfAbsent(partition, _ -> new Partition());
+  private void commit(Exchange exchange, OffsetCommitRequest request) {
+    String stamp = "commit " + stamps++;
+    var topic = request.topics().getFirst();
+    var stamped =
+        topic.partitions().stream()
+            .map(each -> each.toBuilder().committedMetadata(stamp).build())
+            .toList();
+    exchange.changeRequest(
+        request.toBuilder().topics(List.of(topic.toBuilder().partitions(stamped).build())).build());
+    List<Entry> entries =
+        stamped.stream()
+            .map(each -> new Entry(each.partitionIndex(), each.committedOffset(), stamp))
+            .toList();
+    tried.addAll(entries);
+    exchange.onAnswer(
+        OffsetCommitResponse.class,
+        answer -> {
+          if (answer.topics().getFirst().partitions().stream()
+              .allMatch(each -> each.errorCode() == ErrorCode.NONE.code())) {
+            acknowledge(entries);
+          }
+        });
+  }
+
+  private void commit(Exchange exchange, TxnOffsetCommitRequest request) {
+    String stamp = "commit " + stamps++;
+    var topic = request.topics().getFirst();
+    var stamped =
+        topic.partitions().stream()
+            .map(each -> each.toBuilder().committedMetadata(stamp).build())
+            .toList();
+    exchange.changeRequest(
+        request.toBuilder().topics(List.of(topic.toBuilder().partitions(stamped).build())).build());
+    List<Entry> entries = pending(request.producerId(), request.producerEpoch());
+    stamped.forEach(
+        each -> entries.add(new Entry(each.partitionIndex(), each.committedOffset(), stamp)));
+  }
+
+  private List<Entry> pending(long producerId, short epoch) {
+    return pending.computeIfAbsent(producerId + "/" + epoch, _ -> new ArrayList<>());
+  }
+
+  private void end(Exchange exchange, EndTxnRequest request) {
+    List<Entry> entries = pending(request.producerId(), request.producerEpoch());
+    List<Entry> committed = request.committed() ? List.copyOf(entries) : List.of();
+    tried.addAll(committed);
+    exchange.onAnswer(
+        EndTxnResponse.class,
+        answer -> {
+          if (answer.errorCode() == ErrorCode.NONE.code()) {
+            acknowledge(committed);
+            entries.clear();
+          }
+        });
+  }
+
+  private void acknowledge(List<Entry> entries) {
+    entries.forEach(entry -> bounds.merge(entry.partition, entry.offset, Math::max));
+    acknowledged += entries.size();
+  }
+
+  /// @param before the bounds at the time of the request
+  private void fetched(OffsetFetchResponse answer, Map<Integer, Long> before) {
+    var found = answer.groups().getFirst();
+    for (var topic : found.topics()) {
+      for (var each : topic.partitions()) {
+        if (found.errorCode() == ErrorCode.NONE.code()
+            && each.errorCode() == ErrorCode.NONE.code()) {
+          check(
+              new Entry(
+                  each.partitionIndex(), each.committedOffset(), String.valueOf(each.metadata())),
+              before.getOrDefault(each.partitionIndex(), -1L));
+        }
+      }
+    }
+  }
+
+  private void check(Entry found, long bound) {
+    if (found.offset < bound) {
+      throw new AssertionError(
+          "%s: %s was fetched after offset %d was acknowledged".formatted(group, found, bound));
+    }
+    if (found.offset >= 0 && !tried.contains(found)) {
+      throw new AssertionError("%s: %s was fetched, but never committed".formatted(group, found));
+    }
+    // The committer may have died before the answer. An offset that was seen has to stay, too.
+    bounds.merge(found.partition, found.offset, Math::max);
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.metadata.Partition;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.replication.HostedPartition;
 import io.millrace.simulator.DiskFaults.Operation;
+import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,10 +43,8 @@ class DamagedReplicaTest {
           SimulatedCluster.Seams.NONE);
 
   private final ClusterHistory history = new ClusterHistory(simulation, List.of(NAME.topic()), 1);
-  private final ClusterClient client =
-      new ClusterClient(
-          simulation.host("client"), cluster.addresses(), List.of(NAME.topic()), cluster::leads);
-  private final ClusterAdmin admin = new ClusterAdmin(client, history, 4, 3);
+  private final SimulatedHost client = simulation.host("client");
+  private final ClusterAdmin admin = new ClusterAdmin(client, cluster.addresses(), history, 4, 3);
 
   /// What had been acknowledged.
   private long end;
@@ -53,16 +52,15 @@ class DamagedReplicaTest {
   @BeforeEach
   void writeSome() {
     cluster.start(LIMIT);
-    simulation.run(client.host(), "create topics", () -> admin.create(List.of(NAME.topic()), 1));
+    simulation.run(client, "create topics", () -> admin.create(List.of(NAME.topic()), 1));
     AtomicBoolean isOver = new AtomicBoolean();
     client
-        .host()
         .tasks()
         .start(
             "producer",
             () ->
                 new ProductProducer(
-                        ProductProducer.connect(client.host(), cluster), client.host(), history)
+                        new ProductClients(cluster.addresses()).connect(client), client, history)
                     .run(isOver::get));
     simulation.runFor(Duration.ofSeconds(5));
     isOver.set(true);

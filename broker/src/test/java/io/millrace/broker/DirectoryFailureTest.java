@@ -7,6 +7,7 @@ import io.millrace.metadata.Partition;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.DiskFaults.Operation;
+import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,10 +37,10 @@ class DirectoryFailureTest {
               Map.of("min.insync.replicas", "2"),
               SimulatedCluster.Seams.NONE);
       cluster.start(LIMIT);
-      ClusterClient client =
-          new ClusterClient(simulation.host("admin"), cluster.addresses(), TOPICS, cluster::leads);
+      SimulatedHost client = simulation.host("admin");
       ClusterAdmin admin =
-          new ClusterAdmin(client, new ClusterHistory(simulation, TOPICS, 4), 3, 3);
+          new ClusterAdmin(
+              client, cluster.addresses(), new ClusterHistory(simulation, TOPICS, 4), 3, 3);
       simulation.run(simulation.host("admin"), "create topics", () -> admin.create(TOPICS, 4));
       simulation.runUntil(cluster::isWhole, LIMIT);
 

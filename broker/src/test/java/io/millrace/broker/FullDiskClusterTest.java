@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.SimulatedCluster.Node;
 import io.millrace.simulator.SimulatedDisk;
+import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,10 +30,10 @@ class FullDiskClusterTest {
               Map.of("min.insync.replicas", "2"),
               SimulatedCluster.Seams.NONE);
       cluster.start(LIMIT);
-      ClusterClient client =
-          new ClusterClient(simulation.host("admin"), cluster.addresses(), TOPICS, cluster::leads);
+      SimulatedHost client = simulation.host("admin");
       ClusterAdmin admin =
-          new ClusterAdmin(client, new ClusterHistory(simulation, TOPICS, 4), 3, 3);
+          new ClusterAdmin(
+              client, cluster.addresses(), new ClusterHistory(simulation, TOPICS, 4), 3, 3);
       create(simulation, admin, "a");
       Node node = cluster.node(1);
       simulation.runUntil(() -> leads(node, "a"), LIMIT);

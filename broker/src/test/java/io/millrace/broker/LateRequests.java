@@ -1,13 +1,21 @@
 package io.millrace.broker;
 
+import io.millrace.broker.ClientWire.Exchange;
+import io.millrace.broker.ClientWire.Tap;
 import io.millrace.connection.ApiConnection;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.EndTxnRequest;
+import io.millrace.protocol.message.InitProducerIdRequest;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import io.millrace.simulator.SimulatedHost;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -16,6 +24,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /// with a later request that they should have come before.
 final class LateRequests {
   private static final int MAX_RESPONSE = 16 << 20;
+
+  /// The version of EndTxn and TxnOffsetCommit from which each transaction has its own epoch.
+  static final int FIRST_OF_KIP_890 = 5;
 
   private final SimulatedHost limbo;
   private final ConnectionPool pool;
@@ -34,9 +45,54 @@ final class LateRequests {
     this.maxDelayMs = maxDelayMs;
   }
 
-  /// Whether the next request of a client is to be late.
-  boolean takes(SimulatedHost client) {
-    return client.entropy().nextInt(oneIn) == 0;
+  /// The tap that makes some requests of a client late.
+  Tap tap() {
+    Set<String> cutOff = new HashSet<>();
+    return exchange -> {
+      switch (exchange.request()) {
+        case ProduceRequest _ -> {
+          // The late request is the original, or a copy that the network has made.
+          if (takes(exchange) && limbo.entropy().nextInt(2) == 0) {
+            exchange.lose();
+          }
+        }
+        case TxnOffsetCommitRequest commit -> delay(exchange, commit.transactionalId(), cutOff);
+        case EndTxnRequest end -> {
+          if (limbo.entropy().nextInt(2) == 0) {
+            free();
+          }
+          delay(exchange, end.transactionalId(), cutOff);
+        }
+        case InitProducerIdRequest init -> cutOff.remove(init.transactionalId());
+        default -> {}
+      }
+    };
+  }
+
+  /// Before KIP-890 a late request can enter the next transaction of the same epoch, and no broker
+  /// can prevent that. So the retries are lost, too, until the client asks for a new epoch.
+  ///
+  /// @param cutOff the transactional ids whose retries are lost
+  private void delay(Exchange exchange, String transactionalId, Set<String> cutOff) {
+    if (cutOff.contains(transactionalId) || takes(exchange)) {
+      exchange.lose();
+      if (exchange.version() < FIRST_OF_KIP_890) {
+        cutOff.add(transactionalId);
+      }
+    }
+  }
+
+  /// Returns whether the request will be delivered late.
+  private boolean takes(Exchange exchange) {
+    if (limbo.entropy().nextInt(oneIn) != 0) {
+      return false;
+    }
+    limbo
+        .tasks()
+        .start(
+            "late " + exchange.api(),
+            () -> deliver(exchange.api(), exchange.version(), exchange.request()));
+    return true;
   }
 
   /// How many have arrived.
@@ -44,12 +100,8 @@ final class LateRequests {
     return delivered;
   }
 
-  void add(ApiKey api, int version, ApiMessage request) {
-    limbo.tasks().start("late " + api, () -> deliver(api, version, request));
-  }
-
   /// Lets all go on that are held back now: somebody is about to end a transaction.
-  void free() {
+  private void free() {
     lock.lock();
     try {
       frees++;

@@ -1,61 +1,61 @@
 package io.millrace.broker;
 
-import java.util.HashSet;
-import java.util.List;
+import io.millrace.host.Host;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.record.BatchCursor;
+import java.io.IOException;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
-/// What a log must be after everything: each producer's sequence numbers without gap and repetition
-/// in the order of the offsets, every acknowledged batch where it was said to be, and no value
-/// twice.
+/// Judges the batches of a log after a run. Offsets have no gap, and the sequence numbers of each
+/// producer have neither gaps nor repetitions.
 final class LogAudit {
-  private LogAudit() {}
+  private final TopicPartition partition;
 
-  /// For the log of producers that do not use transactions.
-  static void check(
-      String topic, int partition, FetchedRecords log, List<SimulatedProducer.Sent> acknowledged) {
-    String name = topic + "-" + partition;
-    Map<String, Long> offsets = checkSequences(topic, partition, log);
-    Set<String> values = new HashSet<>();
-    for (String value : log.values()) {
-      require(values.add(value), name + ": " + value + " twice");
-    }
-    for (SimulatedProducer.Sent sent : acknowledged) {
-      if (sent.partition() == partition) {
-        Long offset = offsets.get(sent.producerId() + "/0/" + sent.baseSequence());
-        if (offset == null) {
-          throw new AssertionError(name + ": lost " + sent);
-        }
-        require(sent.offset() < 0 || sent.offset() == offset, name + ": not there " + sent);
+  /// By producer id and epoch.
+  private final Map<String, Integer> nextSequences = new TreeMap<>();
+
+  private long endOffset;
+
+  private LogAudit(TopicPartition partition) {
+    this.partition = partition;
+  }
+
+  /// Fetches without the product's client, which does not show the headers of batches.
+  static void check(Host host, String topic, int partitions) throws IOException {
+    try (BrokerClient client = new BrokerClient(host, SimulatedBroker.ADDRESS)) {
+      for (int index = 0; index < partitions; index++) {
+        new LogAudit(new TopicPartition(topic, index)).read(client);
       }
     }
   }
 
-  /// Returns the base offsets of batches by producer id, epoch and base sequence.
-  static Map<String, Long> checkSequences(String topic, int partition, FetchedRecords log) {
-    String name = topic + "-" + partition;
-    Map<String, Integer> nextSequences = new TreeMap<>();
-    Map<String, Long> offsets = new TreeMap<>();
-    long endOffset = 0;
-    for (FetchedRecords.Batch batch : log.batches()) {
-      require(batch.baseOffset() == endOffset, name + ": a gap before " + batch);
-      endOffset = batch.lastOffset() + 1;
-      if (batch.isControl() || batch.producerId() < 0) {
-        continue;
+  private void read(BrokerClient client) throws IOException {
+    FetchResponse.PartitionData data;
+    do {
+      data = client.fetch(partition.topic(), partition.partition(), endOffset);
+      BrokerClient.check(data.errorCode());
+      for (BatchCursor batch = FetchAudit.batches(data.records()); batch.next(); ) {
+        take(batch);
       }
+    } while (endOffset < data.highWatermark());
+  }
+
+  private void take(BatchCursor batch) {
+    if (batch.baseOffset() != endOffset) {
+      throw new AssertionError(partition + ": a gap before offset " + batch.baseOffset());
+    }
+    endOffset = batch.nextOffset();
+    if (!batch.isControl()) {
       String producer = batch.producerId() + "/" + batch.producerEpoch();
-      int next = nextSequences.getOrDefault(producer, 0);
-      require(batch.baseSequence() == next, name + ": sequence " + next + " was due, not " + batch);
+      int due = nextSequences.getOrDefault(producer, 0);
+      if (batch.baseSequence() != due) {
+        throw new AssertionError(
+            "%s@%d: sequence %d of %s was due, not %d"
+                .formatted(partition, batch.baseOffset(), due, producer, batch.baseSequence()));
+      }
       nextSequences.put(producer, batch.lastSequence() + 1);
-      offsets.put(producer + "/" + batch.baseSequence(), batch.baseOffset());
-    }
-    return offsets;
-  }
-
-  private static void require(boolean holds, String message) {
-    if (!holds) {
-      throw new AssertionError(message);
     }
   }
 }

@@ -1,55 +1,145 @@
 package io.millrace.broker;
 
+import io.millrace.broker.ClientWire.Exchange;
+import io.millrace.broker.ClientWire.Tap;
+import io.millrace.client.group.ClassicAssignments;
+import io.millrace.protocol.MessageReader;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
+import io.millrace.protocol.message.ConsumerProtocolSubscription;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.HeartbeatRequest;
+import io.millrace.protocol.message.HeartbeatResponse;
+import io.millrace.protocol.message.JoinGroupRequest;
+import io.millrace.protocol.message.LeaveGroupRequest;
+import io.millrace.protocol.message.SyncGroupRequest;
+import io.millrace.protocol.message.SyncGroupResponse;
+import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
-import java.time.Duration;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
-/// Who believes to own which partition of a group, and until when: nobody may come to own one that
-/// somebody else still does.
+/// The partitions that the members of a group own, by their requests and the answers. No member may
+/// get a partition that another one owns. Ownership ends a session after the last heartbeat.
 final class PartitionOwners {
   private final Simulation simulation;
-  private final Duration session;
-  private final Map<String, Ownership> byMember = new TreeMap<>();
+  private final Map<String, Member> members = new TreeMap<>();
+  private final Set<ApiKey> assigningApis = EnumSet.noneOf(ApiKey.class);
 
-  private record Ownership(Set<Integer> partitions, long untilNanos) {}
-
-  /// @param session after how long without a heartbeat a member gives up what it owns
-  PartitionOwners(Simulation simulation, Duration session) {
+  PartitionOwners(Simulation simulation) {
     this.simulation = simulation;
-    this.session = session;
   }
 
-  long now() {
-    return simulation.nanos();
+  /// The tap for a new member on a host. The host's previous member has ended.
+  Tap tap(SimulatedHost host) {
+    Member member = new Member(host.name());
+    members.put(host.name(), member);
+    return member;
   }
 
-  /// A member was told that it owns these, in answer to what it sent at `sentNanos`.
-  void own(String member, Set<Integer> partitions, long sentNanos) {
-    for (Map.Entry<String, Ownership> other : byMember.entrySet()) {
-      Ownership theirs = other.getValue();
-      if (!other.getKey().equals(member) && theirs.untilNanos() > now()) {
-        for (int partition : partitions) {
-          if (theirs.partitions().contains(partition)) {
-            throw new AssertionError(
-                "partition %d was given to %s while %s owns it"
-                    .formatted(partition, member, other.getKey()));
-          }
+  /// Fails if the members did not use the protocol that the run is about.
+  void requireProtocol(boolean isClassic) {
+    ApiKey wanted = isClassic ? ApiKey.SYNC_GROUP : ApiKey.CONSUMER_GROUP_HEARTBEAT;
+    if (!assigningApis.equals(Set.of(wanted))) {
+      throw new AssertionError("partitions were assigned by " + assigningApis + ", not " + wanted);
+    }
+  }
+
+  private final class Member implements Tap {
+    private final String name;
+    private final Set<Integer> owned = new TreeSet<>();
+
+    /// The newest assignment of KIP-848, which the member may not have reported yet.
+    private List<Integer> target = List.of();
+
+    private long untilNanos;
+
+    Member(String name) {
+      this.name = name;
+    }
+
+    @Override
+    public void sending(Exchange exchange) {
+      long sentNanos = simulation.nanos();
+      switch (exchange.request()) {
+        case JoinGroupRequest join -> owned.retainAll(reported(join));
+        case SyncGroupRequest _ ->
+            exchange.onAnswer(SyncGroupResponse.class, answer -> synced(answer, sentNanos));
+        case HeartbeatRequest _ ->
+            exchange.onAnswer(
+                HeartbeatResponse.class, answer -> renew(answer.errorCode(), sentNanos));
+        case LeaveGroupRequest _ -> owned.clear();
+        case ConsumerGroupHeartbeatRequest beat -> {
+          report(beat);
+          exchange.onAnswer(
+              ConsumerGroupHeartbeatResponse.class, answer -> assigned(answer, sentNanos));
+        }
+        default -> {}
+      }
+    }
+
+    private static List<Integer> reported(JoinGroupRequest join) {
+      ByteBuffer bytes = join.protocols().getFirst().metadata().duplicate();
+      short version = bytes.getShort();
+      return ConsumerProtocolSubscription.read(new MessageReader(bytes.slice()), version)
+          .ownedPartitions()
+          .stream()
+          .flatMap(topic -> topic.partitions().stream())
+          .toList();
+    }
+
+    private void synced(SyncGroupResponse answer, long sentNanos) {
+      assigningApis.add(ApiKey.SYNC_GROUP);
+      ClassicAssignments.partitions(answer.assignment())
+          .forEach(each -> owned.add(each.partition()));
+      renew(answer.errorCode(), sentNanos);
+    }
+
+    private void report(ConsumerGroupHeartbeatRequest beat) {
+      var reported = beat.topicPartitions();
+      if (beat.memberEpoch() <= 0) {
+        target = List.of();
+        owned.clear();
+      } else if (reported != null) {
+        Set<Integer> kept = new TreeSet<>(target);
+        reported.forEach(topic -> kept.addAll(topic.partitions()));
+        owned.retainAll(kept);
+      }
+    }
+
+    private void assigned(ConsumerGroupHeartbeatResponse answer, long sentNanos) {
+      var assignment = answer.assignment();
+      if (assignment != null) {
+        assigningApis.add(ApiKey.CONSUMER_GROUP_HEARTBEAT);
+        target =
+            assignment.topicPartitions().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .toList();
+        owned.addAll(target);
+      }
+      renew(answer.errorCode(), sentNanos);
+    }
+
+    private void renew(short errorCode, long sentNanos) {
+      if (errorCode != ErrorCode.NONE.code()) {
+        return;
+      }
+      untilNanos = Math.max(untilNanos, sentNanos + ProductGroup.SESSION.toNanos());
+      for (Member other : members.values()) {
+        if (!other.name.equals(name)
+            && Math.min(untilNanos, other.untilNanos) > simulation.nanos()
+            && !Collections.disjoint(owned, other.owned)) {
+          throw new AssertionError(
+              "%s was given %s while %s owns %s".formatted(name, owned, other.name, other.owned));
         }
       }
     }
-    byMember.put(member, new Ownership(Set.copyOf(partitions), sentNanos + session.toNanos()));
-  }
-
-  /// Whether a member's ownership has not ended without a heartbeat.
-  boolean isCurrent(String member) {
-    Ownership own = byMember.get(member);
-    return own != null && own.untilNanos() > now();
-  }
-
-  /// A member gives up everything, or is dead.
-  void release(String member) {
-    byMember.remove(member);
   }
 }

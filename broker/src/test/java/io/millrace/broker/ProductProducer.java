@@ -4,7 +4,6 @@ import io.millrace.checker.Action.Work;
 import io.millrace.checker.Event;
 import io.millrace.checker.Mop;
 import io.millrace.client.Client;
-import io.millrace.client.ClientSettings;
 import io.millrace.client.Topic;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.record.Format;
@@ -12,7 +11,6 @@ import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.simulator.SimulatedHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 
 /// The producer of Millrace's own client, many records at a time. What it says of each goes into
 /// the history, and records of one partition have to keep their order.
@@ -39,19 +36,12 @@ final class ProductProducer {
     this.history = history;
   }
 
-  /// A client that gives up sooner than others, since a run lasts some seconds.
-  static Client connect(SimulatedHost host, SimulatedCluster cluster) {
-    String bootstrap =
-        cluster.addresses().stream().map(String::valueOf).collect(Collectors.joining(","));
-    return Client.on(
-        host,
-        ClientSettings.of(bootstrap)
-            .clientId(host.name())
-            .requestTimeout(Duration.ofMillis(1_500))
-            .deliveryTimeout(Duration.ofSeconds(8)));
+  void run(BooleanSupplier stopped) throws InterruptedException {
+    run(stopped, 120);
   }
 
-  void run(BooleanSupplier stopped) throws InterruptedException {
+  /// @param maxPauseMs between two bursts of records
+  void run(BooleanSupplier stopped, int maxPauseMs) throws InterruptedException {
     while (!stopped.getAsBoolean()) {
       List<Sent> burst = new ArrayList<>();
       for (int i = 1 + host.entropy().nextInt(12); i > 0; i--) {
@@ -64,7 +54,7 @@ final class ProductProducer {
       for (Sent sent : burst) {
         finish(sent, last);
       }
-      host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(120)));
+      host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(maxPauseMs)));
     }
     client.close();
   }

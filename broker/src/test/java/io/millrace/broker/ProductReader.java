@@ -9,7 +9,6 @@ import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,6 @@ final class ProductReader {
   private final ClusterHistory history;
   private final boolean readsCommitted;
   private final int process;
-  private final Map<TopicPartition, Integer> keys = new TreeMap<>();
 
   ProductReader(Client client, Host host, ClusterHistory history, boolean readsCommitted) {
     this.client = client;
@@ -36,20 +34,11 @@ final class ProductReader {
     this.history = history;
     this.readsCommitted = readsCommitted;
     this.process = history.newProcess();
-    for (int key = 0; key < history.keyCount(); key++) {
-      keys.put(history.partition(key), key);
-    }
   }
 
   void run(BooleanSupplier stopped) throws InterruptedException {
     while (!stopped.getAsBoolean()) {
-      Assign assign =
-          new Assign(IntStream.range(0, history.keyCount()).boxed().toList(), false, true);
-      history.invoke(process, assign);
-      history.complete(process, Event.Type.OK, assign);
-      Map<TopicPartition, Long> starts = new TreeMap<>();
-      keys.keySet().forEach(partition -> starts.put(partition, 0L));
-      try (RecordStream records = client.stream(starts, Map.of())) {
+      try (RecordStream records = client.stream(seekToStart(), Map.of())) {
         for (int i = 10 + host.entropy().nextInt(200); i > 0 && !stopped.getAsBoolean(); i--) {
           poll(records);
           host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(60)));
@@ -59,21 +48,50 @@ final class ProductReader {
     client.close();
   }
 
-  private void poll(RecordStream records) {
+  private Map<TopicPartition, Long> seekToStart() {
+    Assign assign =
+        new Assign(IntStream.range(0, history.keyCount()).boxed().toList(), false, true);
+    history.invoke(process, assign);
+    history.complete(process, Event.Type.OK, assign);
+    Map<TopicPartition, Long> starts = new TreeMap<>();
+    history.partitions().forEach(partition -> starts.put(partition, 0L));
+    return starts;
+  }
+
+  /// Reads everything from the start, once all transactions have ended.
+  List<StoredRecord<byte[], byte[]>> readAll() throws InterruptedException {
+    Map<TopicPartition, Long> ends = awaitStable(client, host, history.partitions());
+    List<StoredRecord<byte[], byte[]>> all = new ArrayList<>();
+    try (RecordStream records = client.stream(seekToStart(), ends)) {
+      while (!records.isAtEnd()) {
+        all.addAll(poll(records));
+      }
+    }
+    return all;
+  }
+
+  /// Waits until these partitions have no open transaction, and returns their ends.
+  static Map<TopicPartition, Long> awaitStable(
+      Client client, Host host, List<TopicPartition> partitions) throws InterruptedException {
+    while (true) {
+      var ends = ProductClients.patiently(() -> client.admin().offsets().end(partitions));
+      if (ends.equals(ProductClients.patiently(() -> client.offsets().stable(partitions)))) {
+        return ends;
+      }
+      host.clock().sleep(POLL);
+    }
+  }
+
+  private List<StoredRecord<byte[], byte[]>> poll(RecordStream records) {
     history.invoke(process, work(List.of()));
-    List<Mop> reads = new ArrayList<>();
+    List<StoredRecord<byte[], byte[]>> reads = new ArrayList<>();
     StoredRecord<byte[], byte[]> record = records.next(client.in(POLL));
     while (record != null) {
-      int key = keys.getOrDefault(new TopicPartition(record.topic(), record.partition()), -1);
-      byte[] value = record.value();
-      if (value == null) {
-        throw new AssertionError("a record without a value is none of ours");
-      }
-      reads.add(
-          new Mop.Read(key, record.offset(), ClusterHistory.value(key, ByteBuffer.wrap(value))));
+      reads.add(record);
       record = reads.size() < MOST_RECORDS ? records.next(client.in(Duration.ZERO)) : null;
     }
-    history.complete(process, Event.Type.OK, work(reads));
+    history.complete(process, Event.Type.OK, work(reads.stream().<Mop>map(history::read).toList()));
+    return reads;
   }
 
   private Work work(List<Mop> reads) {

@@ -1,17 +1,22 @@
 package io.millrace.broker;
 
+import io.millrace.broker.ClientWire.Tap;
+import io.millrace.client.Client;
+import io.millrace.client.Transactions;
+import io.millrace.client.admin.NewTopic;
 import io.millrace.coordinator.Answer;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
 import io.millrace.host.Net;
+import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// compared before and after a move is the state at one moment.
 final class SimulatedBroker {
   static final Net.Endpoint ADDRESS = new Net.Endpoint("server", 9092);
+  static final ProductClients CLIENTS = new ProductClients(List.of(ADDRESS));
   static final int STATE_PARTITIONS = 2;
 
   /// More than anything takes that is not stuck.
@@ -55,21 +61,10 @@ final class SimulatedBroker {
 
   /// A broker whose groups notice soon who is gone.
   static SimulatedBroker ofGroups(Simulation simulation, SplittableRandom random, int partitions) {
-    return new SimulatedBroker(
-        simulation,
-        random,
-        "num.partitions",
-        Integer.toString(partitions),
-        "group.initial.rebalance.delay.ms",
-        "200",
-        "group.consumer.min.heartbeat.interval.ms",
-        Integer.toString(ConsumerMembership.HEARTBEAT_MS),
-        "group.consumer.heartbeat.interval.ms",
-        Integer.toString(ConsumerMembership.HEARTBEAT_MS),
-        "group.consumer.min.session.timeout.ms",
-        Long.toString(ConsumerMembership.SESSION.toMillis()),
-        "group.consumer.session.timeout.ms",
-        Long.toString(ConsumerMembership.SESSION.toMillis()));
+    SimulatedBroker broker =
+        new SimulatedBroker(simulation, random, "num.partitions", Integer.toString(partitions));
+    broker.settings.putAll(ProductGroup.brokerSettings());
+    return broker;
   }
 
   void start() {
@@ -216,23 +211,41 @@ final class SimulatedBroker {
   }
 
   /// Makes topics, and lets the broker make its internal ones.
-  Uuid[] create(SimulatedHost host, String groupId, String... topics) {
-    Uuid[] ids = new Uuid[topics.length];
+  void create(SimulatedHost host, String groupId, String... topics) {
     simulation.run(
         host,
         "create",
         () -> {
-          try (BrokerClient client = new BrokerClient(host, ADDRESS)) {
-            for (int i = 0; i < topics.length; i++) {
-              ids[i] = client.create(topics[i]);
+          try (Client client = CLIENTS.connect(host);
+              Transactions transactions = client.transactions(groupId)) {
+            for (String topic : topics) {
+              client.admin().topics().create(NewTopic.of(topic));
             }
-          }
-          try (SimulatedClient client = new SimulatedClient(host)) {
-            client.findCoordinator(SimulatedClient.GROUP, groupId);
-            client.findCoordinator(SimulatedClient.TRANSACTION, groupId);
+            client.admin().groups().offsets(groupId);
+            transactions.run(_ -> {});
+          } catch (Exception e) {
+            throw new AssertionError("the topics were not created", e);
           }
         });
-    return ids;
+  }
+
+  /// A step of an audit.
+  interface Audit {
+    void run(Client client) throws IOException, InterruptedException;
+  }
+
+  /// Runs a step with a new client, and fails if the step is stuck.
+  void audit(SimulatedHost host, Audit step, Tap... taps) {
+    Tasks.Task task =
+        host.tasks()
+            .start(
+                "audit",
+                () -> {
+                  try (Client client = CLIENTS.connect(host, taps)) {
+                    step.run(client);
+                  }
+                });
+    simulation.runUntil(task::isDone, PATIENCE.multipliedBy(2));
   }
 
   private BrokerServer running() {

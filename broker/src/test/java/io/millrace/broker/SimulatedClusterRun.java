@@ -1,9 +1,9 @@
 package io.millrace.broker;
 
-import io.millrace.checker.Checker;
+import io.millrace.broker.ClientWire.Tap;
 import io.millrace.checker.Event;
-import io.millrace.checker.Report;
 import io.millrace.client.Client;
+import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.TopicPartition;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster under everything that can go wrong, and clients that write down what they saw.
@@ -26,12 +26,19 @@ import org.jspecify.annotations.Nullable;
 /// told stays true. Then the liveness phase: all is healed, and the cluster becomes whole again
 /// within a bounded time and goes on serving. In the end everything is read once more, and the
 /// checker judges the history. Invariants are looked at all the time.
+///
+/// The clients are Millrace's own. Two of them are members of a group, and come and go. The seed
+/// decides on the group's protocol, and whether it works at least once or exactly once.
 final class SimulatedClusterRun {
   private static final List<String> TOPICS = List.of("a", "b");
   private static final int PARTITIONS = 2;
   private static final int REPLICAS = 3;
-  private static final List<String> OWN_GROUPS = List.of("g1", "g2");
-  private static final List<String> TRANSACTIONAL_GROUPS = List.of("t1", "t2");
+
+  /// The topic that the group reads.
+  private static final String INPUT = "a";
+
+  /// The topic that the group writes, if it works exactly once.
+  private static final String OUTPUT = "copies";
 
   /// Within this time all is well again after the heal.
   private static final Duration RECOVERY = Duration.ofSeconds(90);
@@ -48,9 +55,13 @@ final class SimulatedClusterRun {
   private final ClusterInvariants invariants;
   private final ClusterNemesis nemesis;
   private final ClusterAdmin admin;
-  private final List<Tasks.Task> clients = new ArrayList<>();
+  private final ProductClients product;
+  private final OffsetHistory offsets;
+  private final boolean isExactlyOnce;
+  private final ProductGroup group;
+  private final List<SimulatedProgram> clients = new ArrayList<>();
+  private final List<SimulatedProgram> members = new ArrayList<>();
   private final List<String> clientHosts = new ArrayList<>();
-  private boolean clientsStop;
 
   private SimulatedClusterRun(Simulation simulation, SimulatedCluster.Seams seams) {
     this.simulation = simulation;
@@ -62,11 +73,21 @@ final class SimulatedClusterRun {
             simulation, brokers, voters, directories(simulation.seed()), settings(), seams);
     this.history = new ClusterHistory(simulation, TOPICS, PARTITIONS);
     this.invariants = new ClusterInvariants(cluster);
-    for (int i = 1; i <= 7; i++) {
-      clientHosts.add("c" + i);
-    }
-    this.admin = new ClusterAdmin(client("admin"), history, brokers, REPLICAS);
-    clientHosts.forEach(simulation::host);
+    this.product = new ProductClients(cluster.addresses());
+    this.offsets = new OffsetHistory(history, cluster);
+    this.isExactlyOnce = simulation.seed() % 4 == 3;
+    this.group =
+        isExactlyOnce
+            ? new ProductPipeline(
+                "group",
+                INPUT,
+                history,
+                List.of(new ProductPipeline.Output(OUTPUT, 1)),
+                ProductPipeline.Flaw.NONE)
+            : new ProductConsumers("group", INPUT, history);
+    this.admin =
+        new ClusterAdmin(simulation.host("admin"), cluster.addresses(), history, brokers, REPLICAS);
+    addClients();
     this.nemesis = new ClusterNemesis(simulation, cluster, history, admin, clientHosts);
   }
 
@@ -78,7 +99,7 @@ final class SimulatedClusterRun {
   }
 
   private static Map<String, String> settings() {
-    Map<String, String> settings = new TreeMap<>();
+    Map<String, String> settings = ProductGroup.brokerSettings();
     settings.put("default.replication.factor", "3");
     settings.put("min.insync.replicas", "2");
     settings.put("offsets.topic.replication.factor", "3");
@@ -139,36 +160,34 @@ final class SimulatedClusterRun {
 
   private SimulatedSeeds.Result run() {
     cluster.start(RECOVERY);
-    simulation.run(
-        simulation.host("admin"), "create topics", () -> admin.create(TOPICS, PARTITIONS));
-    startClients();
+    simulation.run(simulation.host("admin"), "create topics", this::createTopics);
+    clients.forEach(SimulatedProgram::start);
+    members.forEach(SimulatedProgram::start);
     int turns = 8 + random.nextInt(20);
     for (int turn = 0; turn < turns; turn++) {
       pass(Duration.ofMillis(50 + random.nextInt(2_000)));
       nemesis.disturb();
+      disturbMember();
     }
+    members.forEach(SimulatedProgram::start);
     recover();
     int before = history.successes();
     pass(Duration.ofSeconds(3));
     if (history.successes() == before) {
       throw new AssertionError("nothing succeeds after the heal");
     }
-    clientsStop = true;
-    await("the clients end", () -> clients.stream().allMatch(Tasks.Task::isDone), RECOVERY);
+    stop("the clients end", clients);
     await("all replicas are in sync", cluster::isWhole, RECOVERY);
     readAll();
     checkReplicasAgree();
-    Report report = Checker.checkWithFinalReads(history.history());
-    if (!report.isClean()) {
-      throw new AssertionError(report.toString());
-    }
+    int operations = history.check();
     return new SimulatedSeeds.Result(
         simulation.traceHash(),
         "%d brokers, %d of %d operations succeeded, %.0f s, %d steps, %d elections, %d checks, %s"
             .formatted(
                 cluster.nodes().size(),
                 history.successes(),
-                report.operations(),
+                operations,
                 simulation.nanos() / 1e9,
                 simulation.steps(),
                 cluster.quorum().elections(),
@@ -176,54 +195,76 @@ final class SimulatedClusterRun {
                 nemesis.counts()));
   }
 
-  private ClusterClient client(String hostName) {
-    return new ClusterClient(
-        simulation.host(hostName), cluster.addresses(), TOPICS, cluster::leads);
+  private void createTopics() throws InterruptedException {
+    admin.create(TOPICS, PARTITIONS);
+    if (isExactlyOnce) {
+      admin.create(List.of(OUTPUT), 1);
+    }
   }
 
-  private void startClients() {
-    startProduct(
-        "c1", (client, host) -> new ProductProducer(client, host, history).run(() -> clientsStop));
-    startProduct(
-        "c2", (client, host) -> new ProductProducer(client, host, history).run(() -> clientsStop));
-    startProduct(
-        "c3",
-        (client, host) -> new ProductReader(client, host, history, true).run(() -> clientsStop));
-    start("c4", client -> new ClusterConsumer(client, history, false).run(() -> clientsStop));
-    startProduct(
-        "c5",
-        (client, host) ->
-            new ProductTransactions(client, host, history, "tx1", "t1").run(() -> clientsStop));
-    startProduct(
-        "c6",
-        (client, host) ->
-            new ProductTransactions(client, host, history, "tx2", "t2").run(() -> clientsStop));
-    start(
-        "c7",
-        client ->
-            new ClusterOffsets(client, history, OWN_GROUPS, TRANSACTIONAL_GROUPS)
-                .run(() -> clientsStop));
+  private void addClients() {
+    for (int i = 1; i <= 2; i++) {
+      boolean readsCommitted = i == 1;
+      String id = "t" + i;
+      add(
+          clients,
+          "producer" + i,
+          (host, stopped) ->
+              new ProductProducer(product.connect(host), host, history).run(stopped));
+      add(
+          clients,
+          "reader" + i,
+          (host, stopped) ->
+              new ProductReader(
+                      product.connect(host, readsCommitted), host, history, readsCommitted)
+                  .run(stopped));
+      add(
+          clients,
+          "transactions" + i,
+          (host, stopped) ->
+              new ProductTransactions(product.connect(host), host, history, id, id).run(stopped));
+      add(members, "member" + i, this::workInGroup);
+    }
+    add(
+        clients,
+        "offsets",
+        (host, stopped) ->
+            new ProductOffsets(connectForOffsets(host, true), host, history).run(stopped));
   }
 
-  /// What Millrace's own client does.
-  private interface ProductBody {
-    void run(Client client, SimulatedHost host) throws InterruptedException;
+  private void add(List<SimulatedProgram> programs, String host, SimulatedProgram.Body body) {
+    clientHosts.add(host);
+    programs.add(new SimulatedProgram(simulation, host, body));
   }
 
-  private void startProduct(String hostName, ProductBody body) {
-    SimulatedHost host = simulation.host(hostName);
-    clients.add(
-        host.tasks().start("client", () -> body.run(ProductProducer.connect(host, cluster), host)));
+  private Client connectForOffsets(SimulatedHost host, boolean readsCommitted) {
+    return product.connect(
+        host, readsCommitted, ProductOffsets.naming(history.partitions()), offsets);
   }
 
-  /// What a client does on its host.
-  private interface Body {
-    void run(ClusterClient client) throws InterruptedException;
+  private void workInGroup(SimulatedHost host, BooleanSupplier stopped)
+      throws InterruptedException {
+    Tap protocol =
+        simulation.seed() % 8 < 4 ? ProductClients.NEWEST : ProductClients.CLASSIC_GROUPS;
+    // The history lacks the pipeline's transactions, so its output alone judges its offsets.
+    Client client =
+        isExactlyOnce ? product.connect(host, protocol) : product.connect(host, protocol, offsets);
+    group.run(client, host, List.of(), stopped);
   }
 
-  private void start(String hostName, Body body) {
-    SimulatedHost host = simulation.host(hostName);
-    clients.add(host.tasks().start("client", () -> body.run(client(hostName))));
+  private void disturbMember() {
+    SimulatedProgram member = members.get(random.nextInt(members.size()));
+    switch (random.nextInt(20)) {
+      case 0 -> member.kill();
+      case 1 -> member.stop();
+      case 2 -> member.suspend();
+      default -> member.start();
+    }
+  }
+
+  private void stop(String what, List<SimulatedProgram> programs) {
+    programs.forEach(SimulatedProgram::stop);
+    await(what, () -> SimulatedProgram.haveEnded(programs), RECOVERY);
   }
 
   /// Lets time pass, with an eye on the invariants.
@@ -260,7 +301,7 @@ final class SimulatedClusterRun {
     }
   }
 
-  private void await(String what, java.util.function.BooleanSupplier done, Duration limit) {
+  private void await(String what, BooleanSupplier done, Duration limit) {
     long end = simulation.nanos() + limit.toNanos();
     while (!done.getAsBoolean()) {
       if (simulation.nanos() > end) {
@@ -299,18 +340,38 @@ final class SimulatedClusterRun {
   }
 
   private void readAll() {
-    for (boolean committed : new boolean[] {true, false}) {
-      simulation.run(
-          simulation.host("auditor"),
-          "read all",
-          () -> new ClusterConsumer(client("auditor"), history, committed).readAll());
-    }
-    simulation.run(
-        simulation.host("auditor"),
-        "fetch offsets",
-        () ->
-            new ClusterOffsets(client("auditor"), history, OWN_GROUPS, TRANSACTIONAL_GROUPS)
-                .fetchAll());
+    SimulatedHost host = simulation.host("auditor");
+    List<StoredRecord<byte[], byte[]>> input = new ArrayList<>();
+    audit(
+        "everything is read",
+        () -> {
+          try (Client committed = connectForOffsets(host, true);
+              Client uncommitted = connectForOffsets(host, false)) {
+            input.addAll(new ProductReader(committed, host, history, true).readAll());
+            new ProductReader(uncommitted, host, history, false).readAll();
+            new ProductOffsets(committed, host, history).fetchAll();
+          }
+        });
+    input.removeIf(record -> !record.topic().equals(INPUT));
+    audit(
+        "the group has committed everything",
+        () -> {
+          try (Client client = product.connect(host)) {
+            group.awaitCommitted(client, host, input);
+          }
+        });
+    stop("the members leave", members);
+    audit(
+        "the group's results are read",
+        () -> {
+          try (Client client = product.connect(host)) {
+            group.check(client, host, input);
+          }
+        });
+  }
+
+  private void audit(String what, Tasks.Body step) {
+    await(what, simulation.host("auditor").tasks().start("audit", step)::isDone, RECOVERY);
   }
 
   /// After damage, the replicas are the same again once it was found and repaired.

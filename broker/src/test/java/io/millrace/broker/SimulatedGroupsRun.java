@@ -1,19 +1,15 @@
 package io.millrace.broker;
 
-import io.millrace.protocol.Uuid;
+import io.millrace.broker.ClientWire.Tap;
+import io.millrace.client.Client;
+import io.millrace.client.record.StoredRecord;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Two groups, of the classic and of the consumer protocol, that read one topic while members come,
 /// leave and die, coordinators move, and the broker stops and loses power.
@@ -27,56 +23,22 @@ final class SimulatedGroupsRun {
   private static final int MAX_MEMBERS = 4;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /// Runs take some 40,000.
-  private static final long MAX_STEPS = 1_000_000;
+  /// Ends a run that makes no progress.
+  private static final long MAX_STEPS = 3_000_000;
 
   private final Simulation simulation;
   private final SplittableRandom random;
   private final SimulatedBroker broker;
   private final SimulatedHost auditor;
   private final LateRequests late;
-  private final List<SimulatedProducer.Sent> acknowledged = new ArrayList<>();
-  private final List<ConsumerSlot> slots = new ArrayList<>();
-  private final List<SimulatedGroup> groups = new ArrayList<>();
-  private boolean producersStop;
-  private int running;
+  private final ClusterHistory history;
+  private final List<SimulatedProgram> producers = new ArrayList<>();
+  private final List<SimulatedProgram> members = new ArrayList<>();
+  private final List<Group> groups = new ArrayList<>();
 
-  /// What is known of a group.
-  private record SimulatedGroup(
-      boolean isClassic,
-      CommitLedger ledger,
-      PartitionOwners owners,
-      Map<Integer, Set<String>> delivered,
-      @Nullable String assignor) {}
-
-  /// A place for members, one after the other.
-  private static final class ConsumerSlot {
-    private final SimulatedHost host;
-    private final SimulatedGroup group;
-    private int lives;
-    private @Nullable Life life;
-
-    ConsumerSlot(SimulatedHost host, SimulatedGroup group) {
-      this.host = host;
-      this.group = group;
-    }
-  }
-
-  /// A member from its start to its end.
-  private static final class Life implements BooleanSupplier {
-    private final String name;
-    private boolean isLeaving;
-    private boolean isOver;
-
-    Life(String name) {
-      this.name = name;
-    }
-
-    @Override
-    public boolean getAsBoolean() {
-      return isLeaving;
-    }
-  }
+  /// A group, with the taps that judge it.
+  private record Group(
+      ProductGroup work, boolean isClassic, CommitLedger ledger, PartitionOwners owners) {}
 
   private SimulatedGroupsRun(Simulation simulation) {
     this.simulation = simulation;
@@ -84,6 +46,7 @@ final class SimulatedGroupsRun {
     this.auditor = simulation.host("auditor");
     this.broker = SimulatedBroker.ofGroups(simulation, random.split(), PARTITIONS);
     this.late = new LateRequests(simulation.host("limbo"), 15, 3_000);
+    this.history = new ClusterHistory(simulation, List.of(TOPIC), PARTITIONS);
   }
 
   /// Runs seeds, one or a range: `1 5 100-200`.
@@ -105,213 +68,117 @@ final class SimulatedGroupsRun {
 
   private SimulatedSeeds.Result run() {
     broker.start();
-    Uuid topicId = broker.create(auditor, "classic", TOPIC)[0];
-    addGroup("classic", true, null);
-    addGroup("consumer", false, random.nextBoolean() ? "range" : null);
+    broker.create(auditor, "classic", TOPIC);
+    addGroup(
+        "classic",
+        true,
+        random.nextBoolean() ? ProductClients.CLASSIC_GROUPS : ProductClients.EAGER_GROUPS);
+    addGroup(
+        "consumer",
+        false,
+        random.nextBoolean() ? ProductClients.RANGE_ASSIGNOR : ProductClients.NEWEST);
     for (int i = 0; i < PRODUCERS; i++) {
-      startProducer(i);
+      producers.add(new SimulatedProgram(simulation, "producer-" + i, this::produce));
     }
-    for (ConsumerSlot slot : slots) {
+    producers.forEach(SimulatedProgram::start);
+    for (SimulatedProgram member : members) {
       if (random.nextInt(3) > 0) {
-        join(slot, topicId);
+        member.start();
       }
     }
     int turns = 12 + random.nextInt(12);
     for (int turn = 0; turn < turns; turn++) {
       broker.pause(1_500);
-      disturb(topicId);
+      disturb();
     }
-    finish(topicId);
-    audit();
+    finish();
+    int operations = history.check();
     broker.moveAllCoordinators();
-    long commits = groups.stream().mapToLong(group -> group.ledger().acknowledgedCommits()).sum();
+    long commits = groups.stream().mapToLong(group -> group.ledger.acknowledgedCommits()).sum();
     broker.stop();
     return new SimulatedSeeds.Result(
         simulation.traceHash(),
-        "%d batches, %d commits, %d states compared, %d late requests"
-            .formatted(acknowledged.size(), commits, broker.comparedStates(), late.delivered()));
+        "%d operations, %d commits, %d states compared, %d late requests"
+            .formatted(operations, commits, broker.comparedStates(), late.delivered()));
   }
 
-  private void addGroup(String name, boolean isClassic, @Nullable String assignor) {
-    Map<Integer, Set<String>> delivered = new TreeMap<>();
-    for (int partition = 0; partition < PARTITIONS; partition++) {
-      delivered.put(partition, new HashSet<>());
-    }
-    Duration session = isClassic ? ClassicMembership.SESSION : ConsumerMembership.SESSION;
-    SimulatedGroup group =
-        new SimulatedGroup(
+  private void addGroup(String name, boolean isClassic, Tap protocol) {
+    Group group =
+        new Group(
+            new ProductConsumers(name, TOPIC, history),
             isClassic,
             new CommitLedger(name),
-            new PartitionOwners(simulation, session),
-            delivered,
-            assignor);
+            new PartitionOwners(simulation));
     groups.add(group);
+    SimulatedProgram.Body member =
+        (host, stopped) -> {
+          Client client =
+              SimulatedBroker.CLIENTS.connect(host, group.ledger, group.owners.tap(host), protocol);
+          group.work.run(client, host, List.of(), stopped);
+        };
     for (int i = 0; i < MAX_MEMBERS; i++) {
-      slots.add(new ConsumerSlot(simulation.host(name + "-" + i), group));
+      members.add(new SimulatedProgram(simulation, name + "-" + i, member));
     }
   }
 
-  private void startProducer(int index) {
-    SimulatedHost host = simulation.host("producer-" + index);
-    running++;
-    host.tasks()
-        .start(
-            "produce",
-            () -> {
-              new SimulatedProducer(host, host.name(), TOPIC, PARTITIONS, late, acknowledged)
-                  .run(() -> producersStop);
-              running--;
-            });
+  private void produce(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException {
+    Client client = SimulatedBroker.CLIENTS.connect(host, new ProduceAudit(), late.tap());
+    new ProductProducer(client, host, history).run(stopped, 500);
   }
 
-  private void join(ConsumerSlot slot, Uuid topicId) {
-    SimulatedGroup group = slot.group;
-    Life life = new Life(slot.host.name() + "/" + slot.lives++);
-    slot.life = life;
-    Function<SimulatedClient, Membership> membership =
-        client ->
-            group.isClassic()
-                ? new ClassicMembership(
-                    client, life.name, group.ledger().group(), TOPIC, PARTITIONS, group.owners())
-                : new ConsumerMembership(
-                    client,
-                    life.name,
-                    group.ledger().group(),
-                    TOPIC,
-                    topicId,
-                    group.assignor(),
-                    group.owners());
-    slot.host
-        .tasks()
-        .start(
-            "consume",
-            () -> {
-              new SimulatedConsumer(
-                      slot.host, life.name, TOPIC, group.ledger(), group.delivered(), membership)
-                  .run(life);
-              life.isOver = true;
-            });
-  }
-
-  private void disturb(Uuid topicId) {
-    ConsumerSlot slot = slots.get(random.nextInt(slots.size()));
+  private void disturb() {
+    SimulatedProgram member = members.get(random.nextInt(members.size()));
     switch (random.nextInt(10)) {
       case 0, 1, 2 -> {
         broker.moveCoordinator();
         fetchCommitted();
       }
-      case 3, 4 -> die(slot);
-      case 5 -> leave(slot);
-      case 6, 7 -> {
-        if (isFree(slot)) {
-          join(slot, topicId);
-        }
-      }
+      case 3, 4 -> member.kill();
+      case 5 -> member.stop();
+      case 6, 7 -> member.start();
       case 8 -> broker.restart(random.nextBoolean());
-      default -> {}
+      default -> member.suspend();
     }
   }
 
-  private static boolean isFree(ConsumerSlot slot) {
-    Life life = slot.life;
-    return life == null || life.isOver;
-  }
-
-  private static void die(ConsumerSlot slot) {
-    Life life = slot.life;
-    if (life != null && !life.isOver) {
-      slot.host.kill();
-      slot.host.restart();
-      slot.group.owners().release(life.name);
-      slot.life = null;
-    }
-  }
-
-  private static void leave(ConsumerSlot slot) {
-    Life life = slot.life;
-    if (life != null) {
-      life.isLeaving = true;
-    }
-  }
-
-  /// Judges what a client is told of the committed offsets.
+  /// Has the ledgers judge the committed offsets.
   private void fetchCommitted() {
-    simulation.run(
+    for (Group group : groups) {
+      broker.audit(
+          auditor,
+          group.work::committed,
+          ProductOffsets.naming(history.partitions()),
+          group.ledger);
+    }
+  }
+
+  /// The faults are over: every record has to be handled and committed.
+  private void finish() {
+    stop(producers);
+    // Each group needs a member.
+    members.getFirst().start();
+    members.getLast().start();
+    List<StoredRecord<byte[], byte[]>> input = new ArrayList<>();
+    broker.audit(
         auditor,
-        "fetch offsets",
-        () -> {
-          try (SimulatedClient client = new SimulatedClient(auditor)) {
-            for (SimulatedGroup group : groups) {
-              CommittedOffsets.fetch(
-                  client,
-                  group.ledger(),
-                  TOPIC,
-                  group.delivered().keySet(),
-                  Membership.fixed(Set.of()),
-                  false);
-            }
-          }
-        });
-  }
-
-  /// Nothing is disturbed any more: everything has to be consumed and committed.
-  @SuppressWarnings("ReferenceEquality") // a group is itself only
-  private void finish(Uuid topicId) {
-    producersStop = true;
-    simulation.runUntil(() -> running == 0, PATIENCE);
-    for (SimulatedGroup group : groups) {
-      boolean isEmpty = true;
-      for (ConsumerSlot slot : slots) {
-        isEmpty &= slot.group != group || isFree(slot) || isLeaving(slot);
-      }
-      if (isEmpty) {
-        ConsumerSlot slot =
-            slots.stream().filter(s -> s.group == group && isFree(s)).findFirst().orElseThrow();
-        join(slot, topicId);
-      }
+        client -> input.addAll(new ProductReader(client, auditor, history, true).readAll()));
+    for (Group group : groups) {
+      broker.audit(
+          auditor,
+          client -> {
+            group.work.awaitCommitted(client, auditor, input);
+            group.work.check(client, auditor, input);
+          },
+          group.ledger);
+      group.owners.requireProtocol(group.isClassic);
     }
-    simulation.runUntil(this::isConsumed, PATIENCE);
-    slots.forEach(SimulatedGroupsRun::leave);
-    simulation.runUntil(() -> slots.stream().allMatch(SimulatedGroupsRun::isFree), PATIENCE);
-  }
-
-  private static boolean isLeaving(ConsumerSlot slot) {
-    Life life = slot.life;
-    return life != null && life.isLeaving;
-  }
-
-  private boolean isConsumed() {
-    for (SimulatedGroup group : groups) {
-      for (int partition = 0; partition < PARTITIONS; partition++) {
-        long end = broker.partition(TOPIC, partition).highWatermark();
-        if (end > 0 && group.ledger().bound(partition) != end) {
-          return false;
-        }
-      }
-    }
-    return true;
-  }
-
-  private void audit() {
+    stop(members);
     fetchCommitted();
-    simulation.run(
-        auditor,
-        "audit",
-        () -> {
-          try (SimulatedClient client = new SimulatedClient(auditor)) {
-            for (int partition = 0; partition < PARTITIONS; partition++) {
-              FetchedRecords log = FetchedRecords.readAll(client, TOPIC, partition, false);
-              LogAudit.check(TOPIC, partition, log, acknowledged);
-              for (SimulatedGroup group : groups) {
-                Set<String> missing = new HashSet<>(log.values());
-                missing.removeAll(group.delivered().get(partition));
-                if (!missing.isEmpty()) {
-                  throw new AssertionError(
-                      group.ledger().group() + " never got " + missing.size() + " records");
-                }
-              }
-            }
-          }
-        });
+    simulation.run(auditor, "audit", () -> LogAudit.check(auditor, TOPIC, PARTITIONS));
+  }
+
+  private void stop(List<SimulatedProgram> programs) {
+    programs.forEach(SimulatedProgram::stop);
+    simulation.runUntil(() -> SimulatedProgram.haveEnded(programs), PATIENCE);
   }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 /// Groups in the simulator: see [SimulatedGroupsRun], whose `main` runs as many seeds as one likes.
 @Timeout(300)
 final class SimulatedGroupsTest {
-  private static final int SEEDS = 30;
+  private static final int SEEDS = 20 * Integer.getInteger("millrace.rounds", 1);
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

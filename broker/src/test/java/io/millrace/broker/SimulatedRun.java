@@ -1,21 +1,17 @@
 package io.millrace.broker;
 
-import io.millrace.host.Net;
+import io.millrace.client.Client;
+import io.millrace.client.Records;
+import io.millrace.client.admin.NewTopic;
+import io.millrace.client.record.NewRecord;
+import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Tasks;
-import io.millrace.protocol.Uuid;
-import io.millrace.protocol.message.ErrorCode;
-import io.millrace.protocol.message.FetchRequest;
-import io.millrace.protocol.message.FetchResponse;
-import io.millrace.protocol.message.ProduceResponse;
-import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,21 +24,20 @@ final class SimulatedRun {
   private static final String TOPIC = "simulated";
   private static final int PARTITIONS = 2;
   private static final int PRODUCERS = 3;
-  private static final int BATCHES = 12;
-  private static final int PORT = 9092;
-  private static final Net.Endpoint ADDRESS = new Net.Endpoint("server", PORT);
+  private static final int RECORDS = 12;
 
   private final Simulation simulation;
   private final SimulatedHost server;
   private final SimulatedHost consumer;
+  private final LateRequests late;
   private final boolean crashes;
   private @Nullable BrokerServer broker;
-  private Uuid topicId = Uuid.ZERO;
 
   private SimulatedRun(Simulation simulation) {
     this.simulation = simulation;
     this.server = simulation.host("server");
     this.consumer = simulation.host("consumer");
+    this.late = new LateRequests(simulation.host("limbo"), 4, 400);
     this.crashes = simulation.seed() % 2 == 1;
   }
 
@@ -69,11 +64,11 @@ final class SimulatedRun {
       String name = "p" + i;
       tasks.add(producer.tasks().start("produce", () -> produce(producer, name)));
     }
-    List<List<String>> consumed = new ArrayList<>();
+    List<String> consumed = new ArrayList<>();
     tasks.add(consumer.tasks().start("consume", () -> consumed.addAll(consume())));
     simulation.runUntil(() -> tasks.stream().allMatch(Tasks.Task::isDone));
     restart();
-    List<List<String>> again = new ArrayList<>();
+    List<String> again = new ArrayList<>();
     simulation.run(consumer, "read again", () -> again.addAll(readAgain()));
     if (!again.equals(consumed)) {
       throw new AssertionError("consumed " + consumed + ", but after the restart " + again);
@@ -91,7 +86,9 @@ final class SimulatedRun {
               TestBroker.settings("num.partitions", Integer.toString(PARTITIONS));
           broker =
               new BrokerServer(
-                  server, TestBroker.config("server", PORT, Path.of("/data"), settings));
+                  server,
+                  TestBroker.config(
+                      "server", SimulatedBroker.ADDRESS.port(), Path.of("/data"), settings));
           broker.start();
         });
   }
@@ -119,94 +116,48 @@ final class SimulatedRun {
     startBroker();
   }
 
-  private void createTopic() throws IOException {
-    try (BrokerClient client = new BrokerClient(consumer, ADDRESS)) {
-      topicId = client.create(TOPIC);
+  private void createTopic() {
+    try (Client client = SimulatedBroker.CLIENTS.connect(consumer)) {
+      client.admin().topics().create(NewTopic.of(TOPIC));
     }
   }
 
-  /// Sends batches to the partitions in turn, now and then one that was sent already.
-  private static void produce(SimulatedHost host, String name)
-      throws IOException, InterruptedException {
-    try (BrokerClient client = new BrokerClient(host, ADDRESS)) {
-      long producerId = client.newProducerId();
-      for (int i = 0; i < BATCHES; i++) {
+  /// Sends records to the partitions in turn. Some requests arrive twice.
+  private void produce(SimulatedHost host, String name) throws InterruptedException {
+    try (Client client = SimulatedBroker.CLIENTS.connect(host, new ProduceAudit(), late.tap())) {
+      for (int i = 0; i < RECORDS; i++) {
         host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(400)));
-        ByteBuffer batch = batch(host, producerId, i / PARTITIONS, name + "-" + i);
-        int sendings = host.entropy().nextInt(4) == 0 ? 2 : 1;
-        for (int sending = 0; sending < sendings; sending++) {
-          ProduceResponse.PartitionProduceResponse answer =
-              client.produce(TOPIC, i % PARTITIONS, batch.duplicate());
-          BrokerClient.check(answer.errorCode());
-        }
+        client.topic(TOPIC).send(NewRecord.of(name, name + "-" + i).withPartition(i % PARTITIONS));
       }
     }
   }
 
-  private static ByteBuffer batch(SimulatedHost host, long producerId, int sequence, String text) {
-    return new RecordBatchBuilder()
-        .producer(producerId, (short) 0, sequence)
-        .append(host.clock().wallMs(), null, text.getBytes(StandardCharsets.UTF_8))
-        .build();
+  /// Follows the topic until it has all records.
+  private List<String> consume() {
+    try (Client client = SimulatedBroker.CLIENTS.connect(consumer);
+        Records<String, String> records = client.topic(TOPIC).read().follow()) {
+      return take(records, PRODUCERS * RECORDS);
+    }
   }
 
-  /// Reads by long polls of one fetch session until it has everything; the values by partition.
-  private List<List<String>> consume() throws IOException {
-    List<List<String>> values = new ArrayList<>();
+  private List<String> readAgain() {
+    try (Client client = SimulatedBroker.CLIENTS.connect(consumer)) {
+      return take(client.topic(TOPIC).read().untilEnd(), Integer.MAX_VALUE);
+    }
+  }
+
+  /// The places and values of up to `most` records, sorted.
+  private static List<String> take(Records<String, String> records, int most) {
+    List<String> taken = new ArrayList<>();
     long[] offsets = new long[PARTITIONS];
-    for (int i = 0; i < PARTITIONS; i++) {
-      values.add(new ArrayList<>());
-    }
-    try (BrokerClient client = new BrokerClient(consumer, ADDRESS)) {
-      int session = 0;
-      int epoch = 0;
-      while (values.stream().mapToInt(List::size).sum() < PRODUCERS * BATCHES) {
-        FetchRequest.FetchPartition[] positions = new FetchRequest.FetchPartition[PARTITIONS];
-        for (int i = 0; i < PARTITIONS; i++) {
-          positions[i] = Requests.partition(i, offsets[i]);
-        }
-        FetchResponse response =
-            client.fetch(
-                BrokerClient.FETCH_BY_ID,
-                Requests.fetch(Requests.topic(TOPIC, topicId, positions))
-                    .sessionId(session)
-                    .sessionEpoch(epoch++)
-                    .minBytes(1)
-                    .maxWaitMs(500)
-                    .build());
-        BrokerClient.check(response.errorCode());
-        session = response.sessionId();
-        for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
-          for (FetchResponse.PartitionData data : topic.partitions()) {
-            take(data, values, offsets);
-          }
-        }
+    for (var each = records.iterator(); taken.size() < most && each.hasNext(); ) {
+      StoredRecord<String, String> record = each.next();
+      if (record.offset() != offsets[record.partition()]++) {
+        throw new AssertionError(record.place() + " came out of its order");
       }
+      taken.add(record.place() + " " + record.value());
     }
-    return values;
-  }
-
-  private static void take(
-      FetchResponse.PartitionData data, List<List<String>> values, long[] offsets) {
-    if (data.errorCode() != ErrorCode.NONE.code()) {
-      throw new AssertionError("the broker answered " + ErrorCode.forCode(data.errorCode()));
-    }
-    int partition = data.partitionIndex();
-    for (long offset : Batches.offsets(data.records())) {
-      if (offset != offsets[partition]++) {
-        throw new AssertionError("offset " + offset + " came out of its order");
-      }
-    }
-    values.get(partition).addAll(Batches.values(data.records()));
-  }
-
-  private List<List<String>> readAgain() throws IOException {
-    List<List<String>> values = new ArrayList<>();
-    try (BrokerClient client = new BrokerClient(consumer, ADDRESS)) {
-      for (int i = 0; i < PARTITIONS; i++) {
-        values.add(client.readAll(TOPIC, i));
-      }
-    }
-    return values;
+    Collections.sort(taken);
+    return taken;
   }
 }

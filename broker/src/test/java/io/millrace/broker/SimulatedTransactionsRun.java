@@ -1,19 +1,23 @@
 package io.millrace.broker;
 
-import io.millrace.broker.SimulatedWorker.Flaw;
-import io.millrace.broker.SimulatedWorker.Job;
+import io.millrace.broker.ClientWire.Exchange;
+import io.millrace.broker.ProductPipeline.Flaw;
+import io.millrace.broker.ProductPipeline.Output;
 import io.millrace.broker.topics.StateTopics;
-import io.millrace.protocol.Uuid;
+import io.millrace.client.Client;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.InitProducerIdRequest;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 
 /// Applications that read, process and write exactly once, while they die and are replaced, their
 /// requests arrive late, coordinators move, and the broker stops and loses power.
@@ -23,9 +27,6 @@ import java.util.function.Function;
 /// the applications had to do is in the log of their input; what they did is what a
 /// `read_committed` consumer gets.
 final class SimulatedTransactionsRun {
-  /// With which the failures begin that are about what became of the input.
-  static final String NOT_EXACTLY_ONCE = "not exactly once";
-
   private static final String INPUT = "input";
   private static final String OUTPUT = "output";
   private static final String AUDIT = "audit";
@@ -35,11 +36,10 @@ final class SimulatedTransactionsRun {
   /// How long a request is held back at most.
   private static final int LATEST_MS = 6_000;
 
-  private static final int MAX_TIMEOUT_MS = 6_000;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /// Runs take some 40,000.
-  private static final long MAX_STEPS = 1_000_000;
+  /// Ends a run that makes no progress.
+  private static final long MAX_STEPS = 3_000_000;
 
   /// How long after its timeout a transaction may keep readers waiting.
   private static final Duration GRACE = Duration.ofSeconds(5);
@@ -51,13 +51,17 @@ final class SimulatedTransactionsRun {
   private final LateRequests late;
   private final CommitLedger ledger = new CommitLedger(GROUP);
   private final PartitionOwners owners;
-  private final List<SimulatedProducer.Sent> acknowledged = new ArrayList<>();
-  private final List<Application> applications = new ArrayList<>();
+  private final ClusterHistory history;
+  private final ProductPipeline pipeline;
   private final Protocol protocol;
-  private Uuid inputId = Uuid.ZERO;
-  private boolean producersStop;
-  private boolean workersStop;
-  private int runningProducers;
+  private final boolean isVersion2;
+
+  /// Two workers for each application. The first is the newest; the other may not know yet that it
+  /// is replaced.
+  private final List<List<SimulatedProgram>> applications = new ArrayList<>();
+
+  /// The longest timeout that a worker has asked for.
+  private int maxTimeoutMs;
 
   /// How applications share the input.
   private enum Protocol {
@@ -66,51 +70,21 @@ final class SimulatedTransactionsRun {
     CONSUMER
   }
 
-  /// A transactional id and whoever works under it: the newest worker, and perhaps others that do
-  /// not know yet that they are replaced.
-  private static final class Application {
-    private final int index;
-    private final Job job;
-    private final SimulatedHost[] hosts;
-    private final boolean[] isBusy;
-    private final int[] lives;
-    private final String[] names;
-    private int newest = -1;
-    private int starts;
-
-    Application(int index, Job job, SimulatedHost... hosts) {
-      this.index = index;
-      this.job = job;
-      this.hosts = hosts;
-      this.isBusy = new boolean[hosts.length];
-      this.lives = new int[hosts.length];
-      this.names = new String[hosts.length];
-      Arrays.fill(names, "");
-    }
-  }
-
   private SimulatedTransactionsRun(Simulation simulation, Flaw flaw) {
     this.simulation = simulation;
     this.random = new SplittableRandom(simulation.seed());
     this.auditor = simulation.host("auditor");
-    this.protocol = Protocol.values()[random.nextInt(Protocol.values().length)];
-    this.owners = new PartitionOwners(simulation, ConsumerMembership.SESSION);
+    this.protocol = Protocol.values()[Math.floorMod(simulation.seed(), Protocol.values().length)];
+    this.owners = new PartitionOwners(simulation);
     this.broker = SimulatedBroker.ofGroups(simulation, random.split(), PARTITIONS);
     this.late = new LateRequests(simulation.host("limbo"), 15, LATEST_MS);
-    boolean isVersion2 = random.nextInt(4) > 0;
+    this.isVersion2 = simulation.seed() % 4 != 1;
+    this.history = new ClusterHistory(simulation, List.of(INPUT), PARTITIONS);
+    // All workers write to one partition of the audit, so their transactions interleave there.
+    List<Output> outputs = List.of(new Output(OUTPUT, PARTITIONS), new Output(AUDIT, 1));
+    this.pipeline = new ProductPipeline(GROUP, INPUT, history, outputs, flaw);
     for (int i = 0; i < PARTITIONS; i++) {
-      Job job =
-          new Job(
-              "worker-" + i,
-              INPUT,
-              OUTPUT,
-              AUDIT,
-              isVersion2,
-              2_000 + random.nextInt(MAX_TIMEOUT_MS - 2_000),
-              flaw);
-      applications.add(
-          new Application(
-              i, job, simulation.host("worker-" + i + "a"), simulation.host("worker-" + i + "b")));
+      applications.add(Arrays.asList(worker(i, "a"), worker(i, "b")));
     }
   }
 
@@ -138,143 +112,116 @@ final class SimulatedTransactionsRun {
 
   private SimulatedSeeds.Result run() {
     broker.start();
-    inputId = broker.create(auditor, GROUP, INPUT, OUTPUT, AUDIT)[0];
-    startProducer();
-    applications.forEach(this::startWorker);
+    broker.create(auditor, GROUP, INPUT, OUTPUT, AUDIT);
+    SimulatedProgram producer = new SimulatedProgram(simulation, "producer", this::produce);
+    producer.start();
+    applications.forEach(this::replaceWorker);
     int turns = 12 + random.nextInt(12);
     for (int turn = 0; turn < turns; turn++) {
       broker.pause(1_500);
       disturb();
     }
-    producersStop = true;
-    simulation.runUntil(() -> runningProducers == 0, PATIENCE);
-    dieAll();
-    checkEverythingEnds();
-    applications.forEach(this::startWorker);
-    simulation.runUntil(this::isDone, PATIENCE);
-    workersStop = true;
-    simulation.runUntil(() -> applications.stream().noneMatch(this::isBusy), PATIENCE);
-    checkEverythingEnds();
-    audit();
+    stop(List.of(producer));
+    finish();
+    int operations = history.check();
     broker.moveAllCoordinators();
     broker.stop();
     return new SimulatedSeeds.Result(
         simulation.traceHash(),
-        "%s v%d, %d batches, %d commits, %d workers, %d states compared, %d late requests"
+        "%s v%d, %d operations, %d commits, %d states compared, %d late requests"
             .formatted(
                 protocol,
-                applications.getFirst().job.isVersion2() ? 2 : 1,
-                acknowledged.size(),
+                isVersion2 ? 2 : 1,
+                operations,
                 ledger.acknowledgedCommits(),
-                applications.stream().mapToInt(application -> application.starts).sum(),
                 broker.comparedStates(),
                 late.delivered()));
   }
 
-  private void startProducer() {
-    SimulatedHost host = simulation.host("producer");
-    runningProducers++;
-    host.tasks()
-        .start(
-            "produce",
-            () -> {
-              new SimulatedProducer(host, host.name(), INPUT, PARTITIONS, late, acknowledged)
-                  .run(() -> producersStop);
-              runningProducers--;
-            });
+  private void produce(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException {
+    Client client = SimulatedBroker.CLIENTS.connect(host, new ProduceAudit(), late.tap());
+    new ProductProducer(client, host, history).run(stopped, 400);
   }
 
-  private boolean isBusy(Application application) {
-    return application.isBusy[0] || application.isBusy[1];
+  private SimulatedProgram worker(int index, String suffix) {
+    List<Integer> partitions = protocol == Protocol.NONE ? List.of(index) : List.of();
+    return new SimulatedProgram(
+        simulation,
+        "worker-" + index + suffix,
+        (host, stopped) -> pipeline.run(connectWorker(host), host, partitions, stopped));
   }
 
-  /// Starts a worker, which replaces the newest one.
-  private void startWorker(Application application) {
-    int place = application.newest == 0 ? 1 : 0;
-    if (application.isBusy[place]) {
-      die(application, place);
+  private Client connectWorker(SimulatedHost host) {
+    return SimulatedBroker.CLIENTS.connect(
+        host,
+        ledger,
+        owners.tap(host),
+        new ProduceAudit(),
+        this::watch,
+        this::chooseProtocols,
+        late.tap());
+  }
+
+  private void chooseProtocols(Exchange exchange) {
+    if (protocol == Protocol.CLASSIC) {
+      ProductClients.CLASSIC_GROUPS.sending(exchange);
     }
-    application.newest = place;
-    application.isBusy[place] = true;
-    int life = ++application.lives[place];
-    SimulatedHost host = application.hosts[place];
-    String name = host.name() + "/" + application.starts++;
-    application.names[place] = name;
-    host.tasks()
-        .start(
-            "work",
-            () -> {
-              new SimulatedWorker(
-                      host, application.job, late, ledger, membership(application, name))
-                  .run(() -> workersStop, () -> application.newest != place);
-              if (application.lives[place] == life) {
-                application.isBusy[place] = false;
-              }
-            });
-  }
-
-  private Function<SimulatedClient, Membership> membership(Application application, String name) {
-    return client ->
-        switch (protocol) {
-          case NONE -> Membership.fixed(Set.of(application.index));
-          case CLASSIC -> new ClassicMembership(client, name, GROUP, INPUT, PARTITIONS, owners);
-          case CONSUMER ->
-              new ConsumerMembership(client, name, GROUP, INPUT, inputId, null, owners);
-        };
-  }
-
-  private void die(Application application, int place) {
-    application.hosts[place].kill();
-    application.hosts[place].restart();
-    owners.release(application.names[place]);
-    application.isBusy[place] = false;
-  }
-
-  private void dieAll() {
-    for (Application application : applications) {
-      for (int place = 0; place < application.hosts.length; place++) {
-        die(application, place);
-      }
+    if (!isVersion2) {
+      ProductClients.TRANSACTIONS_V1.sending(exchange);
     }
+  }
+
+  private void watch(Exchange exchange) {
+    if (exchange.request() instanceof InitProducerIdRequest init
+        && init.transactionalId() != null) {
+      maxTimeoutMs = Math.max(maxTimeoutMs, init.transactionTimeoutMs());
+    }
+    if (exchange.api() == ApiKey.END_TXN
+        && (exchange.version() >= LateRequests.FIRST_OF_KIP_890) != isVersion2) {
+      throw new AssertionError("the client uses the other version of transactions");
+    }
+  }
+
+  /// Starts a worker. The previous one goes on for a while, and competes with it.
+  private void replaceWorker(List<SimulatedProgram> application) {
+    application.getFirst().stopIn(Duration.ofMillis(random.nextInt(4_000)));
+    Collections.reverse(application);
+    application.getFirst().start();
   }
 
   private void disturb() {
-    Application application = applications.get(random.nextInt(applications.size()));
-    switch (random.nextInt(10)) {
-      case 0, 1, 2, 3 -> {
+    List<SimulatedProgram> application = applications.get(random.nextInt(applications.size()));
+    switch (random.nextInt(20)) {
+      case 0, 1, 2, 3, 4, 5, 6, 7 -> {
         broker.moveCoordinator();
         fetchCommitted();
       }
-      case 4, 5 -> {
-        if (isBusy(application)) {
-          die(application, application.newest);
-        }
-        startWorker(application);
+      case 8, 9, 10, 11 -> {
+        application.getFirst().kill();
+        replaceWorker(application);
       }
-      // The one before goes on until it is fenced.
-      case 6 -> startWorker(application);
-      case 7 -> broker.restart(random.nextBoolean());
+      case 12, 13 -> replaceWorker(application);
+      case 14, 15 -> broker.restart(random.nextBoolean());
+      case 16 -> application.getFirst().suspend();
+      case 17 -> pipeline.stall();
       default -> {}
     }
   }
 
-  /// Judges what a client is told of the committed offsets.
+  /// Has the ledger judge the committed offsets.
   private void fetchCommitted() {
-    simulation.run(
-        auditor,
-        "fetch offsets",
-        () -> {
-          try (SimulatedClient client = new SimulatedClient(auditor)) {
-            CommittedOffsets.fetch(
-                client, ledger, INPUT, List.of(0, 1), Membership.fixed(Set.of()), true);
-          }
-        });
+    broker.audit(auditor, pipeline::committed, ProductOffsets.naming(history.partitions()), ledger);
+  }
+
+  private void stop(List<SimulatedProgram> programs) {
+    programs.forEach(SimulatedProgram::stop);
+    simulation.runUntil(() -> SimulatedProgram.haveEnded(programs), PATIENCE);
   }
 
   /// However the applications ended: after the longest timeout readers wait for no transaction. One
   /// may begin as late as the last request comes.
   private void checkEverythingEnds() {
-    simulation.runFor(GRACE.plusMillis(LATEST_MS).plusMillis(MAX_TIMEOUT_MS));
+    simulation.runFor(GRACE.plusMillis(LATEST_MS).plusMillis(maxTimeoutMs));
     for (String topic : List.of(OUTPUT, AUDIT, StateTopics.OFFSETS)) {
       for (int index = 0; index < PARTITIONS; index++) {
         LedPartition partition = broker.partition(topic, index);
@@ -288,72 +235,33 @@ final class SimulatedTransactionsRun {
     }
   }
 
-  private boolean isDone() {
-    for (int partition = 0; partition < PARTITIONS; partition++) {
-      long end = broker.partition(INPUT, partition).highWatermark();
-      if (end > 0 && ledger.bound(partition) != end) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private void audit() {
-    fetchCommitted();
-    simulation.run(
+  /// All workers die, and new ones have to finish the input.
+  private void finish() {
+    List<SimulatedProgram> workers = applications.stream().flatMap(List::stream).toList();
+    workers.forEach(SimulatedProgram::kill);
+    checkEverythingEnds();
+    applications.forEach(this::replaceWorker);
+    List<StoredRecord<byte[], byte[]>> input = new ArrayList<>();
+    broker.audit(
         auditor,
-        "audit",
-        () -> {
-          try (SimulatedClient client = new SimulatedClient(auditor)) {
-            List<String> audited = FetchedRecords.readAll(client, AUDIT, 0, true).values();
-            int records = 0;
-            for (int index = 0; index < PARTITIONS; index++) {
-              FetchedRecords input = FetchedRecords.readAll(client, INPUT, index, false);
-              LogAudit.check(INPUT, index, input, acknowledged);
-              LogAudit.checkSequences(OUTPUT, index, readAll(client, OUTPUT, index));
-              LogAudit.checkSequences(AUDIT, index, readAll(client, AUDIT, index));
-              requireEqual(
-                  OUTPUT + "-" + index,
-                  input.values().stream().map(SimulatedWorker::processed).toList(),
-                  FetchedRecords.readAll(client, OUTPUT, index, true).values());
-              List<String> wanted = input.values().stream().map(SimulatedWorker::audited).toList();
-              Set<String> ofInput = Set.copyOf(wanted);
-              requireEqual(
-                  AUDIT + " of " + INPUT + "-" + index,
-                  wanted,
-                  audited.stream().filter(ofInput::contains).toList());
-              records += wanted.size();
-            }
-            if (audited.size() != records) {
-              throw new AssertionError(
-                  NOT_EXACTLY_ONCE + ": " + records + " inputs, but audited were " + audited);
-            }
+        client -> {
+          input.addAll(new ProductReader(client, auditor, history, true).readAll());
+          pipeline.awaitCommitted(client, auditor, input);
+        },
+        ledger);
+    stop(workers);
+    checkEverythingEnds();
+    fetchCommitted();
+    broker.audit(
+        auditor,
+        client -> {
+          pipeline.check(client, auditor, input);
+          for (String topic : List.of(INPUT, OUTPUT, AUDIT)) {
+            LogAudit.check(auditor, topic, PARTITIONS);
           }
         });
-  }
-
-  private static FetchedRecords readAll(SimulatedClient client, String topic, int partition)
-      throws InterruptedException {
-    return FetchedRecords.readAll(client, topic, partition, false);
-  }
-
-  private static void requireEqual(String what, List<String> wanted, List<String> found) {
-    int same = 0;
-    while (same < Math.min(wanted.size(), found.size())
-        && wanted.get(same).equals(found.get(same))) {
-      same++;
-    }
-    if (same < Math.max(wanted.size(), found.size())) {
-      throw new AssertionError(
-          "%s: %s has %d records, not %d; from record %d on they are\n%s, not\n%s"
-              .formatted(
-                  NOT_EXACTLY_ONCE,
-                  what,
-                  found.size(),
-                  wanted.size(),
-                  same,
-                  found.subList(same, Math.min(found.size(), same + 5)),
-                  wanted.subList(same, Math.min(wanted.size(), same + 5))));
+    if (protocol != Protocol.NONE) {
+      owners.requireProtocol(protocol == Protocol.CLASSIC);
     }
   }
 }

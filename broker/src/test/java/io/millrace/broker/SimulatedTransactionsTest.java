@@ -2,7 +2,7 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.SimulatedWorker.Flaw;
+import io.millrace.broker.ProductPipeline.Flaw;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +35,7 @@ final class SimulatedTransactionsTest {
         SimulatedTransactionsRun.run(seed, flaw);
       } catch (AssertionError e) {
         // Some bugs have the run wait in vain for the end of the input; this is not what is meant.
-        isFound =
-            String.valueOf(e.getMessage()).contains(SimulatedTransactionsRun.NOT_EXACTLY_ONCE);
+        isFound = String.valueOf(e.getMessage()).contains(ProductPipeline.NOT_EXACTLY_ONCE);
       }
     }
     assertThat(isFound).isTrue();
