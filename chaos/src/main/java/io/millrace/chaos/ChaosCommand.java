@@ -62,6 +62,11 @@ public final class ChaosCommand implements Callable<Integer> {
   private int rate = 300;
 
   @Option(
+      names = "--own-client",
+      description = "Only Millrace's own client produces and consumes during the faults.")
+  private boolean isOwnOnly;
+
+  @Option(
       names = "--power-losses",
       paramLabel = "N",
       description = {
@@ -123,7 +128,7 @@ public final class ChaosCommand implements Callable<Integer> {
     if (powerLosses > 0) {
       return losePower(settings);
     }
-    ChaosReport report = new ChaosRun(settings, this::say).run();
+    ChaosReport report = new ChaosRun(settings, isOwnOnly, this::say).run();
     say(report.text());
     say(
         report.isClean()

@@ -24,10 +24,13 @@ final class ChaosRun {
   private static final Duration CAUGHT_UP = Duration.ofSeconds(90);
 
   private final ChaosSettings settings;
+  private final boolean isOwnOnly;
   private final Consumer<String> out;
 
-  ChaosRun(ChaosSettings settings, Consumer<String> out) {
+  /// @param isOwnOnly whether to leave out Kafka's producers and consumers
+  ChaosRun(ChaosSettings settings, boolean isOwnOnly, Consumer<String> out) {
     this.settings = settings;
+    this.isOwnOnly = isOwnOnly;
     this.out = out;
   }
 
@@ -77,7 +80,7 @@ final class ChaosRun {
       view.createTopics(keys, settings);
       Stage stage = new Stage(cluster, view, random.split());
       nemesis = new Nemesis(stage, session, possible, out);
-      Workload workload = new Workload(session);
+      Workload workload = new Workload(session, isOwnOnly);
       workload.start(settings.rate(), random.split());
       nemesis.run(settings.duration());
       workload.stop();
@@ -106,8 +109,8 @@ final class ChaosRun {
         run, clients, keys, new Recording(), new Availability(keys.count()), new AtomicBoolean());
   }
 
-  private static void finish(
-      Cluster cluster, ClusterView view, Session session, List<String> anomalies) throws Exception {
+  private void finish(Cluster cluster, ClusterView view, Session session, List<String> anomalies)
+      throws Exception {
     try {
       cluster.awaitReady(READY);
     } catch (IOException e) {
@@ -120,7 +123,7 @@ final class ChaosRun {
       behind = view.underReplicated();
     }
     behind.forEach(text -> anomalies.add("under-replicated after heal: " + text));
-    // The pipeline has to catch up.
+    // The groups have to catch up.
     Session last =
         new Session(
             session.run(),
@@ -129,12 +132,9 @@ final class ChaosRun {
             session.recording(),
             session.availability(),
             new AtomicBoolean());
-    Thread pipeline =
-        Thread.ofPlatform()
-            .daemon()
-            .name("pipeline-last")
-            .start(new Pipeline(last, "pipeline-1", new SplittableRandom(1)));
-    FinalRead finalRead = new FinalRead(last);
+    Workload members = new Workload(last, isOwnOnly);
+    members.startLastMembers(new SplittableRandom(1));
+    FinalRead finalRead = new FinalRead(last, members.pipelineOutputs());
     String missing = finalRead.run();
     anomalies.addAll(finalRead.pipelineAnomalies());
     if (!missing.isEmpty()) {
@@ -143,8 +143,7 @@ final class ChaosRun {
         node.dumpThreads();
       }
     }
-    last.stopped().set(true);
-    pipeline.join(Duration.ofSeconds(30));
+    members.stop();
   }
 
   private void deleteData() throws IOException {

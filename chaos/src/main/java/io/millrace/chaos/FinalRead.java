@@ -17,17 +17,20 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /// Reads every partition from its beginning to its end. Repeats that until all acknowledged records
-/// were seen and the pipeline has copied everything, or until the time is over.
+/// were seen and the groups have handled everything, or until the time is over.
 final class FinalRead {
   private static final Duration LIMIT = Duration.ofSeconds(200);
   private static final long STALLED_NS = 20_000_000_000L;
 
   private final Session session;
+  private final List<String> outputs;
   private final List<Set<Long>> seen = new ArrayList<>();
   private String missing = "nothing was read";
 
-  FinalRead(Session session) {
+  /// @param outputs the topics that have to be copies of [Keys#PIPE_IN]
+  FinalRead(Session session, List<String> outputs) {
     this.session = session;
+    this.outputs = outputs;
   }
 
   /// Returns a description of what is still missing; empty if nothing is.
@@ -118,37 +121,47 @@ final class FinalRead {
       return count + " acknowledged records are not seen, such as " + example;
     }
     for (int i = 0; i < Keys.PARTITIONS; i++) {
-      Set<Long> uncopied = new HashSet<>(seen.get(session.keys().of(Keys.PIPE_IN, i)));
-      uncopied.removeAll(copied(i));
-      if (!uncopied.isEmpty()) {
-        return "the pipeline has not copied %d records of partition %d"
-            .formatted(uncopied.size(), i);
+      for (String output : outputs) {
+        Set<Long> uncopied = new HashSet<>(seen.get(session.keys().of(Keys.PIPE_IN, i)));
+        copied(output, i).forEach(uncopied::remove);
+        if (!uncopied.isEmpty()) {
+          return "the pipeline has not copied %d records to %s-%d"
+              .formatted(uncopied.size(), output, i);
+        }
+      }
+      Set<Long> committed = seen.get(session.keys().of(Keys.TRANSACTIONAL, i));
+      if (!committed.stream().allMatch(session.recording()::isHandled)) {
+        return "group-own has not handled all records of partition " + i;
       }
     }
     return "";
   }
 
   /// The values of the input that the output of the pipeline consists of.
-  private List<Long> copied(int partition) {
-    return seen.get(session.keys().of(Keys.PIPE_OUT, partition)).stream()
+  private List<Long> copied(String output, int partition) {
+    return seen.get(session.keys().of(output, partition)).stream()
         .map(session.recording()::sourceOf)
         .toList();
   }
 
-  /// Describes where the output of the pipeline differs from its input.
+  /// Describes where the output of a pipeline differs from its input.
   List<String> pipelineAnomalies() {
+    return outputs.stream().flatMap(output -> anomalies(output).stream()).toList();
+  }
+
+  private List<String> anomalies(String output) {
     List<String> anomalies = new ArrayList<>();
     for (int i = 0; i < Keys.PARTITIONS; i++) {
       List<Long> in = List.copyOf(seen.get(session.keys().of(Keys.PIPE_IN, i)));
-      List<Long> out = copied(i);
+      List<Long> out = copied(output, i);
       int same = 0;
       while (same < Math.min(in.size(), out.size()) && in.get(same).equals(out.get(same))) {
         same++;
       }
       if (same < in.size() || same < out.size()) {
         anomalies.add(
-            "pipeline: partition %d: %d records went in, %d came out, the first %d are the same"
-                .formatted(i, in.size(), out.size(), same));
+            "pipeline: %s-%d: %d records went in, %d came out, the first %d are the same"
+                .formatted(output, i, in.size(), out.size(), same));
       }
     }
     return anomalies;

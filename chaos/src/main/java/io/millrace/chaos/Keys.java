@@ -17,8 +17,9 @@ final class Keys {
   static final String TRANSACTIONAL = "transactional";
   static final String PIPE_IN = "pipe-in";
   static final String PIPE_OUT = "pipe-out";
+  static final String OWN_PIPE_OUT = "own-pipe-out";
   static final List<String> TOPICS =
-      List.of("plain-1", "plain-2", PIPE_IN, TRANSACTIONAL, PIPE_OUT);
+      List.of("plain-1", "plain-2", PIPE_IN, TRANSACTIONAL, PIPE_OUT, OWN_PIPE_OUT);
   static final int PARTITIONS = 4;
 
   private final List<TopicPartition> partitions = new ArrayList<>();

@@ -9,10 +9,13 @@ final class Workload {
   private static final long END_MS = 60_000;
 
   private final Session session;
+  private final boolean isOwnOnly;
   private final List<Thread> threads = new ArrayList<>();
 
-  Workload(Session session) {
+  /// @param isOwnOnly whether to leave out Kafka's producers and consumers
+  Workload(Session session, boolean isOwnOnly) {
     this.session = session;
+    this.isOwnOnly = isOwnOnly;
   }
 
   void start(int rate, SplittableRandom random) {
@@ -20,14 +23,41 @@ final class Workload {
     for (String topic : Keys.PLAIN) {
       start(
           "write-" + topic,
-          topic.equals(Keys.OF_OWN_CLIENT)
+          isOwnOnly || topic.equals(Keys.OF_OWN_CLIENT)
               ? new OwnProducer(session, topic, each, random.split())
               : new PlainProducer(session, topic, each, random.split()));
     }
-    start("transactions-1", new TransactionalProducer(session, "transactions-1", random.split()));
     start("transactions-2", new OwnTransactions(session, "transactions-2", random.split()));
     start("own-read-committed", new OwnReader(session, true, random.split()));
     start("own-read-uncommitted", new OwnReader(session, false, random.split()));
+    for (int i = 1; i <= 2; i++) {
+      start("own-group-" + i, OwnMember.reader(session, random.split()));
+      start("own-pipeline-" + i, OwnMember.pipeline(session, random.split()));
+    }
+    start("end-offsets", new EndOffsets(session));
+    if (isOwnOnly) {
+      start("transactions-1", new OwnTransactions(session, "transactions-1", random.split()));
+    } else {
+      startKafkaClients(random);
+    }
+  }
+
+  /// Starts a member of each group that has to catch up after the last fault.
+  void startLastMembers(SplittableRandom random) {
+    start("own-group-last", OwnMember.reader(session, random.split()));
+    start("own-pipeline-last", OwnMember.pipeline(session, random.split()));
+    if (!isOwnOnly) {
+      start("pipeline-last", new Pipeline(session, "pipeline-1", random.split()));
+    }
+  }
+
+  /// The topics that the pipelines write.
+  List<String> pipelineOutputs() {
+    return isOwnOnly ? List.of(Keys.OWN_PIPE_OUT) : List.of(Keys.OWN_PIPE_OUT, Keys.PIPE_OUT);
+  }
+
+  private void startKafkaClients(SplittableRandom random) {
+    start("transactions-1", new TransactionalProducer(session, "transactions-1", random.split()));
     for (int i = 1; i <= 2; i++) {
       start("pipeline-" + i, new Pipeline(session, "pipeline-" + i, random.split()));
     }
@@ -40,7 +70,6 @@ final class Workload {
             new GroupReader(session, "group-" + protocol, protocol, random.split()));
       }
     }
-    start("end-offsets", new EndOffsets(session));
   }
 
   private void start(String name, Runnable task) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,6 +16,17 @@ class ChaosRunTest {
   @Test
   @Timeout(600)
   void threeNodesSurviveKillsAndPauses() throws Exception {
+    check(false);
+  }
+
+  @Test
+  @Tag("nightly")
+  @Timeout(600)
+  void theyDoSoWithOnlyMillracesOwnClient() throws Exception {
+    check(true);
+  }
+
+  private static void check(boolean isOwnOnly) throws Exception {
     Repository repository = Repository.find();
     Path runs = Files.createDirectories(ChaosSettings.runs(repository));
     Path folder = Files.createTempDirectory(runs, "test-");
@@ -28,7 +40,7 @@ class ChaosRunTest {
             300,
             repository,
             folder);
-    ChaosReport report = new ChaosRun(settings, System.out::println).run();
+    ChaosReport report = new ChaosRun(settings, isOwnOnly, System.out::println).run();
     assertThat(report.isClean()).as(report.text()).isTrue();
     assertThat(report.episodes()).isNotEmpty();
     assertThat(report.session().recording().acknowledged()).isGreaterThan(1_000);
