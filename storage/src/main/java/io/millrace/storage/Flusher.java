@@ -107,15 +107,20 @@ final class Flusher {
   }
 
   private void flushAll(List<FlushedLog> logs) {
+    List<Flush> flushes = new ArrayList<>(logs.size());
+    long roundBytes = 0;
+    for (FlushedLog log : logs) {
+      Flush flush = begin(log);
+      if (flush != null) {
+        flushes.add(flush);
+        roundBytes += Math.max(0, flush.unflushed().sizeInBytes()); // negative after a roll
+      }
+    }
     List<Flush> small = new ArrayList<>(logs.size());
     List<Helpers.Job> others = new ArrayList<>();
     int room = journal.map(Journal::mostBytes).orElse(0);
-    for (FlushedLog log : logs) {
-      Flush flush = begin(log);
-      if (flush == null) {
-        continue;
-      }
-      if (flush.unflushed().isSmall(Math.min(room, threshold.bytes()))) {
+    for (Flush flush : flushes) {
+      if (flush.unflushed().isSmall(Math.min(room, threshold.bytesIn(roundBytes)))) {
         small.add(flush);
         room -= flush.unflushed().sizeInBytes();
       } else {

@@ -14,6 +14,11 @@ final class JournalThreshold {
   /// Leaves room for other logs in a frame of the journal.
   static final int MOST_BYTES = 256 << 10;
 
+  /// A round up to this size goes to the journal whole. The disk is far from busy then, and a file
+  /// that does not grow is forced in half the time. Five batches of a producer with Kafka's
+  /// defaults fit.
+  static final int SMALL_ROUND_BYTES = 128 << 10;
+
   /// The number of writes from which the next threshold is taken.
   static final int WINDOW = 256;
 
@@ -22,8 +27,9 @@ final class JournalThreshold {
   private long shortestNanos = Long.MAX_VALUE;
   private double bestBytesPerNano;
 
-  int bytes() {
-    return bytes;
+  /// The threshold in a round that has so many bytes of all logs.
+  int bytesIn(long roundBytes) {
+    return roundBytes <= SMALL_ROUND_BYTES ? SMALL_ROUND_BYTES : bytes;
   }
 
   /// Notes how long it took to write and force a frame.

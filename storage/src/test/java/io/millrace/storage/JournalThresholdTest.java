@@ -14,15 +14,20 @@ final class JournalThresholdTest {
       long micros = forceMicros + bytes / megabytesPerSecond + (i % 7 == 0 ? 20_000 : 0);
       threshold.note(bytes, micros * 1_000);
     }
-    return threshold.bytes();
+    return threshold.bytesIn(1 << 20);
   }
 
   @Test
   void followsTheDiskInBothDirections() {
-    assertThat(threshold.bytes()).isEqualTo(JournalThreshold.LEAST_BYTES);
+    assertThat(threshold.bytesIn(1 << 20)).isEqualTo(JournalThreshold.LEAST_BYTES);
     assertThat(bytesWith(1_000, 125)).isBetween(100_000, 125_000);
     assertThat(bytesWith(10_000, 200)).isEqualTo(JournalThreshold.MOST_BYTES);
     assertThat(bytesWith(100, 550)).isBetween(45_000, 55_000);
     assertThat(bytesWith(10, 1_000)).isEqualTo(JournalThreshold.LEAST_BYTES);
+  }
+
+  @Test
+  void aProducersWindowOfFiveBatchesGoesToTheJournal() {
+    assertThat(threshold.bytesIn(5 * 16_384)).isGreaterThanOrEqualTo(5 * 16_384);
   }
 }
