@@ -107,7 +107,7 @@ final class CompareCommand implements Callable<Integer> {
       names = "--latency-seconds",
       description =
           "Measured time per round of latency, commits and transactions, after half of it as"
-              + " warm-up. Each workload lasts half as long. Default: ${DEFAULT-VALUE}.")
+              + " warm-up. Each workload lasts about half as long. Default: ${DEFAULT-VALUE}.")
   private int latencySeconds = 30;
 
   @Option(

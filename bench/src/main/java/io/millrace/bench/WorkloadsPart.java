@@ -6,11 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// Throughput of each [Workload]. A short run warms the broker up and says how many records the
-/// measured run needs to last as long as asked for.
+/// Throughput of each [Workload], after a warm-up with a quarter of the records. All brokers get
+/// the same number: the client starts cold, so a longer run would look faster.
 final class WorkloadsPart implements Part {
-  private static final long WARM_UP_RECORDS = 50_000;
-
   private final Repository repository;
   private final Duration measured;
 
@@ -27,8 +25,8 @@ final class WorkloadsPart implements Part {
       Clients.createTopic(broker.bootstrap(), topic, workload.partitions());
       var load =
           new PerformanceLoad(repository, workload.recordBytes(), List.of(workload.property()));
-      double rate = load.produce(broker.bootstrap(), topic, WARM_UP_RECORDS).recordsPerSecond();
-      long records = Math.max(WARM_UP_RECORDS, (long) (rate * measured.toSeconds()));
+      long records = workload.usualRate() * Math.max(1, measured.toSeconds());
+      load.produce(broker.bootstrap(), topic, records / 4);
       recorder.record(
           workload.throughput(),
           load.produce(broker.bootstrap(), topic, records).recordsPerSecond());
