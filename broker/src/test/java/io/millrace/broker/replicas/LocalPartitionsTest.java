@@ -147,6 +147,8 @@ class LocalPartitionsTest {
 
   private void awaitReport(Uuid directory) {
     simulation.runUntil(() -> !reported.isEmpty(), LIMIT);
+    // One image may cause the same report twice. The second must not count for the next image.
+    simulation.runFor(Duration.ofMillis(100));
     assertThat(reported).containsOnly(directory);
     reported.clear();
   }
