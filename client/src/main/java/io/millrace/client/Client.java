@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 public final class Client implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(Client.class.getName());
 
   private final Cluster cluster;
   private final ClientSettings settings;
@@ -74,7 +73,9 @@ public final class Client implements AutoCloseable {
   public static Client connect(ClientSettings settings) {
     return on(
         new JdkHost(
-            (task, failure) -> LOG.log(System.Logger.Level.ERROR, task + " failed", failure)),
+            (task, failure) ->
+                System.getLogger(Client.class.getName())
+                    .log(System.Logger.Level.ERROR, task + " failed", failure)),
         settings);
   }
 

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// Sends single requests to a node that can answer them: any node, the leader of a partition, the
 /// coordinator of a group. Tries again as long as that may help and there is time.
 public final class Cluster implements Closeable {
-  private static final System.Logger LOG = System.getLogger(Cluster.class.getName());
 
   /// Large enough for whatever a node sends in one piece.
   private static final int MAX_RESPONSE = 512 << 20;
@@ -69,7 +68,11 @@ public final class Cluster implements Closeable {
     try {
       return settings
           .security()
-          .protect(host, warning -> LOG.log(System.Logger.Level.WARNING, warning));
+          .protect(
+              host,
+              warning ->
+                  System.getLogger(Cluster.class.getName())
+                      .log(System.Logger.Level.WARNING, warning));
     } catch (IOException e) {
       throw ClientException.Refused.because(
           "setting up TLS", ErrorCode.INVALID_CONFIG, e.getMessage());

@@ -26,7 +26,7 @@ import java.util.function.Function;
 /// has batches, it is offered to the [NodeSender] of its leader, which takes one batch at a time. A
 /// failed batch returns to the queue, and after a pause it is offered to the current leader.
 public final class Producer implements Closeable {
-  private static final System.Logger LOG = System.getLogger(Producer.class.getName());
+
   private static final Duration EXPIRY_CHECK = Duration.ofMillis(500);
 
   private final Cluster cluster;
@@ -79,8 +79,11 @@ public final class Producer implements Closeable {
               try {
                 callback.completed(stored, (ClientException) failure);
               } catch (Throwable e) {
-                LOG.log(
-                    System.Logger.Level.ERROR, "a callback for topic '" + topic + "' failed", e);
+                System.getLogger(Producer.class.getName())
+                    .log(
+                        System.Logger.Level.ERROR,
+                        "a callback for topic '" + topic + "' failed",
+                        e);
               }
             });
     send(topic, record, receipt);
