@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// The logs that wait for a flush, and the turn to flush them. One task at a time has the turn: the
 /// task of the [Flusher], or a writer that has found it idle.
@@ -21,13 +22,19 @@ final class FlushQueue {
   @GuardedBy("lock")
   private boolean isFinished;
 
+  /// The log whose writer will take the turn, so that the flusher need not be woken for it.
+  @GuardedBy("lock")
+  private @Nullable FlushedLog claimed;
+
   /// Queues a log, unless the queue is finished.
   void put(FlushedLog log) {
     lock.lock();
     try {
       if (!isFinished) {
         logs.add(log);
-        signalIfDue();
+        if (!log.equals(claimed)) {
+          signalIfDue();
+        }
       }
     } finally {
       lock.unlock();
@@ -48,11 +55,27 @@ final class FlushQueue {
     }
   }
 
-  /// Takes the turn if no log is queued or being flushed.
-  boolean takeTurnIfIdle() {
+  /// Claims the next flush of a log if the flusher is idle. Other logs wake it as usual. After a
+  /// success, the caller has to call [#takeClaimedTurn].
+  boolean claim(FlushedLog log) {
     lock.lock();
     try {
-      if (isTurnTaken || isFinished || !logs.isEmpty()) {
+      if (isTurnTaken || claimed != null || !logs.isEmpty()) {
+        return false;
+      }
+      claimed = log;
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Ends a claim. Takes the turn unless the flusher has it, or no log is queued.
+  boolean takeClaimedTurn() {
+    lock.lock();
+    try {
+      claimed = null;
+      if (isTurnTaken || logs.isEmpty()) {
         return false;
       }
       isTurnTaken = true;

@@ -41,7 +41,7 @@ final class Flusher {
   private final Optional<Journal> journal;
   private final FlushQueue queue = new FlushQueue();
 
-  /// Made in advance, so that a full heap cannot lose a turn that was taken.
+  /// Made in advance, so that a full heap cannot lose a claim.
   private final Optional<Runnable> borrowedRound = Optional.of(this::runBorrowedRound);
 
   private final JournalThreshold threshold = new JournalThreshold();
@@ -81,13 +81,15 @@ final class Flusher {
   }
 
   /// See [PartitionLog#borrowFlush].
-  Optional<Runnable> borrowRound() {
-    return queue.takeTurnIfIdle() ? borrowedRound : Optional.empty();
+  Optional<Runnable> borrowRound(FlushedLog log) {
+    return queue.claim(log) ? borrowedRound : Optional.empty();
   }
 
   private void runBorrowedRound() {
     try {
-      runRound();
+      if (queue.takeClaimedTurn()) {
+        runRound();
+      }
     } catch (RuntimeException | Error e) {
       throw new BrokenStateError(BrokenStateError.Change.FLUSH, "a log directory", e);
     }

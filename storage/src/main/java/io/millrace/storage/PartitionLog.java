@@ -85,11 +85,11 @@ public final class PartitionLog {
   }
 
   /// Takes over the next round of the flusher if that is idle, which saves two switches of threads.
-  /// The caller appends, and then has to run the result once. No log of the directory is flushed
-  /// until then, so the caller must not wait for anything in between.
+  /// The caller appends to this log, and then has to run the result once. This log may stay
+  /// unflushed until then; other logs are not held up.
   public Optional<Runnable> borrowFlush() {
     return config().flushing().durability() == Durability.FSYNC
-        ? home.flusher().borrowRound()
+        ? home.flusher().borrowRound(flushed)
         : Optional.empty();
   }
 

@@ -3,6 +3,8 @@ package io.millrace.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.simulator.DiskFaults;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
@@ -26,15 +28,33 @@ final class FlushTest {
     simulation.close();
   }
 
-  private PartitionLog open() throws IOException {
-    return Fixture.openLog(
-        LogDirectory.open(host, PATH, Fixture.OPTIONS.withJournalBytes(40_000)), Fixture.CONFIG);
+  private PartitionLog open() throws IOException, InterruptedException {
+    LogDirectory directory =
+        LogDirectory.open(host, PATH, Fixture.OPTIONS.withJournalBytes(40_000));
+    host.clock().sleep(Duration.ofMillis(1)); // until the flusher waits
+    return Fixture.openLog(directory, Fixture.CONFIG);
   }
 
   private static void appendAndFlush(PartitionLog log) throws IOException {
     Runnable flush = log.borrowFlush().orElseThrow();
     Fixture.append(log, Fixture.batch(1, 500, 1));
     flush.run();
+  }
+
+  @Test
+  void aWriterThatStallsHoldsUpNoOtherLog() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.OPTIONS);
+          PartitionLog other =
+              directory.openLog(new TopicPartition("other", 0), new Uuid(7, 7), Fixture.CONFIG);
+          assertThat(Fixture.openLog(directory, Fixture.CONFIG).borrowFlush()).isPresent();
+          Fixture.append(other, Fixture.batch(1, 10, 1));
+          host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(other.flushedOffset()).isEqualTo(1);
+        });
   }
 
   @Test

@@ -108,11 +108,11 @@ final class JournalTest {
             LogDirectory directory = open(host, Fixture.withJournal());
             opened.add(directory);
             for (int round = 0; round < 2; round++) {
-              Runnable flush = directory.logs().getFirst().borrowFlush().orElseThrow();
-              for (PartitionLog log : directory.logs()) {
+              for (PartitionLog log :
+                  round == 0 ? directory.logs() : directory.logs().subList(0, 1)) {
                 Fixture.append(log, Fixture.batch(1, 10, 1));
               }
-              flush.run();
+              host.clock().sleep(Duration.ofSeconds(1));
             }
           });
       assertThat(opened.getFirst().isFailed()).isTrue();

@@ -181,17 +181,29 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             ErrorCode.NOT_ENOUGH_REPLICAS,
             "the producer's first batch was refused, and comes before this one");
       }
-      Caller.Connection connection = context.caller().connection();
-      if (acks != ACKS_NONE && partition.commitsAlone() && connection.canTakeWork()) {
-        Optional<Runnable> flush = partition.log().borrowFlush();
-        if (flush.isPresent()) {
-          connection.takeWork(flush.get());
-        }
-      }
+      borrowFlush(partition, request, context.caller().connection());
       return append(partition, data.index(), batches, verdict.guard(), version);
     } catch (InvalidBatchException e) {
       LOG.info("Refused records for {}: {}", partition.name(), e.getMessage());
       return new Append(data.index(), null, null, e.errorCode(), e.getMessage(), e.badRecords());
+    }
+  }
+
+  /// Has the task of the request flush the log, if the response waits for nothing else. With
+  /// several partitions, a slow append to one would hold up the flush of another.
+  private static void borrowFlush(
+      LedPartition partition, ProduceRequest request, Caller.Connection connection) {
+    boolean isOnlyPartition =
+        request.topicData().size() == 1
+            && request.topicData().getFirst().partitionData().size() == 1;
+    if (isOnlyPartition
+        && request.acks() != ACKS_NONE
+        && partition.commitsAlone()
+        && connection.canTakeWork()) {
+      Optional<Runnable> flush = partition.log().borrowFlush();
+      if (flush.isPresent()) {
+        connection.takeWork(flush.get());
+      }
     }
   }
 
