@@ -7,6 +7,7 @@ import io.millrace.client.admin.GroupHistory;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,24 +28,28 @@ final class GroupDescribe extends ClientCommand {
   @Override
   int run(Client client, PrintWriter out) {
     GroupDescription group = client.admin().groups().describe(id);
-    LagSample lag = LagSample.of(client, id);
+    Optional<LagSample> lag = new OptionalLags(client).of(id);
     if (output == Output.table) {
       out.printf(
           "%s, %s protocol, assignor %s, %d members, %s%n",
-          group.state(), group.type(), group.assignor(), group.members().size(), lag.summary());
+          group.state(),
+          group.type(),
+          group.assignor(),
+          group.members().size(),
+          lag.map(LagSample::summary).orElse("lag unknown"));
     }
     Rows rows = new Rows("member", "client", "host", "partitions", "awaited", "behind", "seconds");
     for (GroupDescription.Member member : group.members()) {
       String instance = member.instanceId();
-      LagSample own = lag.only(member.partitions());
+      Optional<LagSample> own = lag.map(all -> all.only(member.partitions()));
       rows.add(
           instance == null ? member.id() : instance,
           member.clientId(),
           member.host(),
           member.partitions().stream().map(String::valueOf).collect(Collectors.joining(",")),
           member.awaited().stream().map(String::valueOf).collect(Collectors.joining(",")),
-          own.records(),
-          own.seconds());
+          own.map(LagSample::records).orElse(OptionalLags.UNKNOWN),
+          own.map(LagSample::seconds).orElse(OptionalLags.UNKNOWN));
     }
     rows.print(out, output);
     if (output == Output.table) {

@@ -2,11 +2,7 @@ package io.millrace.cli.client;
 
 import io.millrace.client.Client;
 import io.millrace.client.admin.GroupSummary;
-import io.millrace.client.error.ClientException;
-import io.millrace.protocol.TopicPartition;
 import java.io.PrintWriter;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,7 +12,6 @@ import picocli.CommandLine.Option;
     description = "Lists groups, and how far each is behind.",
     mixinStandardHelpOptions = true)
 final class GroupList extends ClientCommand {
-  private static final long UNKNOWN = -1;
 
   @Option(names = "--type", paramLabel = "TYPE", description = "Only classic or consumer groups.")
   private String type = "";
@@ -30,12 +25,13 @@ final class GroupList extends ClientCommand {
   @Override
   int run(Client client, PrintWriter out) {
     Rows rows = new Rows("group", "type", "state", "behind", "seconds");
-    Set<TopicPartition> led = LagSample.led(client);
+    OptionalLags lags = new OptionalLags(client);
     for (GroupSummary group : client.admin().groups().list()) {
       if (type.isEmpty() || group.type().equalsIgnoreCase(type)) {
-        LagSample lag = lag(client, group, led);
+        LagSample lag = lags.of(group.id()).orElse(null);
         if (lag == null || !lag.leaderless().isEmpty()) {
-          rows.add(group.id(), group.type(), group.state(), UNKNOWN, UNKNOWN);
+          rows.add(
+              group.id(), group.type(), group.state(), OptionalLags.UNKNOWN, OptionalLags.UNKNOWN);
         } else if (!isLaggingOnly || lag.records() > 0) {
           rows.add(group.id(), group.type(), group.state(), lag.records(), lag.seconds());
         }
@@ -43,15 +39,5 @@ final class GroupList extends ClientCommand {
     }
     rows.print(out, output);
     return OK;
-  }
-
-  /// Null if the cluster refuses: a user may be allowed to list a group, but not to describe it.
-  private static @Nullable LagSample lag(
-      Client client, GroupSummary group, Set<TopicPartition> led) {
-    try {
-      return LagSample.of(client, group.id(), led);
-    } catch (ClientException.Refused e) {
-      return null;
-    }
   }
 }
