@@ -78,6 +78,23 @@ final class SubscriptionTest {
   }
 
   @Test
+  void theMarkerBehindTheLastCheckpointIsCommitted(TestBroker broker) throws Exception {
+    Topic<String, String> news = broker.client().topic("news");
+    try (var transactions = broker.client().transactions("writer")) {
+      transactions.run(transaction -> transaction.send(news, "key", "value"));
+    }
+    try (Subscription readers =
+        news.consume("readers").startManual((_, checkpoint) -> checkpoint.commit())) {
+      broker.awaitCommitted("readers", "news");
+      while (committed(broker) < 2) {
+        readers.commit();
+        Thread.sleep(10);
+      }
+    }
+    assertThat(committed(broker)).isEqualTo(2);
+  }
+
+  @Test
   void aHandlerCommitsWhileItsPartitionIsHandedOver(TestBroker broker) throws Exception {
     Topic<String, String> news = broker.client().topic("news");
     news.send("key", "value");

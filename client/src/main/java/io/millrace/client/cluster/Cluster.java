@@ -413,7 +413,12 @@ public final class Cluster implements Closeable {
           metadata.follow(name);
           return name;
         }
+        if (error == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+          throw ClientException.Refused.because(what, error, null);
+        }
         attempts.waitAfter(error.toString(), null);
+      } catch (UnsupportedApiException e) {
+        throw ClientException.Refused.because(what, ErrorCode.UNSUPPORTED_VERSION, e.getMessage());
       } catch (IOException e) {
         metadata.refresh();
         attempts.waitAfter(String.valueOf(e.getMessage()), e);

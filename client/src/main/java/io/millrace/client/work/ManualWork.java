@@ -14,6 +14,9 @@ final class ManualWork implements PartitionTask {
   /// The highest offset that the program has asked to commit; at first the start of the work.
   private final AtomicLong wanted;
 
+  /// The offset after the last record that the handler has got.
+  private volatile long handedOutTo;
+
   /// Whether another member may have the partition. Checkpoints are void from then on.
   private volatile boolean isReleased;
 
@@ -28,6 +31,7 @@ final class ManualWork implements PartitionTask {
               @Override
               public void handle(StoredRecord<byte[], byte[]> record) throws Exception {
                 long next = record.offset() + 1;
+                handedOutTo = next;
                 handler.handle(record, () -> commit(next));
               }
 
@@ -49,9 +53,11 @@ final class ManualWork implements PartitionTask {
     work.take(chunk);
   }
 
+  /// Once all records are committed, so are the transaction markers and gaps behind them.
   @Override
   public long doneTo() {
-    return wanted.get();
+    long passed = work.doneTo(); // first: all records below it were handed out
+    return wanted.get() >= handedOutTo ? wanted.accumulateAndGet(passed, Math::max) : wanted.get();
   }
 
   /// A handler that still runs may commit until it returns.
