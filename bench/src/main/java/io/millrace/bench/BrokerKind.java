@@ -20,6 +20,8 @@ import java.util.TreeMap;
 public enum BrokerKind {
   MILLRACE_FSYNC("Millrace `fsync`", true),
   MILLRACE_REPLICATED("Millrace `replicated`", true),
+  /// Mode `fsync` with every segment forced by itself, to show the gain of the journal.
+  MILLRACE_NO_JOURNAL("Millrace without journal", true),
   /// Page cache only, as Kafka is shipped. Compares with Millrace's `replicated`.
   KAFKA("Kafka as shipped (page cache)", false),
   /// An fsync for each append, which is the closest that Kafka has to Millrace's `fsync`.
@@ -62,6 +64,7 @@ public enum BrokerKind {
     return switch (this) {
       case MILLRACE_FSYNC -> Map.of("log.durability", "fsync");
       case MILLRACE_REPLICATED -> Map.of("log.durability", "replicated");
+      case MILLRACE_NO_JOURNAL -> Map.of("log.durability", "fsync", "log.journal.bytes", "0");
       case KAFKA -> Map.of();
       case KAFKA_FLUSH -> Map.of("log.flush.interval.messages", "1");
     };

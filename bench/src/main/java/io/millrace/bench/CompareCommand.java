@@ -75,7 +75,7 @@ final class CompareCommand implements Callable<Integer> {
       converter = BrokerKindConverter.class,
       description =
           "millrace-fsync, millrace-replicated, kafka, kafka-flush (flush.messages=1, for"
-              + " orientation). Default: the first three.")
+              + " orientation), millrace-no-journal. Default: the first three.")
   private List<BrokerKind> brokers =
       List.of(BrokerKind.MILLRACE_FSYNC, BrokerKind.MILLRACE_REPLICATED, BrokerKind.KAFKA);
 
