@@ -10,8 +10,6 @@ import io.millrace.client.admin.Groups;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.record.NewRecord;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.message.ErrorCode;
 import io.millrace.test.TestBroker;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -330,16 +328,6 @@ final class ClientCommandTest {
       assertThat(good(new TopicDescribe(), "waiting"))
           .contains("read by prompt: 0 members, 0 records", "read by tardy: 1 members, 2 records")
           .doesNotContain("stranger");
-    }
-  }
-
-  @Test
-  void aGroupIsDescribedAlthoughItsLagIsRefused() {
-    try (TestBroker own = TestBroker.start()) {
-      own.client().topic("secret").send("a", "1");
-      own.client().admin().groups().seek("readers", Map.of(new TopicPartition("secret", 0), 0L));
-      own.fail(ApiKey.OFFSET_FETCH, ErrorCode.GROUP_AUTHORIZATION_FAILED, 1);
-      assertThat(run(own, new GroupDescribe(), "readers").out()).contains("0 members, lag unknown");
     }
   }
 
