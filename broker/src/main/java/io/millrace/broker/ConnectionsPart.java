@@ -111,23 +111,30 @@ final class ConnectionsPart implements Part {
   public void start() {
     List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
     controller.controllerHandlers().forEach(handler -> handlers.add(observer.over(handler)));
-    serve(listeners.controllers(), handlers);
+    serve(listeners.controllers(), handlers, UnaryOperator.identity());
   }
 
   /// Lets clients and other brokers in.
   void serveClients(List<Part> parts, UnaryOperator<ApiHandler<?>> gate) {
     List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
+    handlers.replaceAll(gate);
     for (Part part : parts) {
       part.handlers().forEach(handler -> handlers.add(gate.apply(observer.over(handler))));
     }
     Metering metering = new Metering(quotas, controller.metadata(), node.host().clock());
-    serve(listeners.clients(), handlers.stream().<ApiHandler<?>>map(metering::over).toList());
+    serve(listeners.clients(), handlers.stream().<ApiHandler<?>>map(metering::over).toList(), gate);
   }
 
-  private void serve(List<Listeners.Bound> bound, List<ApiHandler<?>> handlers) {
-    ApiRegistry apis =
-        ApiVersionsHandler.announced(
-            controller.guarded(handlers), node.clusterId(), node.id(), controller.metadata());
+  private void serve(
+      List<Listeners.Bound> bound,
+      List<ApiHandler<?>> handlers,
+      UnaryOperator<ApiHandler<?>> gate) {
+    List<ApiHandler<?>> all = new ArrayList<>(controller.guarded(handlers));
+    all.add(
+        gate.apply(
+            ApiVersionsHandler.announcing(
+                all, node.clusterId(), node.id(), controller.metadata())));
+    ApiRegistry apis = new ApiRegistry(all);
     for (Listeners.Bound listener : bound) {
       server.serve(
           listener.name(),

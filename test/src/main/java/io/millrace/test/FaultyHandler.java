@@ -8,6 +8,7 @@ import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.test.Faults.Fault;
@@ -35,9 +36,7 @@ final class FaultyHandler<Q extends ApiMessage> implements HandlerDecorator<Q> {
 
   @Override
   public Reply handle(Q request, RequestContext context) throws IOException, InterruptedException {
-    // Another broker is no client.
-    boolean isFollower = request instanceof FetchRequest fetch && Followers.idOf(fetch) >= 0;
-    if (isFollower || context.clientId().equals(OBSERVER)) {
+    if (isFromBroker(request, context) || context.clientId().equals(OBSERVER)) {
       return inner.handle(request, context);
     }
     int round = faults.round();
@@ -58,6 +57,12 @@ final class FaultyHandler<Q extends ApiMessage> implements HandlerDecorator<Q> {
         yield new Reply.Close("the test wants the answer to be lost");
       }
     };
+  }
+
+  /// Faults are meant for clients, and other brokers use two of their APIs.
+  private static boolean isFromBroker(ApiMessage request, RequestContext context) {
+    return (request instanceof FetchRequest fetch && Followers.idOf(fetch) >= 0)
+        || (request instanceof ApiVersionsRequest && context.clientId().matches("node-\\d+"));
   }
 
   private static void drop(Reply reply) throws IOException {

@@ -4,7 +4,6 @@ import io.millrace.broker.membership.FeatureLevels;
 import io.millrace.broker.membership.SupportedFeatures;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
@@ -47,14 +46,12 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> 
     this.metadata = metadata;
   }
 
-  /// The registry of a listener: the handlers, and one that announces them.
-  public static ApiRegistry announced(
+  /// The handler that announces the other handlers of a listener.
+  public static ApiVersionsHandler announcing(
       List<ApiHandler<?>> handlers, String clusterId, int nodeId, ClusterMetadata metadata) {
     List<ApiKey> apis = new ArrayList<>(List.of(ApiKey.API_VERSIONS));
     handlers.forEach(handler -> apis.add(handler.api()));
-    List<ApiHandler<?>> all = new ArrayList<>(handlers);
-    all.add(new ApiVersionsHandler(clusterId, nodeId, apis, metadata));
-    return new ApiRegistry(all);
+    return new ApiVersionsHandler(clusterId, nodeId, apis, metadata);
   }
 
   @Override
