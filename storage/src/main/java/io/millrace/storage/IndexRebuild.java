@@ -53,10 +53,6 @@ final class IndexRebuild {
             aborted
                 .computeIfAbsent(segment.baseOffset(), base -> new ArrayList<>())
                 .add(transaction));
-    Segment unreadable = replay.unreadable();
-    if (unreadable != null) {
-      throw new IOException(directory + ": a batch of " + unreadable + " is damaged");
-    }
     for (int i = first; i < segments.count(); i++) {
       Segment segment = segments.get(i);
       segment.transactionIndex().file().delete();

@@ -205,9 +205,11 @@ final class LogRecovery {
       // A snapshot that came back after a crash would be taken for one of later records.
       disk.forceDirectory(directory);
     }
-    RecoveredProducers.Collected collected = producers.collect(files, segments.all(), end);
-    if (collected.unreadable() != null) {
-      segments.salvageAmong(files, collected.unreadable());
+    RecoveredProducers.Collected collected;
+    try {
+      collected = producers.collect(files, segments.all(), end);
+    } catch (DamagedBatchException e) {
+      segments.salvageAmong(files, e.segmentOffset());
       return finish(files);
     }
     Findings found = findings.finish(files.setAside());

@@ -95,9 +95,8 @@ final class LogTruncation {
     state.flush().forceSealed(segments.subList(0, index));
     Segment last = segments.get(index);
     int position = lookUps.positionOf(last, offset);
-    if (position > 0) { // otherwise nothing stays of the segment
-      ensureReadable(last, position);
-    }
+    // At position 0, nothing stays of the segment.
+    ensureProducersReadable(position > 0 ? ensureReadable(last, position) : last.baseOffset());
     TransactionIndex transactions = checkedTransactionIndex(last);
     transactions.file().writePending();
     requireRoomToCopy(last, position);
@@ -122,8 +121,8 @@ final class LogTruncation {
   }
 
   /// The end of the log will be where its batches end, one leading to the next. One with a damaged
-  /// header would end it too early, and so would the first one that goes.
-  private static void ensureReadable(Segment segment, int size) throws IOException {
+  /// header would end it too early, and so would the first one that goes. Returns that end.
+  private static long ensureReadable(Segment segment, int size) throws IOException {
     Disk.File file = segment.file().acquire();
     try {
       SegmentScanner headers = new SegmentScanner(file, size);
@@ -145,9 +144,22 @@ final class LogTruncation {
       if (end != size || !isWhole[0]) {
         throw new DamagedBatchException(segment, end);
       }
+      return headers.expectedOffset();
     } finally {
       segment.file().release();
     }
+  }
+
+  /// The producers are collected again after the cut, when it is too late to wait for a repair.
+  private void ensureProducersReadable(long end) throws IOException {
+    new ProducerReplay(
+            disk,
+            path,
+            state.segments().toList(),
+            home.host().clock().wallMs(),
+            new ProducerStates(Integer.MAX_VALUE))
+        .load(LogFiles.listed(disk, path), end)
+        .runUpTo(end, (segment, transaction) -> {});
   }
 
   private TransactionIndex checkedTransactionIndex(Segment segment) throws IOException {

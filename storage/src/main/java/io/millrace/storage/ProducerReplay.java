@@ -3,12 +3,15 @@ package io.millrace.storage;
 import io.millrace.host.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Collects the producer states as of the end of a log, from a snapshot and the batch headers after
 /// it. Passes the aborted transactions among these batches to a [Sink].
+///
+/// A damaged header could invent a producer, or a transaction that never ends. So the checksum of a
+/// batch is verified unless the batch merely continues what is known. Most batches do.
 final class ProducerReplay {
   /// Receives an aborted transaction whose marker is in `segment`.
   interface Sink {
@@ -21,7 +24,6 @@ final class ProducerReplay {
   private final long nowMs;
   private final ProducerStates states;
   private long snapshotOffset = -1;
-  private @Nullable Segment unreadable;
 
   /// @param states the producer states to fill, which are empty
   ProducerReplay(
@@ -49,45 +51,63 @@ final class ProducerReplay {
     return snapshotOffset;
   }
 
-  /// The segment whose headers could not be read to its end, if there is one.
-  @Nullable Segment unreadable() {
-    return unreadable;
+  /// Reads the batches after the snapshot. Throws a [DamagedBatchException] at one that is damaged.
+  void run(Sink sink) throws IOException {
+    runUpTo(Long.MAX_VALUE, sink);
   }
 
-  /// Reads the batches after the snapshot.
-  void run(Sink sink) throws IOException {
+  /// Like [#run], for the batches that begin below `end`.
+  void runUpTo(long end, Sink sink) throws IOException {
     long from = Math.max(0, snapshotOffset);
     for (Segment segment : segments) {
-      int size = segment.sizeInBytes();
-      if (segment.nextOffset(segment.end()) <= from || size == 0) {
-        continue;
+      if (Math.max(from, segment.baseOffset()) < end
+          && segment.nextOffset(segment.end()) > from
+          && segment.sizeInBytes() > 0) {
+        read(segment, from, end, sink);
       }
-      int start = startOf(segment, from);
-      Disk.File file = segment.file().acquire();
-      try {
-        int stop =
-            new SegmentScanner(file, size)
-                .scan(
-                    start,
-                    size,
-                    segment.baseOffset(),
-                    false,
-                    (window, at, position, bytes) -> {
-                      if (BatchHeader.baseOffset(window, at) >= from) {
-                        EndedTransaction ended = states.add(window, at, nowMs);
-                        if (ended != null && ended.isAborted()) {
-                          sink.aborted(segment, ended);
-                        }
-                      }
-                      return true;
-                    });
-        if (stop < size) {
-          unreadable = segment;
-          return;
-        }
-      } finally {
-        segment.file().release();
+    }
+  }
+
+  private void read(Segment segment, long from, long end, Sink sink) throws IOException {
+    int size = segment.sizeInBytes();
+    int start = startOf(segment, from);
+    Disk.File file = acquire(segment);
+    try {
+      SegmentScanner checksums = new SegmentScanner(file, size);
+      SegmentScanner headers = new SegmentScanner(file, size);
+      int stop =
+          headers.scan(
+              start,
+              size,
+              segment.baseOffset(),
+              false,
+              (window, at, position, bytes) -> {
+                long offset = BatchHeader.baseOffset(window, at);
+                if (offset < from || offset >= end) {
+                  return offset < end;
+                }
+                if (!states.isContinuedBy(window, at) && !checksums.isIntact(position, bytes)) {
+                  return false;
+                }
+                EndedTransaction ended = states.add(window, at, nowMs);
+                if (ended != null && ended.isAborted()) {
+                  sink.aborted(segment, ended);
+                }
+                return true;
+              });
+      if (stop < size && headers.expectedOffset() < end) {
+        throw new DamagedBatchException(segment, stop);
       }
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  private static Disk.File acquire(Segment segment) throws IOException {
+    try {
+      return segment.file().acquire();
+    } catch (NoSuchFileException e) {
+      throw new DamagedBatchException(segment, 0); // another replica may have it
     }
   }
 

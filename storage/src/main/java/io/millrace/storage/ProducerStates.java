@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import io.millrace.protocol.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,6 +87,26 @@ final class ProducerStates {
   /// Whether the transaction is open, or a batch may open it under `guard`.
   boolean isVerified(long producerId, short epoch, VerificationGuard guard) {
     return isInTransaction(producerId, epoch) || verifications.isValid(producerId, epoch, guard);
+  }
+
+  /// Whether a batch has no producer, or is the next one of a known producer and neither opens nor
+  /// ends a transaction. Damage to the header at `at` would hardly leave it so.
+  boolean isContinuedBy(ByteBuffer batch, int at) {
+    long producerId = BatchHeader.producerId(batch, at);
+    if (producerId == RecordBatches.NO_PRODUCER_ID) {
+      return true;
+    }
+    ProducerState state = get(producerId);
+    if (state == null || BatchHeader.isControl(batch, at)) {
+      return false;
+    }
+    boolean isPlain = !state.isInTransaction() && state.coordinatorEpoch() < 0;
+    int count = BatchHeader.lastOffsetDelta(batch, at) + 1;
+    return (BatchHeader.isTransactional(batch, at) ? state.isInTransaction() : isPlain)
+        && BatchHeader.producerEpoch(batch, at) == state.epoch()
+        && state.lastSequence() != ProducerState.NO_SEQUENCE
+        && BatchHeader.lastSequence(batch, at)
+            == RecordBatches.incrementSequence(state.lastSequence(), count);
   }
 
   /// Takes in a batch that was appended or is read again, and that has its offsets. Its header is

@@ -27,8 +27,7 @@ final class RecoveredProducers {
   /// The recovered states of the producers.
   ///
   /// @param snapshotOffset the offset of the snapshot that was used; -1 if none was
-  /// @param unreadable a segment that could not be read; null if all is well
-  record Collected(ProducerStates states, long snapshotOffset, @Nullable Segment unreadable) {}
+  record Collected(ProducerStates states, long snapshotOffset) {}
 
   /// @param state the log in the last checkpoint; null if it is not there
   RecoveredProducers(
@@ -71,29 +70,25 @@ final class RecoveredProducers {
   }
 
   /// Collects the producers as of `endOffset`, and completes the transaction indexes. If these are
-  /// incomplete from before the snapshot on, an older snapshot is used for them.
+  /// incomplete from before the snapshot on, an older snapshot is used for them. Throws a
+  /// [DamagedBatchException] if a segment has to be salvaged first.
   Collected collect(LogFiles files, List<Segment> segments, long endOffset) throws IOException {
     ProducerStates states = new ProducerStates(maxProducers);
     if (!areThere) {
-      return new Collected(states, -1, null);
+      return new Collected(states, -1);
     }
     ProducerReplay replay = replay(segments, states).load(files, endOffset);
     findings.note(replay.snapshotOffset() < lastSnapshot, RecoveryCase.SNAPSHOT_REBUILT);
     ProducerReplay.Sink indexes =
         (segment, transaction) -> segment.transactionIndex().appendIfLater(transaction);
     if (unindexedFrom < Math.min(endOffset, replay.snapshotOffset())) {
-      ProducerReplay older =
-          replay(segments, new ProducerStates(maxProducers)).load(files, unindexedFrom);
-      older.run(indexes);
-      if (older.unreadable() != null) {
-        return new Collected(states, replay.snapshotOffset(), older.unreadable());
-      }
+      replay(segments, new ProducerStates(maxProducers)).load(files, unindexedFrom).run(indexes);
     }
     replay.run(indexes);
     for (Segment segment : segments) {
       segment.transactionIndex().file().writePending();
     }
-    return new Collected(states, replay.snapshotOffset(), replay.unreadable());
+    return new Collected(states, replay.snapshotOffset());
   }
 
   private ProducerReplay replay(List<Segment> segments, ProducerStates states) {

@@ -332,12 +332,12 @@ final class RecoveredSegments {
   }
 
   /// Sets a segment aside that turns out to be damaged after later ones were opened.
-  void salvageAmong(LogFiles files, Segment damaged) throws IOException {
-    int index = segments.indexOf(damaged);
+  void salvageAmong(LogFiles files, long base) throws IOException {
+    int index = segments.stream().map(Segment::baseOffset).toList().indexOf(base);
     List<Segment> later = List.copyOf(segments.subList(index + 1, segments.size()));
     segments.subList(index, segments.size()).clear();
     long end = endOffset;
-    salvage(files, damaged.baseOffset(), RecoveryCase.DAMAGED_BELOW_FLUSHED);
+    salvage(files, base, RecoveryCase.DAMAGED_BELOW_FLUSHED);
     if (!later.isEmpty()) {
       sealLast();
       findings.endLoss(endOffset, later.getFirst().baseOffset());

@@ -96,6 +96,11 @@ final class SegmentScanner {
     return position;
   }
 
+  /// Whether the batch of `size` bytes at `position` has the checksum that its header names.
+  boolean isIntact(int position, int size) throws IOException {
+    return fill(position, BatchHeader.SIZE, HEADER_CHUNK) && isCrcValid(position, size);
+  }
+
   /// Whether the batch at `position` contradicts the one before it, by beginning below `next`. The
   /// checksum does not cover the offset of a batch, so a batch behind a gap may have a wrong one.
   private boolean isContradicted(int position, int to, long next) throws IOException {

@@ -1,7 +1,7 @@
 package io.millrace.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,9 +79,13 @@ final class JournalTest {
   @EnumSource
   void plantedBugsAreFound(JournalBug bug) throws ReflectiveOperationException {
     LongConsumer run = bug.plantIn(Run.class);
-    assertThatExceptionOfType(AssertionError.class)
-        .isThrownBy(() -> LongStream.rangeClosed(1, 500).forEach(run))
-        .withStackTraceContaining("flushed up to");
+    assertThat(LongStream.rangeClosed(1, 500).anyMatch(seed -> losesRecords(run, seed))).isTrue();
+  }
+
+  /// A bug may also fail a run in other ways, such as by a damaged batch. Those do not count.
+  private static boolean losesRecords(LongConsumer run, long seed) {
+    Throwable failure = catchThrowable(() -> run.accept(seed));
+    return failure != null && Throwables.getStackTrace(failure).contains("flushed up to");
   }
 
   /// A run with little time between the crashes.

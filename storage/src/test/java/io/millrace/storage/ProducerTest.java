@@ -5,6 +5,7 @@ import static io.millrace.storage.Fixture.append;
 import static io.millrace.storage.Fixture.ofProducer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.InvalidBatchException;
@@ -12,10 +13,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 final class ProducerTest {
   @TempDir Path path;
@@ -120,6 +124,43 @@ final class ProducerTest {
     Files.write(snapshot, bytes);
     open();
     assertThat(log.damage().cases()).contains(RecoveryCase.SNAPSHOT_REBUILT);
+    assertWindow();
+  }
+
+  /// The positions of the attributes, the producer id, its epoch and the sequence in a header.
+  static IntStream bytesAboutTheProducer() {
+    return IntStream.concat(IntStream.of(22), IntStream.range(43, 57));
+  }
+
+  /// Flips a bit of the last batch but one. In the attributes it makes the batch transactional.
+  private void damageHeader(int position) throws IOException {
+    Path segment = Fixture.logFile(path, 0);
+    byte[] bytes = Files.readAllBytes(segment);
+    bytes[bytes.length - 2 * ofProducer(9, 0, 0, 2).remaining() + position] ^= 0x10;
+    Files.write(segment, bytes);
+  }
+
+  @ParameterizedTest
+  @MethodSource("bytesAboutTheProducer")
+  void aDamagedHeaderInventsNoProducerOrTransaction(int position) throws IOException {
+    appendTen();
+    directory.close();
+    damageHeader(position);
+    Files.delete(Fixture.file(path, 20, LogNames.SNAPSHOT));
+    open();
+    assertThat(log.damage().cases()).contains(RecoveryCase.DAMAGED_BELOW_FLUSHED);
+    assertThat(log.activeProducers())
+        .extracting("producerId", "transactionStartOffset")
+        .containsExactly(tuple(9L, -1L));
+    append(log, ofProducer(9, 0, 20, 2));
+  }
+
+  @ParameterizedTest
+  @MethodSource("bytesAboutTheProducer")
+  void aTruncationWaitsForTheRepairOfADamagedHeader(int position) throws IOException {
+    appendTen();
+    damageHeader(position);
+    assertThatThrownBy(() -> log.truncateTo(18)).isInstanceOf(DamagedBatchException.class);
     assertWindow();
   }
 
