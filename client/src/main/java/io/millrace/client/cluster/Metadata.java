@@ -96,7 +96,9 @@ public final class Metadata implements Closeable {
   private int rotation;
 
   /// @param until up to when the error may be a matter of time
-  private record Trouble(ErrorCode code, Deadline until) {}
+  /// @param isFinal whether a node has repeated the error after that time. Time alone proves
+  ///   nothing: one node may be behind, and the others out of reach for a while.
+  private record Trouble(ErrorCode code, Deadline until, boolean isFinal) {}
 
   public Metadata(Host host, ConnectionPool pool, ClusterSettings settings) {
     this.host = host;
@@ -196,7 +198,7 @@ public final class Metadata implements Closeable {
     try {
       ClientException lockout = lockout(topic);
       Trouble trouble = troubles.get(topic);
-      if (lockout != null || trouble == null || !host.clock().isPast(trouble.until)) {
+      if (lockout != null || trouble == null || !trouble.isFinal) {
         return lockout;
       }
       String reason =
@@ -258,10 +260,7 @@ public final class Metadata implements Closeable {
           throw new ClientException.TimedOut(
               "nobody describes " + named(topic) + ": " + whyNothingIsKnown(), false, lastFailure);
         }
-        Trouble trouble = troubles.get(topic);
-        Deadline next = known != null ? soon : trouble != null ? trouble.until : deadline;
-        host.clock()
-            .await(lock, changed, host.clock().isPast(next) ? deadline : next.earlier(deadline));
+        host.clock().await(lock, changed, known != null ? soon.earlier(deadline) : deadline);
       }
     } catch (InterruptedException e) {
       throw new ClientException.Interrupted("waiting for " + named(topic));
@@ -326,13 +325,18 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Waits before nodes are asked again.
+  /// Waits before nodes are asked again, at most until their answer decides about a topic.
   ///
   /// @param endsIfUrgent whether who comes meanwhile has to wait for that, too
   private void pause(Duration wait, boolean endsIfUrgent) throws InterruptedException {
     Deadline end = host.clock().deadlineIn(wait);
     lock.lock();
     try {
+      for (Trouble trouble : troubles.values()) {
+        if (!host.clock().isPast(trouble.until)) {
+          end = end.earlier(trouble.until);
+        }
+      }
       while (!isClosed && !(isUrgent && endsIfUrgent) && !host.clock().isPast(end)) {
         host.clock().await(lock, changed, end);
       }
@@ -502,11 +506,13 @@ public final class Metadata implements Closeable {
     if (before == null || before.code != error) {
       Duration patience = begun.contains(topic) ? PATIENCE_FOR_CREATION : PATIENCE;
       Deadline until = host.clock().deadlineIn(error.isRetriable() ? patience : Duration.ZERO);
-      troubles.put(topic, new Trouble(error, until));
-    } else if (host.clock().isPast(before.until)
-        && host.clock().isPast(wanted.getOrDefault(topic, before.until))) {
-      wanted.remove(topic);
-      begun.remove(topic);
+      troubles.put(topic, new Trouble(error, until, !error.isRetriable()));
+    } else if (host.clock().isPast(before.until)) {
+      troubles.put(topic, new Trouble(error, before.until, true));
+      if (host.clock().isPast(wanted.getOrDefault(topic, before.until))) {
+        wanted.remove(topic);
+        begun.remove(topic);
+      }
     }
   }
 
