@@ -418,6 +418,36 @@ final class ClientTroubleTest {
     assertThat(broker.records("ledger", 2)).extracting("value").containsExactly("first", "second");
   }
 
+  /// The partition still waits for its connection when the second transaction begins.
+  @Test
+  void aTransactionIsCommittedAlthoughTheOneBeforeWasNeverSent(TestBroker broker) throws Exception {
+    Duration handshake = Duration.ofSeconds(20);
+    broker.client().admin().topics().create(NewTopic.of("ledger"));
+    try (Client client = Client.connect(broker.bootstrap());
+        Transactions transactions = client.transactions("billing")) {
+      Topic<String, String> ledger = client.topic("ledger");
+      assertThat(client.describe("ledger").partitions()).hasSize(1);
+      assertThatExceptionOfType(ArithmeticException.class)
+          .isThrownBy(
+              () ->
+                  transactions.run(
+                      transaction -> {
+                        broker.delay(ApiKey.API_VERSIONS, handshake, 1);
+                        transaction.send(ledger, "a", "given up");
+                        while (broker.faultsLeft() > 0) {
+                          Thread.sleep(1);
+                        }
+                        throw new ArithmeticException();
+                      }));
+      transactions.run(
+          transaction -> {
+            transaction.send(ledger, "a", "paid");
+            broker.advance(handshake);
+          });
+    }
+    assertThat(broker.records("ledger", 1)).extracting("value").containsExactly("paid");
+  }
+
   /// As it does after a week without transactions.
   @Test
   void aTransactionalIdThatTheClusterHasForgottenIsUsedOn(TestBroker broker) throws Exception {
@@ -503,6 +533,27 @@ final class ClientTroubleTest {
       try (reader) {
         assertThat(reader.iterator().next().value()).isEqualTo("wanted");
       }
+    }
+  }
+
+  /// The node may have been behind the others. No later answer confirms what it has said.
+  @Test
+  void oneAnswerDoesNotProveThatATopicIsMissing(TestBroker broker) throws Exception {
+    Duration silence = Duration.ofSeconds(20);
+    broker.client().admin().topics().create(NewTopic.of("news"));
+    try (Client client =
+        Client.connect(ClientSettings.of(broker.bootstrap()).createTopics(false))) {
+      assertThat(client.describe("news").partitions()).hasSize(1);
+      broker.delay(ApiKey.METADATA, Duration.ZERO, 1);
+      broker.delay(ApiKey.METADATA, silence, 1);
+      var described = CompletableFuture.supplyAsync(() -> client.describe("late"));
+      while (broker.faultsLeft() > 0) {
+        Thread.sleep(1);
+      }
+      Thread.sleep(1_200); // longer than the client's patience
+      broker.client().admin().topics().create(NewTopic.of("late"));
+      broker.advance(silence);
+      assertThat(described.join().partitions()).hasSize(1);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,7 @@ final class PartitionQueue {
     SENDER,
     /// It is tried again after a pause.
     PAUSE,
-    /// It waits for a leader, or for the identity of the producer.
+    /// It waits for the identity of the producer, or to be added to its transaction.
     PARKED
   }
 
@@ -261,26 +262,17 @@ final class PartitionQueue {
     }
   }
 
-  /// Parks the queue until its leader or the producer id is known.
-  void park() {
-    setPlace(Place.PARKED);
-  }
-
   /// Has it wait for a while.
   void pause() {
-    setPlace(Place.PAUSE);
-  }
-
-  private void setPlace(Place now) {
     lock.lock();
     try {
-      place = now;
+      place = Place.PAUSE;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Ends [#park]. Returns whether there is something to send.
+  /// Ends the wait for the identity of the producer. Returns whether there is something to send.
   boolean unpark() {
     return leave(Place.PARKED);
   }
@@ -304,10 +296,13 @@ final class PartitionQueue {
   }
 
   /// Takes over a new id or epoch where one is due. Returns false if that has to wait.
+  ///
+  /// The transaction is asked for each batch. A queue may wait at its sender from one transaction
+  /// into the next, and a transaction that knows of no batch is not committed.
   @GuardedBy("lock")
   private boolean isIdentified() {
     ProducerId current = identity.current();
-    if (current == null) {
+    if (current == null || !identity.admits(partition)) {
       place = Place.PARKED;
       return false;
     }
@@ -499,13 +494,25 @@ final class PartitionQueue {
 
   /// Fails all that is not on its way.
   void abandon(ClientException reason) {
-    announcements.of(() -> takeAll(reason));
+    announcements.of(() -> takeAll(() -> reason));
   }
 
-  private List<Runnable> takeAll(ClientException reason) {
+  /// Fails all that is not on its way if the identity of the producer was refused. The refusal is
+  /// read under the lock: that of a transaction must not hit the batches of the next one.
+  void abandonIfRefused() {
+    if (identity.refusal() != null) {
+      announcements.of(() -> takeAll(identity::refusal));
+    }
+  }
+
+  private List<Runnable> takeAll(Supplier<@Nullable ClientException> verdict) {
     List<Runnable> news = new ArrayList<>();
     lock.lock();
     try {
+      ClientException reason = verdict.get();
+      if (reason == null) {
+        return news;
+      }
       returned.forEach(each -> fail(each.batch, reason, news));
       batches.forEach(batch -> fail(batch, reason, news));
       returned.clear();

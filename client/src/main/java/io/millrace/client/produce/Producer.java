@@ -211,18 +211,6 @@ public final class Producer implements Closeable {
       queue.abandon(closed());
       return;
     }
-    if (identity.current() == null || !identity.admits(queue.partition())) {
-      queue.park();
-      // It may have come in between.
-      if (identity.current() != null && identity.admits(queue.partition()) && queue.unpark()) {
-        offer(queue);
-      }
-      return;
-    }
-    offer(queue);
-  }
-
-  private void offer(PartitionQueue queue) {
     Node leader = cluster.leader(queue.partition());
     if (leader == null) {
       queue.pause();
@@ -287,7 +275,6 @@ public final class Producer implements Closeable {
   /// Places what has waited for news: of topics, of leaders, of who this producer is.
   void placeWaiting() {
     Metadata metadata = cluster.metadata();
-    ClientException refusal = identity.refusal();
     for (TopicQueue topic : topics.values()) {
       TopicView view = metadata.view().topic(topic.name());
       if (view != null) {
@@ -296,9 +283,8 @@ public final class Producer implements Closeable {
         leaveIfGone(topic);
       }
       for (PartitionQueue queue : topic.queues()) {
-        if (refusal != null) {
-          queue.abandon(refusal);
-        } else if (queue.unpark()) {
+        queue.abandonIfRefused();
+        if (queue.unpark()) {
           place(queue);
         }
       }
