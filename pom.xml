@@ -38,6 +38,7 @@
     <module>cli</module>
     <module>archive</module>
     <module>peer</module>
+    <module>peer/old</module>
     <module>bench</module>
     <module>interop</module>
     <module>chaos</module>

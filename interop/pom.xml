@@ -21,6 +21,14 @@
       <artifactId>millrace-cli</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The same for the broker of Kafka 3.9. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-old-peer</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-nodes</artifactId>

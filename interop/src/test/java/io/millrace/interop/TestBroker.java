@@ -29,18 +29,29 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class TestBroker implements BeforeAllCallback, AfterAllCallback {
   private static final @Nullable String RUNNING = System.getProperty("interop.bootstrap");
 
+  private final Repository repository;
   private final BrokerKind kind;
   private final Map<String, String> settings;
   private @Nullable NodeProcess process;
 
-  private TestBroker(BrokerKind kind, Map<String, String> settings) {
+  private TestBroker(Repository repository, BrokerKind kind, Map<String, String> settings) {
+    this.repository = repository;
     this.kind = kind;
     this.settings = settings;
   }
 
   /// Apache Kafka's broker, whatever the others are.
   static TestBroker kafka() {
-    return new TestBroker(BrokerKind.KAFKA, Map.of());
+    return new TestBroker(Repository.find(), BrokerKind.KAFKA, Map.of());
+  }
+
+  /// The broker of Apache Kafka 3.9, which has classic groups and the first version of
+  /// transactions.
+  static TestBroker oldKafka() {
+    return new TestBroker(
+        Repository.find().withOldKafka(),
+        BrokerKind.KAFKA,
+        Map.of("group.initial.rebalance.delay.ms", "0"));
   }
 
   /// A broker with these settings, started before the tests of the class that registers it.
@@ -49,17 +60,17 @@ final class TestBroker implements BeforeAllCallback, AfterAllCallback {
     for (int i = 0; i < namesAndValues.length; i += 2) {
       settings.put(namesAndValues[i], namesAndValues[i + 1]);
     }
-    return new TestBroker(kind(), settings);
+    return new TestBroker(Repository.find(), kind(), settings);
   }
 
   /// A broker that is not started yet, on an empty directory of this name.
   static NodeProcess create(String name, Map<String, String> settings) throws IOException {
-    return create(kind(), name, settings);
+    return create(Repository.find(), kind(), name, settings);
   }
 
-  private static NodeProcess create(BrokerKind kind, String name, Map<String, String> settings)
+  private static NodeProcess create(
+      Repository repository, BrokerKind kind, String name, Map<String, String> settings)
       throws IOException {
-    Repository repository = Repository.find();
     Path folder = repository.root().resolve("interop/target/brokers").resolve(name);
     deleteRecursively(folder);
     return kind.create(repository, folder, settings);
@@ -76,7 +87,7 @@ final class TestBroker implements BeforeAllCallback, AfterAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
     if (RUNNING == null) {
-      process = create(kind, context.getRequiredTestClass().getSimpleName(), settings);
+      process = create(repository, kind, context.getRequiredTestClass().getSimpleName(), settings);
       process.start();
     }
   }

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// The checked-out project, with the launcher and Apache Kafka's jars.
-public record Repository(Path root) {
+///
+/// @param peer the module that has Apache Kafka's jars
+public record Repository(Path root, String peer) {
   /// The repository in which this class was built.
   public static Repository find() {
     Path built;
@@ -21,10 +23,15 @@ public record Repository(Path root) {
     }
     for (Path folder = built.toAbsolutePath(); folder != null; folder = folder.getParent()) {
       if (Files.exists(folder.resolve("peer/pom.xml"))) {
-        return new Repository(folder);
+        return new Repository(folder, "peer");
       }
     }
     throw new IllegalStateException(built + " is not inside a Millrace repository");
+  }
+
+  /// The same with the broker of Kafka 3.9, and without tools.
+  public Repository withOldKafka() {
+    return new Repository(root, "peer/old");
   }
 
   /// The `millrace` command.
@@ -34,17 +41,20 @@ public record Repository(Path root) {
 
   /// The class path of Apache Kafka's jars, as a single wildcard.
   public String kafkaClassPath() {
-    Path jars = root.resolve("peer/target/kafka");
+    Path jars = kafkaJars();
     if (!Files.isDirectory(jars)) {
       throw new IllegalStateException(
-          jars + " does not exist: `mvn -pl peer process-resources` puts Apache Kafka there");
+          jars
+              + " does not exist: `mvn -pl "
+              + peer
+              + " process-resources` puts Apache Kafka there");
     }
     return jars + "/*";
   }
 
   /// The version of Apache Kafka that Millrace is compared with.
   public String kafkaVersion() {
-    try (var files = Files.list(root.resolve("peer/target/kafka"))) {
+    try (var files = Files.list(kafkaJars())) {
       Optional<String> jar =
           files
               .map(path -> path.getFileName().toString())
@@ -54,6 +64,10 @@ public record Repository(Path root) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private Path kafkaJars() {
+    return root.resolve(peer).resolve("target/kafka");
   }
 
   /// The `java` command of this program's JDK.
