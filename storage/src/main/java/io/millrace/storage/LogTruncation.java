@@ -157,7 +157,7 @@ final class LogTruncation {
             path,
             state.segments().toList(),
             home.host().clock().wallMs(),
-            new ProducerStates(Integer.MAX_VALUE))
+            state.producers().emptyCopy())
         .load(LogFiles.listed(disk, path), end)
         .runUpTo(end, (segment, transaction) -> {});
   }

@@ -40,6 +40,11 @@ final class ProducerStates {
     this.verifications = new Verifications(maxProducers);
   }
 
+  /// No producers, with the same limit.
+  ProducerStates emptyCopy() {
+    return new ProducerStates(maxProducers);
+  }
+
   boolean isEmpty() {
     return states == null || states.isEmpty();
   }
@@ -104,6 +109,7 @@ final class ProducerStates {
     int count = BatchHeader.lastOffsetDelta(batch, at) + 1;
     return (BatchHeader.isTransactional(batch, at) ? state.isInTransaction() : isPlain)
         && BatchHeader.producerEpoch(batch, at) == state.epoch()
+        && BatchHeader.recordCount(batch, at) == count
         && state.lastSequence() != ProducerState.NO_SEQUENCE
         && BatchHeader.lastSequence(batch, at)
             == RecordBatches.incrementSequence(state.lastSequence(), count);

@@ -127,9 +127,10 @@ final class ProducerTest {
     assertWindow();
   }
 
-  /// The positions of the attributes, the producer id, its epoch and the sequence in a header.
+  /// The positions of the attributes, the producer id, its epoch, the sequence and the count in a
+  /// header.
   static IntStream bytesAboutTheProducer() {
-    return IntStream.concat(IntStream.of(22), IntStream.range(43, 57));
+    return IntStream.concat(IntStream.of(22), IntStream.range(43, 61));
   }
 
   /// Flips a bit of the last batch but one. In the attributes it makes the batch transactional.
