@@ -52,7 +52,7 @@ public final class ApiConnection implements Closeable {
   /// Why the connection has ended; null while it has not.
   private volatile @Nullable IOException end;
 
-  /// On the host's monotonic clock.
+  /// When the last response came, or the wait for one began. On the host's monotonic clock.
   private volatile long lastUsedNanos;
 
   /// What the node supports; null until somebody asks.
@@ -157,6 +157,9 @@ public final class ApiConnection implements Closeable {
       if (end != null) {
         throw end;
       }
+      if (unanswered.isEmpty()) {
+        lastUsedNanos = pool.nanos();
+      }
       unanswered.addLast(response);
     } finally {
       lock.unlock();
@@ -231,6 +234,18 @@ public final class ApiConnection implements Closeable {
 
   long lastUsedNanos() {
     return lastUsedNanos;
+  }
+
+  /// Whether a request has been without a response since `nanos`, and no other has got one. Joining
+  /// a group does not count, since it waits for the other members.
+  boolean hasWaitedSince(long nanos) {
+    lock.lock();
+    try {
+      PendingResponse oldest = unanswered.peekFirst();
+      return oldest != null && oldest.api != ApiKey.JOIN_GROUP && lastUsedNanos - nanos <= 0;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Ends the connection if a response is overdue. Returns the next deadline of a response.

@@ -12,10 +12,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -41,8 +41,9 @@ public final class ConnectionPool implements Closeable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
+  /// Each with the address that it was opened to.
   @GuardedBy("lock")
-  private final Set<ApiConnection> connections = new LinkedHashSet<>();
+  private final Map<ApiConnection, Net.Endpoint> connections = new LinkedHashMap<>();
 
   /// By address. In each queue, the connection that was used last is the last one.
   @GuardedBy("lock")
@@ -116,6 +117,33 @@ public final class ConnectionPool implements Closeable {
     return finish(of, connection, () -> connection.versions(deadline));
   }
 
+  /// The nodes that have owed a response for at least `silence`.
+  public List<Net.Endpoint> silentFor(Duration silence) {
+    long before = nanos() - silence.toNanos();
+    return all().entrySet().stream()
+        .filter(each -> each.getKey().hasWaitedSince(before))
+        .map(Map.Entry::getValue)
+        .distinct()
+        .toList();
+  }
+
+  /// Whether a connection to a node is open.
+  public boolean isConnectedTo(Net.Endpoint node) {
+    return all().containsValue(node);
+  }
+
+  /// Ends all connections to a node that has left its cluster.
+  public void giveUp(Net.Endpoint node) {
+    all()
+        .forEach(
+            (connection, to) -> {
+              if (to.equals(node)) {
+                connection.end(
+                    new NoResponseException(node + " has left the cluster without a response"));
+              }
+            });
+  }
+
   private interface Exchange<T> {
     T run() throws IOException;
   }
@@ -145,7 +173,7 @@ public final class ConnectionPool implements Closeable {
     ApiConnection connection =
         new ApiConnection(
             this, new Frames(socket, clientId, maxResponseBytes, reusesBuffer), login);
-    add(connection);
+    add(connection, to);
     try {
       connection.logIn(deadline);
       return connection;
@@ -167,11 +195,11 @@ public final class ConnectionPool implements Closeable {
     }
   }
 
-  private void add(ApiConnection connection) throws IOException {
+  private void add(ApiConnection connection, Net.Endpoint to) throws IOException {
     lock.lock();
     try {
       if (!isClosed) {
-        connections.add(connection);
+        connections.put(connection, to);
         return;
       }
     } finally {
@@ -243,7 +271,7 @@ public final class ConnectionPool implements Closeable {
     while (awaitNextLook()) {
       takeStale().forEach(ApiConnection::close);
       long now = nanos();
-      all().forEach(connection -> watch(connection.endIfOverdue(now)));
+      all().keySet().forEach(connection -> watch(connection.endIfOverdue(now)));
     }
   }
 
@@ -279,10 +307,10 @@ public final class ConnectionPool implements Closeable {
     }
   }
 
-  private List<ApiConnection> all() {
+  private Map<ApiConnection, Net.Endpoint> all() {
     lock.lock();
     try {
-      return List.copyOf(connections);
+      return new LinkedHashMap<>(connections);
     } finally {
       lock.unlock();
     }
@@ -298,6 +326,6 @@ public final class ConnectionPool implements Closeable {
     } finally {
       lock.unlock();
     }
-    all().forEach(ApiConnection::close);
+    all().keySet().forEach(ApiConnection::close);
   }
 }

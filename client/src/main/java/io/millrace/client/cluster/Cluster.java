@@ -20,7 +20,6 @@ import io.millrace.protocol.message.MetadataResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -48,6 +47,7 @@ public final class Cluster implements Closeable {
   private final ClusterSettings settings;
   private final ConnectionPool pool;
   private final Metadata metadata;
+  private final SilentNodes silentNodes;
   private final Map<Coordinated, Node> coordinators = new ConcurrentHashMap<>();
 
   private record Coordinated(CoordinatorKind kind, String key) {}
@@ -62,6 +62,7 @@ public final class Cluster implements Closeable {
             MAX_RESPONSE,
             settings.security().credentials());
     this.metadata = new Metadata(host, pool, settings);
+    this.silentNodes = new SilentNodes(host, pool, metadata);
   }
 
   private static Host encrypted(Host host, ClusterSettings settings) {
@@ -249,8 +250,7 @@ public final class Cluster implements Closeable {
   }
 
   private Net.Endpoint anyNode(int attempts) {
-    List<Net.Endpoint> all = new ArrayList<>();
-    metadata.view().nodes().values().forEach(node -> all.add(node.endpoint()));
+    List<Net.Endpoint> all = metadata.view().endpoints();
     if (all.isEmpty() || attempts > all.size()) {
       all.addAll(settings.bootstrap());
     }
@@ -302,8 +302,7 @@ public final class Cluster implements Closeable {
   }
 
   private List<Net.Endpoint> everyNode() {
-    List<Net.Endpoint> all = new ArrayList<>();
-    metadata.view().nodes().values().forEach(node -> all.add(node.endpoint()));
+    List<Net.Endpoint> all = metadata.view().endpoints();
     Collections.rotate(all, host.entropy().nextInt(Math.max(1, all.size())));
     all.addAll(settings.bootstrap());
     return all;
@@ -336,12 +335,10 @@ public final class Cluster implements Closeable {
 
   /// The nodes of the cluster, as one of them says now.
   public Collection<Node> nodes() {
-    MetadataRequest request =
-        MetadataRequest.builder().topics(List.of()).allowAutoTopicCreation(false).build();
     MetadataResponse response =
         atAny(
             "asking for the nodes of the cluster",
-            VersionedRequest.of(ApiKey.METADATA, NEWEST_METADATA, request),
+            Metadata.nodesRequest(),
             MetadataResponse.class,
             Cluster::wholeError);
     return metadata.noteNodes(response).values();
@@ -441,6 +438,7 @@ public final class Cluster implements Closeable {
 
   @Override
   public void close() {
+    silentNodes.close();
     metadata.close();
     pool.close();
   }

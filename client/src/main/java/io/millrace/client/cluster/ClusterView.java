@@ -1,5 +1,6 @@
 package io.millrace.client.cluster;
 
+import io.millrace.host.Net;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -29,6 +30,13 @@ public record ClusterView(
       }
     }
     return null;
+  }
+
+  /// The addresses of the nodes, in a list that the caller may change.
+  List<Net.Endpoint> endpoints() {
+    List<Net.Endpoint> all = new ArrayList<>();
+    nodes.values().forEach(node -> all.add(node.endpoint()));
+    return all;
   }
 
   /// The id of a topic; zero if it is not known.

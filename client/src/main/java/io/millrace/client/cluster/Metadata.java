@@ -410,8 +410,7 @@ public final class Metadata implements Closeable {
   /// The nodes that are known, each time beginning with another, and after them the bootstrap
   /// addresses.
   private List<Net.Endpoint> candidates() {
-    List<Net.Endpoint> all = new ArrayList<>();
-    view.nodes().values().forEach(node -> all.add(node.endpoint()));
+    List<Net.Endpoint> all = view.endpoints();
     if (!all.isEmpty()) {
       Collections.rotate(all, rotation++);
     }
@@ -430,6 +429,13 @@ public final class Metadata implements Closeable {
                     new Node(
                         node.nodeId(), new Net.Endpoint(node.host(), node.port()), node.rack())));
     return nodes;
+  }
+
+  /// A request for the nodes of the cluster, without topics.
+  static VersionedRequest nodesRequest() {
+    MetadataRequest request =
+        MetadataRequest.builder().topics(List.of()).allowAutoTopicCreation(false).build();
+    return VersionedRequest.of(ApiKey.METADATA, NEWEST, request);
   }
 
   /// Takes in the nodes of a response that somebody else has asked for. Returns them.

@@ -1,0 +1,80 @@
+package io.millrace.client.cluster;
+
+import io.millrace.connection.ConnectionPool;
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.host.StopSignal;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.MetadataResponse;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Ends the wait for a node that the cluster has given up. A machine that loses its power closes no
+/// connections, so requests to it would wait for the whole request timeout.
+///
+/// While a node owes a response, another one is asked whether it still belongs to the cluster. A
+/// node that is merely slow does, and keeps all of its time.
+final class SilentNodes implements Closeable {
+  /// Longer than a fetch waits for records.
+  private static final Duration SILENCE = Duration.ofSeconds(1);
+
+  private static final Duration LOOK = Duration.ofMillis(500);
+
+  private final Host host;
+  private final ConnectionPool pool;
+  private final Metadata metadata;
+  private final StopSignal stop;
+  private int rotation;
+
+  SilentNodes(Host host, ConnectionPool pool, Metadata metadata) {
+    this.host = host;
+    this.pool = pool;
+    this.metadata = metadata;
+    this.stop = new StopSignal(host.clock());
+    host.tasks().start("silent nodes", this::watch);
+  }
+
+  private void watch() throws InterruptedException {
+    List<Net.Endpoint> known = new ArrayList<>();
+    while (!stop.await(LOOK)) {
+      List<Net.Endpoint> current = metadata.view().endpoints();
+      // A bootstrap address need not be that of a node, so its absence says nothing.
+      known.removeIf(node -> current.contains(node) || !pool.isConnectedTo(node));
+      known.addAll(current);
+      List<Net.Endpoint> silent = new ArrayList<>(pool.silentFor(SILENCE));
+      silent.retainAll(known);
+      List<Net.Endpoint> others = new ArrayList<>(current);
+      others.removeAll(silent);
+      if (!silent.isEmpty() && !others.isEmpty()) {
+        giveUpMissing(silent, others.get(Math.floorMod(rotation++, others.size())));
+      }
+    }
+  }
+
+  private void giveUpMissing(List<Net.Endpoint> silent, Net.Endpoint witness) {
+    MetadataResponse answer;
+    try {
+      answer =
+          (MetadataResponse)
+              pool.call(witness, Metadata.nodesRequest(), host.clock().deadlineIn(SILENCE));
+    } catch (IOException e) {
+      return; // The next look asks another node.
+    }
+    if (Cluster.wholeError(answer) != ErrorCode.NONE || answer.brokers().isEmpty()) {
+      return;
+    }
+    metadata.noteNodes(answer).values().forEach(node -> silent.remove(node.endpoint()));
+    if (!silent.isEmpty()) {
+      metadata.refresh();
+      silent.forEach(pool::giveUp);
+    }
+  }
+
+  @Override
+  public void close() {
+    stop.give();
+  }
+}
