@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.millrace.client.Client;
 import io.millrace.client.Subscription;
 import io.millrace.client.Topic;
+import io.millrace.client.admin.NewTopic;
 import io.millrace.client.record.Format;
+import io.millrace.client.record.NewRecord;
 import io.millrace.client.work.Checkpoint;
 import io.millrace.protocol.TopicPartition;
 import java.util.List;
@@ -127,5 +129,38 @@ final class SubscriptionTest {
         .groups()
         .offsets("readers")
         .getOrDefault(new TopicPartition("news", 0), 0L);
+  }
+
+  /// Sends records with one key to a partition.
+  private static void fill(Client client, String topic, int partition, int count) {
+    for (int i = 0; i < count; i++) {
+      var _ = client.topic(topic).post(NewRecord.of("key", "value").withPartition(partition));
+    }
+    client.flush();
+  }
+
+  /// The first partition has more to do until a record of the second one has had its turn.
+  @Test
+  void aBusyPartitionLeavesOthersTheirTurn(TestBroker broker) throws Exception {
+    Client client = broker.client();
+    client.admin().topics().create(NewTopic.of("news").withPartitions(2));
+    fill(client, "news", 0, 100_000);
+    CountDownLatch isBusy = new CountDownLatch(1);
+    CountDownLatch hadTurn = new CountDownLatch(1);
+    try (Subscription _ =
+        client
+            .topic("news")
+            .consume("readers")
+            .start(
+                record -> {
+                  (record.partition() == 0 ? isBusy : hadTurn).countDown();
+                  Thread.sleep(1);
+                })) {
+      isBusy.await();
+      fill(client, "news", 1, 1);
+      hadTurn.await();
+    }
+    assertThat(client.admin().groups().offsets("readers").get(new TopicPartition("news", 0)))
+        .isLessThan(100_000);
   }
 }

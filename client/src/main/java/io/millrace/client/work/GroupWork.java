@@ -243,6 +243,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   /// Restarts a partition whose offsets are no longer valid, and tells the group the new position.
   private void beginAnew(Held old, PartitionTask work) throws InterruptedException {
+    work.stop();
     long done = work.finish(cluster.host().clock().deadlineIn(settings.handOver()));
     for (int failures = 0; isHeldNow(old); failures++) {
       try {
@@ -297,7 +298,13 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     List<Held> taken = take(partitions);
     Deadline deadline = cluster.host().clock().deadlineIn(settings.handOver());
     // All stop first, then each is waited for.
-    taken.forEach(this::stopReading);
+    for (Held each : taken) {
+      stopReading(each);
+      PartitionTask work = each.work;
+      if (work != null) {
+        work.stop();
+      }
+    }
     try {
       Map<Held, Long> reached = new LinkedHashMap<>();
       for (Held each : taken) {

@@ -60,6 +60,11 @@ final class ManualWork implements PartitionTask {
     return wanted.get() >= handedOutTo ? wanted.accumulateAndGet(passed, Math::max) : wanted.get();
   }
 
+  @Override
+  public void stop() {
+    work.stop();
+  }
+
   /// A handler that still runs may commit until it returns.
   @Override
   public long finish(Deadline deadline) {

@@ -11,7 +11,10 @@ interface PartitionTask {
   /// The first offset that is not done and has to be committed for it; -1 if it does that itself.
   long doneTo();
 
-  /// Begins nothing more, and waits for what was begun. Returns the same as [#doneTo].
+  /// Begins only what [#finish] has to wait for. Does not wait.
+  void stop();
+
+  /// Waits for what was begun, after [#stop]. Returns the same as [#doneTo].
   long finish(Deadline deadline);
 
   /// Begins nothing more.

@@ -223,6 +223,7 @@ final class PartitionWork implements PartitionTask {
     try {
       for (Item item = next(key, lane); item != null; item = next(key, lane)) {
         boolean isDone = handle(item.record);
+        boolean hasMore;
         lock.lock();
         try {
           toFinish--;
@@ -234,8 +235,12 @@ final class PartitionWork implements PartitionTask {
           if (isStopping || progress.isAllDone()) {
             changed.signalAll();
           }
+          hasMore = !lane.isEmpty();
         } finally {
           lock.unlock();
+        }
+        if (hasMore) {
+          slots.giveWay();
         }
       }
     } finally {
@@ -337,11 +342,10 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// Begins no more records, and waits for those that come before one that was begun: so nothing
-  /// that is done has to be done again by the next owner. Returns where the next owner has to
-  /// begin.
+  /// Begins only the records that come before one that was begun. So nothing that is done has to be
+  /// done again by the next owner.
   @Override
-  public long finish(Deadline deadline) {
+  public void stop() {
     lock.lock();
     try {
       isStopping = true;
@@ -349,6 +353,16 @@ final class PartitionWork implements PartitionTask {
       last = highestBegun;
       toFinish = progress.openUpTo(last);
       changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns where the next owner has to begin.
+  @Override
+  public long finish(Deadline deadline) {
+    lock.lock();
+    try {
       while (toFinish > 0 && !host.clock().isPast(deadline)) {
         host.clock().await(lock, changed, deadline);
       }

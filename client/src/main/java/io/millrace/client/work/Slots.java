@@ -28,6 +28,23 @@ final class Slots {
     }
   }
 
+  /// Lets the handlers that wait run first. A lane that is never empty would starve them otherwise.
+  void giveWay() {
+    lock.lock();
+    try {
+      if (free == 0 && lock.hasWaiters(freed)) {
+        free++;
+        freed.signal();
+        do {
+          freed.awaitUninterruptibly();
+        } while (free == 0);
+        free--;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   void release() {
     lock.lock();
     try {

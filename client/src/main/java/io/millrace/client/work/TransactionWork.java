@@ -165,14 +165,15 @@ final class TransactionWork implements PartitionTask {
   private void work(TransactionalProducer producer) throws InterruptedException {
     workOnRecords(producer);
     reportDamage();
-    for (Chunk chunk = chunks.take(); chunk != null && !isStopping(); chunk = chunks.take()) {
-      read(chunk);
-      // The records are copies.
-      chunk.release();
+    // What has come during a commit shares the next one.
+    for (var all = chunks.takeAll(); !all.isEmpty() && !isStopping(); all = chunks.takeAll()) {
+      records = new ArrayList<>();
+      done = 0;
+      all.forEach(this::read);
       skipCommitted();
       workOnRecords(producer);
       reportDamage();
-      if (chunk.isGap() && next > committed) {
+      if (records.isEmpty() && all.stream().anyMatch(Chunk::isGap) && next > committed) {
         // The group counts what is gone as waiting until it hears of it.
         producer.begin();
         boolean unused = commit(producer, 0);
@@ -180,19 +181,21 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  /// Takes the records of a chunk, up to the first damage.
+  /// Adds the records of a chunk, up to the first damage.
   private void read(Chunk chunk) {
-    records = new ArrayList<>();
-    done = 0;
-    next = chunk.next();
-    try (ChunkReader reader = chunk.records()) {
-      for (var record = reader.next(); record != null; record = reader.next()) {
-        records.add(record);
+    if (damage == null) {
+      next = chunk.next();
+      try (ChunkReader reader = chunk.records()) {
+        for (var record = reader.next(); record != null; record = reader.next()) {
+          records.add(record);
+        }
+      } catch (ClientException.Unreadable e) {
+        damage = e;
+        next = e.offset();
       }
-    } catch (ClientException.Unreadable e) {
-      damage = e;
-      next = e.offset();
     }
+    // The records are copies.
+    chunk.release();
   }
 
   private void reportDamage() {
@@ -330,12 +333,21 @@ final class TransactionWork implements PartitionTask {
   }
 
   @Override
-  public long finish(Deadline deadline) {
+  public void stop() {
     lock.lock();
     try {
       isStopping = true;
       chunks.close();
       changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public long finish(Deadline deadline) {
+    lock.lock();
+    try {
       while (!hasEnded && !cluster.host().clock().isPast(deadline)) {
         cluster.host().clock().await(lock, changed, deadline);
       }
