@@ -36,10 +36,8 @@ public final class Transaction {
 
   @CanIgnoreReturnValue
   public <K, V> CompletableFuture<Receipt> send(Topic<K, V> topic, NewRecord<K, V> record) {
-    if (hasEnded) {
-      throw new IllegalStateException("the transaction has ended; nothing can be sent in it");
-    }
-    return producer.send(topic.name(), topic.codec().encode(record, clock.wallMs()));
+    return producer.send(
+        topic.name(), topic.codec().encode(record, clock.wallMs()), () -> !hasEnded);
   }
 
   /// Has a record that was read count as done by a group if the transaction is committed.

@@ -448,6 +448,20 @@ final class ClientTroubleTest {
     assertThat(broker.records("ledger", 1)).extracting("value").containsExactly("paid");
   }
 
+  @Test
+  void transactionsWaitForAllReplicasWhateverTheClientDoesOtherwise(TestBroker broker)
+      throws Exception {
+    broker.fail(ApiKey.PRODUCE, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
+    try (Client client = Client.connect(ClientSettings.of(broker.bootstrap()).acks(Acks.NONE));
+        Transactions transactions = client.transactions("billing")) {
+      transactions.run(
+          transaction ->
+              assertThat(transaction.send(client.topic("ledger"), "a", "paid").join().offset())
+                  .isZero());
+    }
+    assertThat(broker.records("ledger", 1)).extracting("value").containsExactly("paid");
+  }
+
   /// As it does after a week without transactions.
   @Test
   void aTransactionalIdThatTheClusterHasForgottenIsUsedOn(TestBroker broker) throws Exception {

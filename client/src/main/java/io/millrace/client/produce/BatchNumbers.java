@@ -16,6 +16,9 @@ final class BatchNumbers {
   private ProducerId producer = ProducerId.NONE;
   private int next;
 
+  /// The identity's producer id, from which `producer` is derived.
+  private ProducerId base = ProducerId.NONE;
+
   /// Up to when the partition knows the id of the producer.
   private Deadline knownUntil;
 
@@ -26,6 +29,21 @@ final class BatchNumbers {
 
   ProducerId producer() {
     return producer;
+  }
+
+  ProducerId base() {
+    return base;
+  }
+
+  void noteBase(ProducerId now) {
+    base = now;
+  }
+
+  /// Goes on where others have ended.
+  void goOnFrom(BatchNumbers earlier) {
+    base = earlier.base;
+    producer = earlier.producer;
+    next = earlier.next;
   }
 
   /// Counts from the beginning, under another id or epoch.

@@ -101,13 +101,9 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private @Nullable ClientException closed;
 
-  /// The producer id that the one of the numbers is derived from.
-  @GuardedBy("lock")
-  private ProducerId base = ProducerId.NONE;
-
-  @GuardedBy("lock")
   private final Clock clock;
 
+  @GuardedBy("lock")
   private final BatchNumbers numbers;
 
   @GuardedBy("lock")
@@ -143,6 +139,27 @@ final class PartitionQueue {
 
   Uuid topicId() {
     return topicId;
+  }
+
+  /// Goes on with the numbers of an earlier queue of the same partition, which sends nothing more.
+  /// If they began again, the partition would drop new batches as repetitions.
+  void succeed(PartitionQueue earlier, ClientException reason) {
+    lock.lock();
+    try {
+      numbers.goOnFrom(earlier.endNumbers(reason));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private BatchNumbers endNumbers(ClientException reason) {
+    lock.lock();
+    try {
+      closed = closed == null ? reason : closed;
+      return numbers;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// How many batches wait.
@@ -230,7 +247,11 @@ final class PartitionQueue {
         return null;
       }
       place = Place.NOWHERE;
-      if (batches.isEmpty() || !returned.isEmpty() || !mayFollow(sender) || !isIdentified()) {
+      if (closed != null
+          || batches.isEmpty()
+          || !returned.isEmpty()
+          || !mayFollow(sender)
+          || !isIdentified()) {
         return null;
       }
       Batch batch = batches.removeFirst();
@@ -306,11 +327,13 @@ final class PartitionQueue {
       place = Place.PARKED;
       return false;
     }
-    if (!current.equals(base)) {
+    // Under a new id, the partition would not recognise a batch that it has stored.
+    boolean keepsId = identity.transactionalId() == null && batches.element().mayBeStored;
+    if (!current.equals(numbers.base()) && !keepsId) {
       if (!sent.isEmpty()) {
         return false;
       }
-      base = current;
+      numbers.noteBase(current);
       countAnew(current);
     } else if (needsNewEpoch && !batches.element().mayBeStored) {
       if (identity.transactionalId() != null) {
@@ -322,7 +345,7 @@ final class PartitionQueue {
         return false;
       }
       if (!numbers.producer().hasNext()) {
-        identity.replace(base);
+        identity.replace(numbers.base());
         place = Place.PARKED;
         return false;
       }
@@ -383,6 +406,8 @@ final class PartitionQueue {
         // If others came back before it, they may be what was missing.
         needsNewEpoch |= again.isEmpty();
       }
+      boolean followsRepeated =
+          outcome.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !again.isEmpty();
       if (closed != null) {
         fail(batch, closed, news);
       } else if (outcome.isTooLarge() && batch.count() > 1) {
@@ -393,7 +418,7 @@ final class PartitionQueue {
         again.add(withoutBad(batch, outcome, news));
       } else if (outcome.canBeRetried() && !isLate && identity.transactionalId() == null) {
         again.add(batch);
-      } else if (outcome.code().isRetriable() && !isLate) {
+      } else if ((outcome.code().isRetriable() || followsRepeated) && !isLate) {
         again.add(batch);
       } else {
         fail(batch, reason(batch, outcome), news);

@@ -13,4 +13,9 @@ public record ProduceSettings(
     Compression compression,
     int batchBytes,
     long bufferBytes,
-    Duration deliveryTimeout) {}
+    Duration deliveryTimeout) {
+  /// For transactions. With fewer acknowledgements, one could be committed without its records.
+  ProduceSettings withAllAcks() {
+    return new ProduceSettings(Acks.ALL, compression, batchBytes, bufferBytes, deliveryTimeout);
+  }
+}

@@ -101,12 +101,25 @@ public final class Producer implements Closeable {
 
   /// Sends a record, and waits for room if there is none.
   public CompletableFuture<Receipt> sendWhenRoom(String topic, Outgoing record) {
+    reserve(record);
+    return sendReserved(topic, record);
+  }
+
+  /// Waits for room for a record. The caller then calls [#sendReserved] or [#release].
+  void reserve(Outgoing record) {
     if (!memory.tryTake(record.size())) {
       memory.take(record.size(), cluster.host().clock().deadlineIn(settings.deliveryTimeout()));
     }
+  }
+
+  void release(Outgoing record) {
+    memory.release(record.size());
+  }
+
+  CompletableFuture<Receipt> sendReserved(String topic, Outgoing record) {
     CompletableFuture<Receipt> receipt = new CompletableFuture<>();
     if (isClosed) {
-      memory.release(record.size());
+      release(record);
       throw closed();
     }
     add(topic, record, receipt);

@@ -24,6 +24,8 @@ final class TopicQueue {
     void next(PartitionQueue queue, PartitionQueue.Next next);
   }
 
+  private static final int MOST_FORMER = 4;
+
   private final String name;
   private final Host host;
   private final ProduceSettings settings;
@@ -43,6 +45,11 @@ final class TopicQueue {
   /// The queues of deleted topics that had this name, as long as batches are on their way there.
   @GuardedBy("lock")
   private final List<PartitionQueue> left = new ArrayList<>();
+
+  /// The queues of the last topics that had this name, the oldest first. A node that is behind may
+  /// have called one gone that is still there.
+  @GuardedBy("lock")
+  private final ArrayDeque<Partitions> former = new ArrayDeque<>();
 
   /// Whether the topic was not there when nodes were asked last.
   private volatile boolean isMissing;
@@ -156,6 +163,10 @@ final class TopicQueue {
                 host.clock()));
       }
       Partitions now = new Partitions(topic, List.copyOf(queues));
+      if (!isSame) {
+        succeedFormer(now, replaced);
+        retire(old);
+      }
       // In their order, and before all that come from now on.
       for (int i = waiting.size(); i > 0; i--) {
         Waiting next = waiting.remove();
@@ -167,12 +178,34 @@ final class TopicQueue {
       }
       partitions = now;
       useless = isSame ? List.of() : before;
-      left.removeIf(PartitionQueue::isIdle);
-      left.addAll(useless);
     } finally {
       lock.unlock();
     }
     useless.forEach(queue -> queue.close(replaced));
+  }
+
+  /// Has new queues go on with the numbers of earlier ones for the same topic id.
+  @GuardedBy("lock")
+  private void succeedFormer(Partitions now, ClientException replaced) {
+    for (Partitions each : former) {
+      if (each.topic.id().equals(now.topic.id())) {
+        for (int i = 0; i < Math.min(each.queues.size(), now.queues.size()); i++) {
+          now.queues.get(i).succeed(each.queues.get(i), replaced);
+        }
+      }
+    }
+  }
+
+  @GuardedBy("lock")
+  private void retire(@Nullable Partitions old) {
+    if (old != null) {
+      left.removeIf(PartitionQueue::isIdle);
+      left.addAll(old.queues);
+      former.addLast(old);
+      if (former.size() > MOST_FORMER) {
+        former.removeFirst();
+      }
+    }
   }
 
   boolean isMissing() {
@@ -192,10 +225,9 @@ final class TopicQueue {
           lock.lock();
           try {
             useless.addAll(queues());
+            retire(partitions);
             partitions = null;
             isMissing = false;
-            left.removeIf(PartitionQueue::isIdle);
-            left.addAll(useless);
             return giveUp(each -> reason);
           } finally {
             lock.unlock();

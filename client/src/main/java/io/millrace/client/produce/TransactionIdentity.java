@@ -186,6 +186,8 @@ final class TransactionIdentity implements Identity {
     lock.lock();
     try {
       Set<TopicPartition> taken = new TreeSet<>(toAdd);
+      // A second request for a partition could come after the commit, and begin a transaction.
+      taken.removeAll(added);
       toAdd.clear();
       isAdding = !taken.isEmpty();
       return taken;

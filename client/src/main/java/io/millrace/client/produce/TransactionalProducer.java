@@ -10,6 +10,8 @@ import java.io.Closeable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends records that count all together, or not at all. One transaction at a time; for one thread,
@@ -21,6 +23,9 @@ public final class TransactionalProducer implements Closeable {
   private final TransactionCalls calls;
   private final Producer producer;
   private final TransactionIdentity identity;
+
+  /// Held while a record joins the transaction.
+  private final ReentrantLock sending = new ReentrantLock();
 
   /// Who this is in the next transaction; null if the coordinator has to be asked.
   private @Nullable ProducerId next;
@@ -42,7 +47,7 @@ public final class TransactionalProducer implements Closeable {
     this.calls = new TransactionCalls(cluster, id, isSecondVersion);
     Relay relay = new Relay();
     this.identity = new TransactionIdentity(cluster, id, calls, relay);
-    this.producer = new Producer(cluster, settings, made -> identity);
+    this.producer = new Producer(cluster, settings.withAllAcks(), made -> identity);
     relay.target = producer;
   }
 
@@ -93,11 +98,31 @@ public final class TransactionalProducer implements Closeable {
   }
 
   /// Sends a record as a part of the transaction. If it fails, so does the transaction.
-  public CompletableFuture<Receipt> send(String topic, Outgoing record) {
-    if (!isOpen) {
-      throw new IllegalStateException("the transaction has ended; nothing can be sent in it");
+  ///
+  /// @param isWanted whether the caller's transaction is still the open one. The wait for room may
+  ///   last into the next.
+  public CompletableFuture<Receipt> send(String topic, Outgoing record, BooleanSupplier isWanted) {
+    producer.reserve(record);
+    sending.lock();
+    try {
+      if (!isOpen || !isWanted.getAsBoolean()) {
+        producer.release(record);
+        throw new IllegalStateException("the transaction has ended; nothing can be sent in it");
+      }
+      return producer.sendReserved(topic, record);
+    } finally {
+      sending.unlock();
     }
-    return producer.sendWhenRoom(topic, record);
+  }
+
+  /// Returns when no more records join the transaction.
+  private void endSending() {
+    sending.lock();
+    try {
+      isOpen = false;
+    } finally {
+      sending.unlock();
+    }
   }
 
   /// Has offsets of a group count with the transaction.
@@ -112,6 +137,7 @@ public final class TransactionalProducer implements Closeable {
   ///
   /// @throws ClientException.Aborted if they do not, because one of them could not be stored
   public void commit() {
+    endSending();
     producer.flush();
     ClientException failure = identity.failure();
     if (failure != null) {
@@ -121,7 +147,6 @@ public final class TransactionalProducer implements Closeable {
           : new ClientException.Aborted(
               "the transaction was aborted: " + failure.getMessage(), failure);
     }
-    isOpen = false;
     try {
       end(true);
     } catch (ClientException.Refused e) {
@@ -134,7 +159,7 @@ public final class TransactionalProducer implements Closeable {
 
   /// Ends the transaction, and nothing of it counts.
   public void abort() {
-    isOpen = false;
+    endSending();
     producer.abandon(new ClientException.Aborted("the transaction was aborted", null));
     producer.flush();
     identity.awaitAdded();

@@ -26,11 +26,15 @@ final class PartitionQueueTest {
   private final PartitionQueue queue = queue(1);
 
   private PartitionQueue queue(int batchBytes) {
+    return queue(batchBytes, new KnownIdentity());
+  }
+
+  private PartitionQueue queue(int batchBytes, Identity identity) {
     return new PartitionQueue(
         new TopicPartition("steps", 0),
         new Uuid(1, 1),
         new ProduceSettings(Acks.ALL, Compression.NONE, batchBytes, 1 << 20, Duration.ofMinutes(2)),
-        new KnownIdentity(),
+        identity,
         new BufferMemory(clock, 1 << 20),
         new Announcements(),
         clock);
@@ -127,5 +131,62 @@ final class PartitionQueueTest {
     assertThat(queue.returned(sent, Outcome.lost("the connection was cut"), false))
         .isEqualTo(PartitionQueue.Next.NOTHING);
     assertThat(receipts).allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  /// Has two batches sent at the same time, after one that was stored.
+  private List<Batch> sendTwo(PartitionQueue to) {
+    to.moveTo(this);
+    for (int i = 0; i < 3; i++) {
+      to.append(RECORD, new CompletableFuture<>());
+    }
+    to.returned(next(to).batch(), Outcome.stored(0), false);
+    return List.of(next(to).batch(), next(to).batch());
+  }
+
+  private PartitionQueue.Shipment next(PartitionQueue of) {
+    return Objects.requireNonNull(of.take(this));
+  }
+
+  private static Outcome refused(ErrorCode code) {
+    return new Outcome(code, -1, null, List.of());
+  }
+
+  @Test
+  void aTransactionSurvivesABatchThatFollowsARepeatedOne() {
+    PartitionQueue inTransaction =
+        queue(
+            1,
+            new KnownIdentity() {
+              @Override
+              public String transactionalId() {
+                return "billing";
+              }
+            });
+    List<Batch> sent = sendTwo(inTransaction);
+    inTransaction.returned(sent.getFirst(), refused(ErrorCode.NOT_ENOUGH_REPLICAS), false);
+    inTransaction.returned(sent.getLast(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
+    inTransaction.resume();
+    assertThat(List.of(next(inTransaction).batch(), next(inTransaction).batch())).isEqualTo(sent);
+  }
+
+  /// Another partition has used up the epochs of the id.
+  @Test
+  void aBatchThatMayBeStoredKeepsItsProducerId() {
+    long[] id = {7};
+    PartitionQueue renamed =
+        queue(
+            1,
+            new KnownIdentity() {
+              @Override
+              public ProducerId current() {
+                return new ProducerId(id[0], (short) 0);
+              }
+            });
+    sendTwo(renamed).forEach(batch -> renamed.returned(batch, Outcome.lost("cut off"), false));
+    id[0] = 8;
+    renamed.resume();
+    PartitionQueue.Shipment again = next(renamed);
+    assertThat(again.producer().id()).isEqualTo(7);
+    assertThat(again.batch().sequence).isEqualTo(1);
   }
 }
