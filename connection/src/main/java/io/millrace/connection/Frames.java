@@ -56,11 +56,11 @@ final class Frames {
   }
 
   private static ByteBuffer bytes(MessageWriter.Chunk chunk) {
-    return switch (chunk) {
-      case MessageWriter.Chunk.Bytes(ByteBuffer buffer) -> buffer;
-      case MessageWriter.Chunk.Foreign foreign ->
-          throw new IllegalStateException("a request with records from elsewhere: " + foreign);
-    };
+    // A switch over types generates a class at its first use, which delays the first request.
+    if (chunk instanceof MessageWriter.Chunk.Bytes(ByteBuffer buffer)) {
+      return buffer;
+    }
+    throw new IllegalStateException("a request with records from elsewhere: " + chunk);
   }
 
   void write(ByteBuffer... request) throws IOException {

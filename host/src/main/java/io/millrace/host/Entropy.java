@@ -4,7 +4,8 @@ package io.millrace.host;
 public interface Entropy {
   long nextLong();
 
-  /// A number from 0 up to, not including, `bound`; `bound` is positive.
+  /// A number from 0 up to, not including, `bound`; `bound` is positive. It may be predictable, so
+  /// it is for choices and pauses, not for ids.
   int nextInt(int bound);
 
   /// Whether to take the rare path at the named site on purpose. Always false in production. The

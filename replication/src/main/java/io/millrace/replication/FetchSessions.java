@@ -136,7 +136,7 @@ public final class FetchSessions {
   @GuardedBy("lock")
   private int newId() {
     while (true) {
-      int id = host.entropy().nextInt(Integer.MAX_VALUE);
+      int id = (int) host.entropy().nextLong() & Integer.MAX_VALUE;
       if (id != FetchSession.NO_SESSION && !slots.containsKey(id)) {
         return id;
       }

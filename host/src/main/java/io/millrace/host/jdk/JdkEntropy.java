@@ -2,8 +2,10 @@ package io.millrace.host.jdk;
 
 import io.millrace.host.Entropy;
 import java.security.SecureRandom;
+import java.util.concurrent.ThreadLocalRandom;
 
-/// Unpredictable random numbers, since ids of clusters and sessions are made from them.
+/// Random numbers. Those of [#nextLong] are unpredictable, since ids and secrets are made from
+/// them.
 final class JdkEntropy implements Entropy {
   @Override
   public long nextLong() {
@@ -12,7 +14,7 @@ final class JdkEntropy implements Entropy {
 
   @Override
   public int nextInt(int bound) {
-    return Source.RANDOM.nextInt(bound);
+    return ThreadLocalRandom.current().nextInt(bound);
   }
 
   @Override
