@@ -5,6 +5,7 @@ import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.StandardOutput;
 import io.millrace.cli.text.Table;
 import io.millrace.cli.text.Terminal;
+import io.millrace.cli.text.Yaml;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.error.ClientException;
@@ -45,7 +46,8 @@ abstract class ClientCommand implements Callable<Integer> {
   enum Output {
     table,
     json,
-    jsonl
+    jsonl,
+    yaml
   }
 
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -191,7 +193,7 @@ abstract class ClientCommand implements Callable<Integer> {
     return Terminal.confirms("This will " + what + ". Go on?");
   }
 
-  /// Rows with the same cells, as a table or as JSON.
+  /// Rows with the same cells, as a table, as JSON or as YAML.
   static final class Rows {
     private final List<String> titles;
     private final List<List<Object>> rows = new ArrayList<>();
@@ -233,6 +235,8 @@ abstract class ClientCommand implements Callable<Integer> {
         }
         if (how == Output.json) {
           out.println("[" + String.join(",\n", objects) + "]");
+        } else if (how == Output.yaml) {
+          Yaml.list(objects, out);
         } else {
           objects.forEach(out::println);
         }

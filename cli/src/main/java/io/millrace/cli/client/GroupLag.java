@@ -86,6 +86,10 @@ final class GroupLag extends ClientCommand {
       }
       isLate |= report.now().seconds() > maxSeconds;
     }
+    if (output == Output.yaml && watch != 0) {
+      // Each look is a document of its own.
+      out.println("---");
+    }
     if (output != Output.table) {
       all.print(out, output);
     }

@@ -2,33 +2,44 @@ package io.millrace.cli.client;
 
 import io.millrace.cli.text.JsonLine;
 import io.millrace.cli.text.Printable;
+import io.millrace.cli.text.Yaml;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
+import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Prints records as JSON, or as a pattern says. Bytes go to files and pipes as they are; a
-/// terminal gets them as text that it cannot take for commands.
+/// Prints records as JSON, as YAML, or as a pattern says. Bytes go to files and pipes as they are;
+/// a terminal gets them as text that it cannot take for commands.
 public final class RecordPrinter {
   /// As picocli takes it, where a percent sign is written twice.
   static final String HELP =
-      "json, jsonl, or a pattern with %%k key, %%v value, %%h headers, %%t topic, %%p partition, %%o"
-          + " offset, %%d time, %%x value in hex, \\n and \\t. Default: %%v\\n";
+      "text, json, jsonl, yaml, or a pattern with %%k key, %%v value, %%h headers, %%t topic,"
+          + " %%p partition, %%o offset, %%d time, %%x value in hex, \\n and \\t. Default: text, which is %%v\\n";
 
   /// What may follow a percent sign.
   private static final String FIELDS = "kvxtpodh%";
 
   private final OutputStream out;
+  private final Writer yaml;
   private final String pattern;
   private final @Nullable Decoding decoding;
-  private boolean hasPrinted;
+
+  /// A member of a group prints the records of its partitions from several threads.
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private volatile boolean hasPrinted;
 
   /// How a pattern shows keys and values.
   enum Decoding {
@@ -37,18 +48,33 @@ public final class RecordPrinter {
     base64
   }
 
+  /// Lets a writer hand over what it holds without a system call for each record.
+  private static final class Unflushed extends FilterOutputStream {
+    Unflushed(OutputStream out) {
+      super(out);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      out.write(bytes, offset, length);
+    }
+
+    @Override
+    public void flush() {}
+  }
+
   public RecordPrinter(OutputStream out, String pattern, boolean isTerminal) {
     this(out, pattern, isTerminal, null);
   }
 
   /// @param decoding null for text on a terminal, and the bytes themselves elsewhere
   RecordPrinter(OutputStream out, String pattern, boolean isTerminal, @Nullable Decoding decoding) {
-    boolean isJson = pattern.equals("json") || pattern.equals("jsonl");
+    boolean isJson = List.of("json", "jsonl", "yaml").contains(pattern);
     if (isJson && decoding != null) {
       throw new IllegalArgumentException(
           "--decode is for patterns: -o " + pattern + " has base64 for bytes that are no text");
     }
-    if (!isJson && !pattern.contains("%") && !pattern.contains("\\")) {
+    if (!isJson && !pattern.equals("text") && !pattern.contains("%") && !pattern.contains("\\")) {
       throw new IllegalArgumentException("-o: '" + pattern + "' is not " + readableHelp());
     }
     for (int i = 0; i + 1 < pattern.length(); i++) {
@@ -60,14 +86,30 @@ public final class RecordPrinter {
       i += each == '%' || each == '\\' ? 1 : 0;
     }
     this.out = out;
-    this.pattern = pattern;
+    this.yaml =
+        new BufferedWriter(new OutputStreamWriter(new Unflushed(out), StandardCharsets.UTF_8));
+    this.pattern = pattern.equals("text") ? "%v\\n" : pattern;
     this.decoding = decoding == null && isTerminal ? Decoding.text : decoding;
   }
 
   public void print(StoredRecord<byte[], byte[]> record) throws IOException {
+    lock.lock();
+    try {
+      write(record);
+      hasPrinted = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void write(StoredRecord<byte[], byte[]> record) throws IOException {
+    if (pattern.equals("yaml")) {
+      Yaml.item(json(record), yaml);
+      yaml.flush();
+      return;
+    }
     if (pattern.equals("json")) {
       out.write(text((hasPrinted ? ",\n" : "[") + json(record)));
-      hasPrinted = true;
       return;
     }
     if (pattern.equals("jsonl")) {
@@ -94,6 +136,8 @@ public final class RecordPrinter {
   void end() throws IOException {
     if (pattern.equals("json")) {
       out.write(text(hasPrinted ? "]\n" : "[]\n"));
+    } else if (pattern.equals("yaml") && !hasPrinted) {
+      out.write(text(Yaml.EMPTY_LIST));
     }
   }
 

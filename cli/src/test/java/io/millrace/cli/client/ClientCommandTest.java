@@ -182,7 +182,7 @@ final class ClientCommandTest {
   @Test
   void aWrongPatternIsNamedBeforeAnythingIsRead() {
     client.topic("patterns").send("a", "b");
-    assertThat(mistake(1, new Find(), "patterns", "--key", "a", "-o", "yaml")).contains("jsonl");
+    assertThat(mistake(1, new Find(), "patterns", "--key", "a", "-o", "xml")).contains("jsonl");
     assertThat(mistake(1, new Consume(), "patterns", "-g", "g", "-o", "%z")).contains("%z");
     assertThat(good(new Consume(), "patterns", "-o", "\\%%%%k")).isEqualTo("%%a");
   }
