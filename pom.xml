@@ -58,6 +58,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <google-java-format.version>1.37.0</google-java-format.version>
     <jackson.version>2.22.3</jackson.version>
+    <avro.version>1.12.2</avro.version>
     <picocli.version>4.7.7</picocli.version>
     <re2j.version>1.8</re2j.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -207,6 +208,11 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.avro</groupId>
+        <artifactId>avro</artifactId>
+        <version>${avro.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

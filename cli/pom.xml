@@ -66,6 +66,24 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <!-- Parses the schemas of a registry, and reads and writes Avro's binary encoding. It and the next
+           come late, so that a start need not open their jars in search of other classes. -->
+      <groupId>org.apache.avro</groupId>
+      <artifactId>avro</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- With three more jars behind it, it compresses Avro's container files. Records are none. -->
+          <groupId>org.apache.commons</groupId>
+          <artifactId>commons-compress</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Avro needs it for schemas. Its trees also hold the JSON that is to be encoded. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-test</artifactId>
       <scope>test</scope>

@@ -1,0 +1,93 @@
+package io.millrace.cli.schema;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.Map;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/// The settings `schema.registry.ssl.*`: whom to trust, and the own certificate.
+final class RegistryTls {
+  private static final String TRUSTED = "schema.registry.ssl.truststore";
+  private static final String OWN = "schema.registry.ssl.keystore";
+
+  private RegistryTls() {}
+
+  /// Null if the file has no such settings.
+  ///
+  /// @throws IllegalArgumentException with a line for people
+  static @Nullable SSLSocketFactory of(Map<String, String> file) {
+    KeyStore trusted = store(file, TRUSTED);
+    KeyStore own = store(file, OWN);
+    if (trusted == null && own == null) {
+      return null;
+    }
+    try {
+      TrustManager[] trust = null;
+      if (trusted != null) {
+        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(trusted);
+        trust = factory.getTrustManagers();
+      }
+      KeyManager[] keys = null;
+      if (own != null) {
+        var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        String ofStore = file.getOrDefault(OWN + ".password", "");
+        factory.init(
+            own, file.getOrDefault("schema.registry.ssl.key.password", ofStore).toCharArray());
+        keys = factory.getKeyManagers();
+      }
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys, trust, null);
+      return context.getSocketFactory();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalArgumentException(
+          "the keys of schema.registry.ssl.* cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /// The content tells the type. The JDK's store for PKCS12 reads JKS too.
+  private static @Nullable KeyStore store(Map<String, String> file, String prefix) {
+    String location = file.getOrDefault(prefix + ".location", "").strip();
+    if (location.isEmpty()) {
+      return null;
+    }
+    String what = prefix + ".location: '" + location + "' ";
+    try {
+      byte[] bytes = Files.readAllBytes(Path.of(location));
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      if (!new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")) {
+        String password = file.get(prefix + ".password");
+        store.load(
+            new ByteArrayInputStream(bytes), password == null ? null : password.toCharArray());
+      } else if (prefix.equals(OWN)) {
+        throw new IllegalArgumentException(what + "is PEM, but must be PKCS12 or JKS");
+      } else {
+        store.load(null, null);
+        for (Certificate each :
+            CertificateFactory.getInstance("X.509")
+                .generateCertificates(new ByteArrayInputStream(bytes))) {
+          store.setCertificateEntry("authority-" + store.size(), each);
+        }
+      }
+      return store;
+    } catch (NoSuchFileException e) {
+      throw new IllegalArgumentException(what + "is no file", e);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalArgumentException(what + "cannot be read: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.cli.schema;
+
+import org.jspecify.annotations.NullMarked;
