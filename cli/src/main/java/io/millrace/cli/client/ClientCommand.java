@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -58,6 +59,9 @@ abstract class ClientCommand implements Callable<Integer> {
 
   /// Where results go.
   private StandardOutput stdout = new StandardOutput();
+
+  /// The settings of the file of `--config`. It is read once, since it may be a pipe.
+  private Map<String, String> config = Map.of();
 
   /// Stands in for the terminal in tests.
   private @Nullable PrintWriter screen;
@@ -142,15 +146,26 @@ abstract class ClientCommand implements Callable<Integer> {
 
   private ClientSettings clientSettings() {
     Profile chosen = cluster.choose(spec.commandLine());
+    ClientSecurity security;
+    try {
+      config = SecurityFile.settings(chosen.config());
+      security = ClientSecurity.of(config);
+    } catch (IllegalArgumentException e) {
+      throw mistake("--config: " + e.getMessage());
+    }
     try {
       return ClientSettings.of(chosen.bootstrap())
           .clientId("millrace-cli")
-          .security(security("--config", chosen.config()))
+          .security(security)
           .requestTimeout(Duration.ofSeconds(15))
           .createTopics(false);
     } catch (IllegalArgumentException e) {
       throw mistake("--bootstrap: " + e.getMessage());
     }
+  }
+
+  final Map<String, String> config() {
+    return config;
   }
 
   /// Reads the file of an option that says how connections are protected.

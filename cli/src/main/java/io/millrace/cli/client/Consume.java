@@ -47,12 +47,10 @@ public class Consume extends ClientCommand {
   @Option(names = "-o", paramLabel = "FORMAT", description = RecordPrinter.HELP)
   private String output = "%v\\n";
 
-  @Option(
-      names = "--decode",
-      paramLabel = "HOW",
-      description =
-          "Shows keys and values as one of ${COMPLETION-CANDIDATES}. Default: text on a terminal, else the bytes.")
+  @Option(names = "--decode", paramLabel = "HOW", description = RecordPrinter.DECODE_HELP)
   private RecordPrinter.@Nullable Decoding decoding;
+
+  @Mixin private final RegistryOptions registry = new RegistryOptions();
 
   @Option(names = "--count", description = "Only counts the records.")
   private boolean isCount;
@@ -68,6 +66,11 @@ public class Consume extends ClientCommand {
       description = "With what belongs to open and aborted transactions.")
   private boolean isUncommitted;
 
+  /// Prints a record, if it is one of those that were asked for.
+  private interface Sink {
+    void accept(StoredRecord<byte[], byte[]> record) throws IOException;
+  }
+
   @Override
   ClientSettings settings(ClientSettings usual) {
     return usual.committedOnly(!isUncommitted);
@@ -82,10 +85,18 @@ public class Consume extends ClientCommand {
       RecordPrinter printer =
           new RecordPrinter(lines, output, Terminal.isPresent() && !isCount, decoding);
       Predicate<StoredRecord<byte[], byte[]>> filter = selection.filter();
+      RecordDecoder decoder = registry.decoder(this, decoding);
+      Sink sink =
+          record -> {
+            DecodedRecord decoded = decoder.decode(record);
+            if (filter.test(decoded.searched())) {
+              print(decoded, printer, printed);
+            }
+          };
       if (group == null) {
-        read(client, filter, printer, printed, lines);
+        read(client, sink, printed, lines);
       } else {
-        join(client, group, filter, printer, printed, lines);
+        join(client, group, sink, printed, lines);
       }
       if (!isCount) {
         printer.end();
@@ -120,12 +131,7 @@ public class Consume extends ClientCommand {
     }
   }
 
-  private void read(
-      Client client,
-      Predicate<StoredRecord<byte[], byte[]>> filter,
-      RecordPrinter printer,
-      AtomicLong printed,
-      OutputStream lines)
+  private void read(Client client, Sink sink, AtomicLong printed, OutputStream lines)
       throws IOException {
     try (RecordStream records = selection.open(client, topics)) {
       Deadline now = new Deadline(System.nanoTime(), false);
@@ -139,14 +145,12 @@ public class Consume extends ClientCommand {
         if (record == null) {
           return;
         }
-        if (filter.test(record)) {
-          print(record, printer, printed);
-        }
+        sink.accept(record);
       }
     }
   }
 
-  private void print(StoredRecord<byte[], byte[]> record, RecordPrinter printer, AtomicLong printed)
+  private void print(DecodedRecord record, RecordPrinter printer, AtomicLong printed)
       throws IOException {
     printed.incrementAndGet();
     if (!isCount) {
@@ -156,12 +160,7 @@ public class Consume extends ClientCommand {
 
   /// Ends when everything is done that was there at the beginning, unless it follows.
   private void join(
-      Client client,
-      String groupId,
-      Predicate<StoredRecord<byte[], byte[]>> filter,
-      RecordPrinter printer,
-      AtomicLong printed,
-      OutputStream lines)
+      Client client, String groupId, Sink sink, AtomicLong printed, OutputStream lines)
       throws Exception {
     List<TopicPartition> partitions = new ArrayList<>();
     List<Topic<byte[], byte[]>> sources = new ArrayList<>();
@@ -182,14 +181,12 @@ public class Consume extends ClientCommand {
                     // So it is not committed, and the next member gets it.
                     throw new IllegalStateException("enough was printed");
                   }
-                  if (filter.test(record)) {
-                    try {
-                      print(record, printer, printed);
-                      lines.flush();
-                    } catch (IOException e) {
-                      failure.set(e);
-                      throw e;
-                    }
+                  try {
+                    sink.accept(record);
+                    lines.flush();
+                  } catch (IOException e) {
+                    failure.set(e);
+                    throw e;
                   }
                 });
     ReentrantLock ending = new ReentrantLock();

@@ -10,6 +10,7 @@ import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -34,13 +35,26 @@ public final class JsonRecords {
   private static final Set<String> NOT_NEEDED =
       Set.of("topic", "offset", "leaderEpoch", "tstype", "timestampType", "broker");
 
+  /// A record with the IDs of the schemas that its line names, 0 where it names none. A key or
+  /// value with a schema is the JSON that stands in the line, and is yet to be encoded.
+  record Line(NewRecord<byte[], byte[]> record, int keySchema, int valueSchema) {}
+
   /// Throws `IOException` with what is wrong with the line.
   public static NewRecord<byte[], byte[]> parse(String line) throws IOException {
+    Line parsed = parseWithSchemas(line);
+    if (parsed.keySchema != 0 || parsed.valueSchema != 0) {
+      throw new IOException("it names a schema, which only 'millrace produce' encodes with");
+    }
+    return parsed.record;
+  }
+
+  /// Throws `IOException` with what is wrong with the line.
+  static Line parseWithSchemas(String line) throws IOException {
     try (JsonParser json = JSON.createParser(line)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw new IOException("it is not an object of JSON");
       }
-      NewRecord<byte[], byte[]> record = parse(json);
+      Line record = parse(json, line);
       if (json.nextToken() != null) {
         throw new IOException("there is more after the object");
       }
@@ -50,22 +64,31 @@ public final class JsonRecords {
     }
   }
 
-  private static NewRecord<byte[], byte[]> parse(JsonParser json) throws IOException {
+  private static Line parse(JsonParser json, String line) throws IOException {
     byte[] key = null;
     byte[] value = null;
-    boolean hasValue = false;
+    CharBuffer keyJson = null;
+    CharBuffer valueJson = null;
+    int keySchema = 0;
+    int valueSchema = 0;
     List<Header> headers = List.of();
     Integer partition = null;
     Instant time = null;
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       json.nextToken();
+      int start = (int) json.currentTokenLocation().getCharOffset();
       switch (name) {
-        case "key" -> key = bytes(json);
+        case "key" -> {
+          key = bytes(json);
+          keyJson = CharBuffer.wrap(line, start, (int) json.currentLocation().getCharOffset());
+        }
         case "value", "payload" -> {
           value = bytes(json);
-          hasValue = true;
+          valueJson = CharBuffer.wrap(line, start, (int) json.currentLocation().getCharOffset());
         }
+        case "keySchema" -> keySchema = schema(json);
+        case "valueSchema" -> valueSchema = schema(json);
         case "headers" -> headers = headers(json);
         case "partition" -> partition = partition(json);
         case "time", "ts", "timestamp" -> time = time(json);
@@ -78,10 +101,23 @@ public final class JsonRecords {
         }
       }
     }
-    if (!hasValue) {
+    if (valueJson == null) {
       throw new IOException("it has no value; \"value\": null deletes a key");
     }
-    return new NewRecord<>(key, value, headers, partition, time);
+    if (keySchema != 0 && keyJson != null) {
+      key = keyJson.toString().getBytes(StandardCharsets.UTF_8);
+    }
+    if (valueSchema != 0) {
+      value = valueJson.toString().getBytes(StandardCharsets.UTF_8);
+    }
+    return new Line(new NewRecord<>(key, value, headers, partition, time), keySchema, valueSchema);
+  }
+
+  private static int schema(JsonParser json) throws IOException {
+    if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getIntValue() < 1) {
+      throw new IOException("'" + json.getText() + "' is not the ID of a schema");
+    }
+    return json.getIntValue();
   }
 
   /// Text, `{"base64": "..."}`, or any other JSON as it is.

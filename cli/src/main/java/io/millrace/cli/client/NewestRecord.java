@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the newest record of a key, from the end backwards.
@@ -24,13 +25,16 @@ public final class NewestRecord {
 
   public static Optional<StoredRecord<byte[], byte[]>> find(
       Client client, String topic, String key) {
-    return find(client, topic, key, new AtomicLong());
+    byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
+    return find(client, topic, record -> Arrays.equals(record.key(), wanted), new AtomicLong());
   }
 
   /// @param searched counts the records that are read
   static Optional<StoredRecord<byte[], byte[]>> find(
-      Client client, String topic, String key, AtomicLong searched) {
-    byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
+      Client client,
+      String topic,
+      Predicate<StoredRecord<byte[], byte[]>> wanted,
+      AtomicLong searched) {
     List<TopicPartition> partitions = Partitions.of(client.describe(topic));
     Offsets offsets = client.offsets();
     Map<TopicPartition, Long> starts = offsets.start(partitions);
@@ -55,7 +59,7 @@ public final class NewestRecord {
       Client client,
       Map<TopicPartition, Long> from,
       Map<TopicPartition, Long> to,
-      byte[] key,
+      Predicate<StoredRecord<byte[], byte[]>> wanted,
       AtomicLong searched) {
     // Within a partition, what comes later is newer, whatever the clocks of the senders said.
     Map<Integer, StoredRecord<byte[], byte[]>> last = new TreeMap<>();
@@ -63,7 +67,7 @@ public final class NewestRecord {
       StoredRecord<byte[], byte[]> record = records.next(Deadline.NEVER);
       while (record != null) {
         searched.incrementAndGet();
-        if (Arrays.equals(record.key(), key)) {
+        if (wanted.test(record)) {
           last.put(record.partition(), record);
         }
         record = records.next(Deadline.NEVER);

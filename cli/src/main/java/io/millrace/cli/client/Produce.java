@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -99,6 +100,18 @@ public final class Produce extends ClientCommand {
   @Option(names = "-v", description = "Prints where each record is.")
   private boolean isVerbose;
 
+  @Option(
+      names = "--schema",
+      paramLabel = "latest|ID",
+      description =
+          "Values are JSON, and are encoded with this schema of a registry. latest is the newest of"
+              + " the subject TOPIC-value.")
+  private @Nullable String schema;
+
+  @Mixin private final RegistryOptions registry = new RegistryOptions();
+
+  private final RecordEncoder encoder = new RecordEncoder(need -> registry.required(this, need));
+
   /// Sends a record somewhere.
   private interface Target {
     CompletableFuture<Receipt> send(NewRecord<byte[], byte[]> record);
@@ -118,6 +131,9 @@ public final class Produce extends ClientCommand {
   @Override
   int run(Client client, PrintWriter out) throws Exception {
     check();
+    if (schema != null) {
+      encoder.choose(schema, topic);
+    }
     Topic<byte[], byte[]> target = client.topic(topic, Format.bytes(), Format.bytes());
     if (isTransaction) {
       String id = "millrace-cli-" + Long.toHexString(System.nanoTime());
@@ -140,8 +156,18 @@ public final class Produce extends ClientCommand {
     if (rate < 1) {
       throw mistake("--rate: " + rate + " records a second would never end");
     }
+    if (schema != null && !schema.equals("latest") && !isId(schema)) {
+      throw mistake("--schema: '" + schema + "' is neither latest nor the ID of a schema");
+    }
+    if (schema == null && input != Input.jsonl && registry.isGiven()) {
+      throw mistake("--registry is for --schema: add --schema latest, or an ID");
+    }
     commonHeaders();
     commonTime();
+  }
+
+  private static boolean isId(String text) {
+    return text.matches("[1-9][0-9]{0,9}") && Long.parseLong(text) <= Integer.MAX_VALUE;
   }
 
   private List<Header> commonHeaders() {
@@ -212,43 +238,55 @@ public final class Produce extends ClientCommand {
 
   private void read(InputStream in, String name, Sink sink) throws Exception {
     if (input == Input.raw) {
-      sink.accept(complete(bytes(key), in.readAllBytes()));
+      byte[] all = in.readAllBytes();
+      NewRecord<byte[], byte[]> record;
+      try {
+        record = complete(bytes(key), all);
+      } catch (IOException e) {
+        throw new IOException(name + ": " + e.getMessage(), e);
+      }
+      sink.accept(record);
       return;
     }
+    // An empty line is no JSON, but it may be a tombstone.
+    boolean takesEmpty = input == Input.text && (schema == null || hasTombstones);
     ByteLines lines = new ByteLines(in);
     int number = 0;
     for (byte[] line = lines.next(); line != null; line = lines.next()) {
       number++;
-      if (input == Input.text) {
-        sink.accept(text(line));
-      } else if (line.length > 0) {
-        sink.accept(json(line, number, name));
+      if (line.length > 0 || takesEmpty) {
+        sink.accept(record(line, number, name));
       }
     }
   }
 
-  private NewRecord<byte[], byte[]> json(byte[] line, int number, String name) throws IOException {
-    NewRecord<byte[], byte[]> record;
+  private NewRecord<byte[], byte[]> record(byte[] line, int number, String name)
+      throws IOException {
     try {
-      record =
-          JsonRecords.parse(
-              Printable.utf8(ByteBuffer.wrap(line))
-                  .orElseThrow(() -> new IOException("it is not in UTF-8, as JSON is")));
+      return input == Input.text ? text(line) : json(line);
     } catch (IOException e) {
       throw new IOException("line " + number + " of " + name + ": " + e.getMessage(), e);
     }
+  }
+
+  private NewRecord<byte[], byte[]> json(byte[] line) throws IOException {
+    JsonRecords.Line parsed =
+        JsonRecords.parseWithSchemas(
+            Printable.utf8(ByteBuffer.wrap(line))
+                .orElseThrow(() -> new IOException("it is not in UTF-8, as JSON is")));
+    NewRecord<byte[], byte[]> record = parsed.record();
     List<Header> all = new ArrayList<>(record.headers());
     all.addAll(commonHeaders());
     Instant at = commonTime();
     return new NewRecord<>(
-        key == null ? record.key() : bytes(key),
-        orTombstone(record.value()),
+        key == null ? encoder.key(record.key(), parsed.keySchema()) : bytes(key),
+        encoder.value(orTombstone(record.value()), parsed.valueSchema()),
         all,
         partition != null ? partition : isByKey ? null : record.partition(),
         at == null ? record.time() : at);
   }
 
-  private NewRecord<byte[], byte[]> text(byte[] line) {
+  private NewRecord<byte[], byte[]> text(byte[] line) throws IOException {
     byte[] between = bytes(separator == null ? null : separator.replace("\\t", "\t"));
     int at = between == null ? -1 : ByteLines.indexOf(line, between);
     return at < 0 || between == null
@@ -257,8 +295,10 @@ public final class Produce extends ClientCommand {
             Arrays.copyOf(line, at), Arrays.copyOfRange(line, at + between.length, line.length));
   }
 
-  private NewRecord<byte[], byte[]> complete(byte @Nullable [] ofKey, byte @Nullable [] ofValue) {
-    return new NewRecord<>(ofKey, orTombstone(ofValue), commonHeaders(), partition, commonTime());
+  private NewRecord<byte[], byte[]> complete(byte @Nullable [] ofKey, byte @Nullable [] ofValue)
+      throws IOException {
+    return new NewRecord<>(
+        ofKey, encoder.value(orTombstone(ofValue), 0), commonHeaders(), partition, commonTime());
   }
 
   private byte @Nullable [] orTombstone(byte @Nullable [] value) {

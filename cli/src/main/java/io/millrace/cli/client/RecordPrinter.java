@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.schema.Decoded;
 import io.millrace.cli.text.JsonLine;
 import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.Yaml;
@@ -28,6 +29,11 @@ public final class RecordPrinter {
       "text, json, jsonl, yaml, or a pattern with %%k key, %%v value, %%h headers, %%t topic,"
           + " %%p partition, %%o offset, %%d time, %%x value in hex, \\n and \\t. Default: text, which is %%v\\n";
 
+  static final String DECODE_HELP =
+      "Shows keys and values as one of ${COMPLETION-CANDIDATES}. auto and avro make JSON of what"
+          + " has a schema in a registry; avro stops at a value that has none. Default: text on a"
+          + " terminal, else the bytes.";
+
   /// What may follow a percent sign.
   private static final String FIELDS = "kvxtpodh%";
 
@@ -41,11 +47,17 @@ public final class RecordPrinter {
 
   private volatile boolean hasPrinted;
 
-  /// How a pattern shows keys and values.
+  /// How keys and values are shown.
   enum Decoding {
+    auto,
     text,
     hex,
-    base64
+    base64,
+    avro;
+
+    boolean usesSchemas() {
+      return this == auto || this == avro;
+    }
   }
 
   /// Lets a writer hand over what it holds without a system call for each record.
@@ -70,9 +82,14 @@ public final class RecordPrinter {
   /// @param decoding null for text on a terminal, and the bytes themselves elsewhere
   RecordPrinter(OutputStream out, String pattern, boolean isTerminal, @Nullable Decoding decoding) {
     boolean isJson = List.of("json", "jsonl", "yaml").contains(pattern);
-    if (isJson && decoding != null) {
+    boolean isAsUsual = decoding == null || decoding.usesSchemas();
+    if (isJson && !isAsUsual) {
       throw new IllegalArgumentException(
-          "--decode is for patterns: -o " + pattern + " has base64 for bytes that are no text");
+          "--decode "
+              + decoding
+              + " is for patterns: -o "
+              + pattern
+              + " has base64 for bytes that are no text");
     }
     if (!isJson && !pattern.equals("text") && !pattern.contains("%") && !pattern.contains("\\")) {
       throw new IllegalArgumentException("-o: '" + pattern + "' is not " + readableHelp());
@@ -89,10 +106,14 @@ public final class RecordPrinter {
     this.yaml =
         new BufferedWriter(new OutputStreamWriter(new Unflushed(out), StandardCharsets.UTF_8));
     this.pattern = pattern.equals("text") ? "%v\\n" : pattern;
-    this.decoding = decoding == null && isTerminal ? Decoding.text : decoding;
+    this.decoding = isAsUsual ? (isTerminal ? Decoding.text : null) : decoding;
   }
 
   public void print(StoredRecord<byte[], byte[]> record) throws IOException {
+    print(new DecodedRecord(record, null, null));
+  }
+
+  void print(DecodedRecord record) throws IOException {
     lock.lock();
     try {
       write(record);
@@ -102,7 +123,7 @@ public final class RecordPrinter {
     }
   }
 
-  private void write(StoredRecord<byte[], byte[]> record) throws IOException {
+  private void write(DecodedRecord record) throws IOException {
     if (pattern.equals("yaml")) {
       Yaml.item(json(record), yaml);
       yaml.flush();
@@ -151,10 +172,11 @@ public final class RecordPrinter {
     };
   }
 
-  private byte[] field(char verb, StoredRecord<byte[], byte[]> record) {
+  private byte[] field(char verb, DecodedRecord decoded) {
+    StoredRecord<byte[], byte[]> record = decoded.stored();
     return switch (verb) {
-      case 'k' -> shown(record.key());
-      case 'v' -> shown(record.value());
+      case 'k' -> shown(record.key(), decoded.key());
+      case 'v' -> shown(record.value(), decoded.value());
       case 'x' -> text(HexFormat.of().formatHex(orEmpty(record.value())));
       case 't' -> text(record.topic());
       case 'p' -> text(Integer.toString(record.partition()));
@@ -180,12 +202,15 @@ public final class RecordPrinter {
     return bytes == null ? new byte[0] : bytes;
   }
 
-  private byte[] shown(byte @Nullable [] bytes) {
+  private byte[] shown(byte @Nullable [] bytes, @Nullable Decoded decoded) {
+    if (decoded != null) {
+      return text(decoded.json());
+    }
     if (decoding == null || bytes == null) {
       return orEmpty(bytes);
     }
     return switch (decoding) {
-      case text -> printable(bytes);
+      case text, auto, avro -> printable(bytes);
       case hex -> text(HexFormat.of().formatHex(bytes));
       case base64 -> Base64.getEncoder().encode(bytes);
     };
@@ -202,17 +227,28 @@ public final class RecordPrinter {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static String json(StoredRecord<byte[], byte[]> record) {
+  private static String json(DecodedRecord decoded) {
+    StoredRecord<byte[], byte[]> record = decoded.stored();
     List<String> headers = record.headers().stream().map(RecordPrinter::json).toList();
-    return new JsonLine()
-        .put("topic", record.topic())
-        .put("partition", record.partition())
-        .put("offset", record.offset())
-        .put("time", record.time().toString())
-        .put("key", wrap(record.key()))
-        .put("value", wrap(record.value()))
-        .put("headers", headers)
-        .toString();
+    JsonLine line =
+        new JsonLine()
+            .put("topic", record.topic())
+            .put("partition", record.partition())
+            .put("offset", record.offset())
+            .put("time", record.time().toString());
+    put(line, "key", record.key(), decoded.key());
+    put(line, "value", record.value(), decoded.value());
+    return line.put("headers", headers).toString();
+  }
+
+  /// The ID of the schema lets `produce` make the bytes again.
+  private static void put(
+      JsonLine line, String name, byte @Nullable [] bytes, @Nullable Decoded decoded) {
+    if (decoded == null) {
+      line.put(name, wrap(bytes));
+    } else {
+      line.raw(name, decoded.json()).put(name + "Schema", decoded.schemaId());
+    }
   }
 
   private static String json(Header header) {

@@ -22,8 +22,15 @@ public final class SecurityFile {
   ///
   /// @throws IllegalArgumentException with a line for people
   public static ClientSecurity read(@Nullable String file) {
+    return file == null || file.isEmpty() ? ClientSecurity.NONE : ClientSecurity.of(settings(file));
+  }
+
+  /// All that a file says; nothing without one.
+  ///
+  /// @throws IllegalArgumentException with a line for people
+  static Map<String, String> settings(@Nullable String file) {
     if (file == null || file.isEmpty()) {
-      return ClientSecurity.NONE;
+      return Map.of();
     }
     Properties properties = new Properties();
     try (Reader reader = Files.newBufferedReader(Path.of(file), StandardCharsets.UTF_8)) {
@@ -37,6 +44,6 @@ public final class SecurityFile {
     properties
         .stringPropertyNames()
         .forEach(name -> settings.put(name, properties.getProperty(name)));
-    return ClientSecurity.of(settings);
+    return settings;
   }
 }

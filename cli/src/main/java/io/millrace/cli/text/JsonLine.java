@@ -33,7 +33,8 @@ public final class JsonLine {
     return raw(name, "[" + String.join(",", json) + "]");
   }
 
-  private JsonLine raw(String name, String json) {
+  /// Puts a value that is JSON already.
+  public JsonLine raw(String name, String json) {
     text.append(text.length() > 1 ? "," : "").append(quoted(name)).append(':').append(json);
     return this;
   }

@@ -1,0 +1,77 @@
+package io.millrace.cli.client;
+
+import io.millrace.cli.client.RecordPrinter.Decoding;
+import io.millrace.cli.schema.Decoded;
+import io.millrace.cli.schema.SchemaException;
+import io.millrace.cli.schema.Schemas;
+import io.millrace.client.record.StoredRecord;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Does `--decode auto` and `--decode avro`, and decides what becomes of bytes that cannot be
+/// decoded. With `avro`, such a value ends the command. Keys never do, since topics of Avro often
+/// have keys of text or numbers, and a number may look like the wire format.
+final class RecordDecoder {
+  /// After so many warnings, no more are given.
+  private static final int MAX_WARNINGS = 10;
+
+  private final @Nullable Decoding decoding;
+  private final @Nullable Schemas schemas;
+  private final Consumer<String> warnings;
+  private final Set<Integer> warnedOf = ConcurrentHashMap.newKeySet();
+
+  /// @param schemas null if there is no registry
+  RecordDecoder(@Nullable Decoding decoding, @Nullable Schemas schemas, Consumer<String> warnings) {
+    this.decoding = decoding;
+    this.schemas = schemas;
+    this.warnings = warnings;
+  }
+
+  DecodedRecord decode(StoredRecord<byte[], byte[]> record) throws IOException {
+    return new DecodedRecord(record, key(record), part(record, true));
+  }
+
+  @Nullable Decoded key(StoredRecord<byte[], byte[]> record) throws IOException {
+    return part(record, false);
+  }
+
+  private @Nullable Decoded part(StoredRecord<byte[], byte[]> record, boolean isValue)
+      throws IOException {
+    byte[] bytes = isValue ? record.value() : record.key();
+    if (bytes == null || decoding == null || !decoding.usesSchemas()) {
+      return null;
+    }
+    int id = Schemas.idOf(bytes);
+    boolean isRequired = isValue && decoding == Decoding.avro;
+    if (id == 0 && !isRequired) {
+      return null;
+    }
+    String what = (isValue ? "the value of " : "the key of ") + record.place();
+    if (schemas == null) {
+      warn(0, what + " seems to have a schema. " + RegistryOptions.MISSING);
+      return null;
+    }
+    try {
+      return schemas.decode(bytes);
+    } catch (SchemaException e) {
+      String problem = what + " cannot be decoded: " + e.getMessage();
+      if (isValue && e instanceof SchemaException.Unsupported) {
+        throw new IOException(problem + ". --decode hex or base64 shows its bytes", e);
+      }
+      if (isRequired) {
+        throw new IOException(problem + ". --decode auto shows such values as they are", e);
+      }
+      warn(id, problem + ". It is shown as it is, as are others like it");
+      return null;
+    }
+  }
+
+  private void warn(int schemaId, String what) {
+    if (warnedOf.size() < MAX_WARNINGS && warnedOf.add(schemaId)) {
+      warnings.accept(what);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.millrace.cli.client;
+
+import io.millrace.cli.client.RecordPrinter.Decoding;
+import io.millrace.cli.schema.RegistrySettings;
+import io.millrace.cli.schema.Schemas;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The option that names a schema registry. Nothing is read or loaded until a command asks.
+final class RegistryOptions {
+  static final String MISSING =
+      "Name a schema registry with --registry URL, "
+          + RegistrySettings.VARIABLE
+          + ", or schema.registry.url in the file of --config";
+
+  @Option(
+      names = "--registry",
+      paramLabel = "URL",
+      description =
+          "The schema registry. Default: "
+              + RegistrySettings.VARIABLE
+              + ", else schema.registry.url in the file of --config, which also has the login.")
+  private @Nullable String url;
+
+  /// @param need what the registry is needed for, as the message names it if there is none
+  Schemas required(ClientCommand command, String need) {
+    Schemas schemas = find(command);
+    if (schemas == null) {
+      throw command.mistake(need + " needs schemas. " + MISSING);
+    }
+    return schemas;
+  }
+
+  RecordDecoder decoder(ClientCommand command, @Nullable Decoding decoding) {
+    if (decoding == null || !decoding.usesSchemas()) {
+      if (url != null) {
+        throw command.mistake("--registry is for --decode auto or avro: add one of them");
+      }
+      return new RecordDecoder(decoding, null, command::say);
+    }
+    return new RecordDecoder(
+        decoding,
+        decoding == Decoding.avro ? required(command, "--decode avro") : find(command),
+        command::say);
+  }
+
+  boolean isGiven() {
+    return url != null;
+  }
+
+  private @Nullable Schemas find(ClientCommand command) {
+    try {
+      return RegistrySettings.of(url, System.getenv(), command.config())
+          .map(Schemas::new)
+          .orElse(null);
+    } catch (IllegalArgumentException e) {
+      throw command.mistake(String.valueOf(e.getMessage()));
+    }
+  }
+}
