@@ -66,6 +66,11 @@ public class Consume extends ClientCommand {
       description = "With what belongs to open and aborted transactions.")
   private boolean isUncommitted;
 
+  @Option(
+      names = "--committed",
+      description = "Without what belongs to open and aborted transactions: the default.")
+  private boolean isCommitted;
+
   /// Prints a record, if it is one of those that were asked for.
   private interface Sink {
     void accept(StoredRecord<byte[], byte[]> record) throws IOException;
@@ -113,6 +118,9 @@ public class Consume extends ClientCommand {
   }
 
   private void check() {
+    if (isCommitted && isUncommitted) {
+      throw new IllegalArgumentException("--committed and --uncommitted are opposites: choose one");
+    }
     if (isCount && selection.follows) {
       throw new IllegalArgumentException(
           "--count waits for the end of the topic, which -f has not");

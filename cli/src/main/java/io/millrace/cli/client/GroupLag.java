@@ -29,6 +29,7 @@ final class GroupLag extends ClientCommand {
   @Option(
       names = "--watch",
       paramLabel = "SECONDS",
+      converter = Amounts.Seconds.class,
       description = "Prints it again and again, until Ctrl-C.")
   private int watch;
 

@@ -91,7 +91,11 @@ public final class Produce extends ClientCommand {
   @Option(names = "-z", paramLabel = "CODEC", description = "none, gzip, snappy, lz4 or zstd.")
   private String codec = "none";
 
-  @Option(names = "--rate", paramLabel = "N", description = "At most so many records a second.")
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      converter = Amounts.PerSecond.class,
+      description = "At most so many records a second.")
   private int rate = Integer.MAX_VALUE;
 
   @Option(names = "--transaction", description = "All of them, or none.")

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -40,8 +41,12 @@ final class Selection {
       description = "Goes on with what comes.")
   boolean follows;
 
-  @Option(names = "-p", split = ",", paramLabel = "N", description = "Only these partitions.")
-  List<Integer> partitions = new ArrayList<>();
+  @Option(
+      names = "-p",
+      split = ",",
+      paramLabel = "N",
+      description = "Only these partitions, such as 0,3-5.")
+  List<String> partitions = new ArrayList<>();
 
   @Option(
       names = "--key",
@@ -69,6 +74,22 @@ final class Selection {
     }
   }
 
+  /// A stream, so that an absurd range ends at the first partition that the topic lacks.
+  private static IntStream indexes(String range) {
+    int dash = range.indexOf('-', 1);
+    String problem = "-p: '" + range + "' is neither a partition nor a range such as 3-5";
+    try {
+      int first = Integer.parseInt(dash < 0 ? range : range.substring(0, dash));
+      int last = dash < 0 ? first : Integer.parseInt(range.substring(dash + 1));
+      if (last < first) {
+        throw new IllegalArgumentException(problem);
+      }
+      return IntStream.rangeClosed(first, last);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(problem, e);
+    }
+  }
+
   /// Throws `IllegalArgumentException` with a line for people.
   RecordStream open(Client client, List<String> topics) {
     if (count < 0) {
@@ -81,7 +102,7 @@ final class Selection {
       if (partitions.isEmpty()) {
         all.addAll(Partitions.of(view));
       }
-      partitions.forEach(index -> all.add(view.named(index)));
+      partitions.forEach(range -> indexes(range).forEach(index -> all.add(view.named(index))));
     }
     Offsets offsets = client.offsets();
     // An offset or a time may lie beyond the last stable offset, and must not be cut to it.

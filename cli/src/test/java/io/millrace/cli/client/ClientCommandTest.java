@@ -354,6 +354,23 @@ final class ClientCommandTest {
   }
 
   @Test
+  void optionsTakeRangesAndUnits() throws Exception {
+    good(new TopicCreate(), "ranged", "-p", "4");
+    Path lines = folder.resolve("ranged.jsonl");
+    Files.write(
+        lines,
+        List.of(0, 1, 2, 3).stream()
+            .map(each -> "{\"partition\":%d,\"value\":%d}".formatted(each, each))
+            .toList());
+    good(new Produce(), "ranged", lines.toString(), "-i", "jsonl", "--rate", "1000/s");
+    assertThat(good(new Consume(), "ranged", "-p", "0,2-3", "-o", "text", "--committed").lines())
+        .containsExactlyInAnyOrder("0", "2", "3");
+    assertThat(mistake(1, new Consume(), "ranged", "-p", "3-2")).contains("such as 3-5");
+    assertThat(run(broker, new Consume(), "ranged", "-p", "0-2147483647").exitCode()).isIn(1, 3);
+    assertThat(mistake(1, new GroupLag(), "--watch", "2x")).contains("such as 2 or 2s");
+  }
+
+  @Test
   void keysAndValuesAreDecodedAsAsked() {
     client.topic("coded").send("k", "a\nb");
     assertThat(good(new Consume(), "coded", "-o", "%k %v", "--decode", "hex"))
