@@ -5,6 +5,7 @@ import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.StandardOutput;
 import io.millrace.cli.text.Table;
 import io.millrace.cli.text.Terminal;
+import io.millrace.cli.text.Yaml;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.error.ClientException;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -45,7 +47,8 @@ abstract class ClientCommand implements Callable<Integer> {
   enum Output {
     table,
     json,
-    jsonl
+    jsonl,
+    yaml
   }
 
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -56,6 +59,9 @@ abstract class ClientCommand implements Callable<Integer> {
 
   /// Where results go.
   private StandardOutput stdout = new StandardOutput();
+
+  /// The settings of the file of `--config`. It is read once, since it may be a pipe.
+  private Map<String, String> config = Map.of();
 
   /// Stands in for the terminal in tests.
   private @Nullable PrintWriter screen;
@@ -140,15 +146,26 @@ abstract class ClientCommand implements Callable<Integer> {
 
   private ClientSettings clientSettings() {
     Profile chosen = cluster.choose(spec.commandLine());
+    ClientSecurity security;
+    try {
+      config = SecurityFile.settings(chosen.config());
+      security = ClientSecurity.of(config);
+    } catch (IllegalArgumentException e) {
+      throw mistake("--config: " + e.getMessage());
+    }
     try {
       return ClientSettings.of(chosen.bootstrap())
           .clientId("millrace-cli")
-          .security(security("--config", chosen.config()))
+          .security(security)
           .requestTimeout(Duration.ofSeconds(15))
           .createTopics(false);
     } catch (IllegalArgumentException e) {
       throw mistake("--bootstrap: " + e.getMessage());
     }
+  }
+
+  final Map<String, String> config() {
+    return config;
   }
 
   /// Reads the file of an option that says how connections are protected.
@@ -191,7 +208,7 @@ abstract class ClientCommand implements Callable<Integer> {
     return Terminal.confirms("This will " + what + ". Go on?");
   }
 
-  /// Rows with the same cells, as a table or as JSON.
+  /// Rows with the same cells, as a table, as JSON or as YAML.
   static final class Rows {
     private final List<String> titles;
     private final List<List<Object>> rows = new ArrayList<>();
@@ -233,6 +250,8 @@ abstract class ClientCommand implements Callable<Integer> {
         }
         if (how == Output.json) {
           out.println("[" + String.join(",\n", objects) + "]");
+        } else if (how == Output.yaml) {
+          Yaml.list(objects, out);
         } else {
           objects.forEach(out::println);
         }

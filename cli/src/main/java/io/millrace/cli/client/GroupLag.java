@@ -29,6 +29,7 @@ final class GroupLag extends ClientCommand {
   @Option(
       names = "--watch",
       paramLabel = "SECONDS",
+      converter = Amounts.Seconds.class,
       description = "Prints it again and again, until Ctrl-C.")
   private int watch;
 
@@ -85,6 +86,10 @@ final class GroupLag extends ClientCommand {
         add(report, all);
       }
       isLate |= report.now().seconds() > maxSeconds;
+    }
+    if (output == Output.yaml && watch != 0) {
+      // Each look is a document of its own.
+      out.println("---");
     }
     if (output != Output.table) {
       all.print(out, output);

@@ -182,7 +182,7 @@ final class ClientCommandTest {
   @Test
   void aWrongPatternIsNamedBeforeAnythingIsRead() {
     client.topic("patterns").send("a", "b");
-    assertThat(mistake(1, new Find(), "patterns", "--key", "a", "-o", "yaml")).contains("jsonl");
+    assertThat(mistake(1, new Find(), "patterns", "--key", "a", "-o", "xml")).contains("jsonl");
     assertThat(mistake(1, new Consume(), "patterns", "-g", "g", "-o", "%z")).contains("%z");
     assertThat(good(new Consume(), "patterns", "-o", "\\%%%%k")).isEqualTo("%%a");
   }
@@ -351,6 +351,23 @@ final class ClientCommandTest {
 
   private static String array(String lines) {
     return "[" + lines.strip().replace("\n", ",\n") + "]\n";
+  }
+
+  @Test
+  void optionsTakeRangesAndUnits() throws Exception {
+    good(new TopicCreate(), "ranged", "-p", "4");
+    Path lines = folder.resolve("ranged.jsonl");
+    Files.write(
+        lines,
+        List.of(0, 1, 2, 3).stream()
+            .map(each -> "{\"partition\":%d,\"value\":%d}".formatted(each, each))
+            .toList());
+    good(new Produce(), "ranged", lines.toString(), "-i", "jsonl", "--rate", "1000/s");
+    assertThat(good(new Consume(), "ranged", "-p", "0,2-3", "-o", "text", "--committed").lines())
+        .containsExactlyInAnyOrder("0", "2", "3");
+    assertThat(mistake(1, new Consume(), "ranged", "-p", "3-2")).contains("such as 3-5");
+    assertThat(run(broker, new Consume(), "ranged", "-p", "0-2147483647").exitCode()).isIn(1, 3);
+    assertThat(mistake(1, new GroupLag(), "--watch", "2x")).contains("such as 2 or 2s");
   }
 
   @Test
