@@ -102,7 +102,7 @@ final class CommandsTest {
         "group lag nope | 3 | there is no such group",
         "consume src -p 7 | 3 | 7 is none",
         "consume src -g g --from start | 1 | do not go with it",
-        "consume src -o yaml | 1 | jsonl, or a pattern with %k key",
+        "consume src -o xml | 1 | yaml, or a pattern with %k key",
         "copy src src | 1 | onto itself",
         "config get 9 | 1 | there is no broker 9",
         "produce src nofile | 1 | there is no file 'nofile'",
