@@ -3,7 +3,6 @@ package io.millrace.test;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Followers;
 import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
@@ -43,7 +42,7 @@ final class FaultyHandler<Q extends ApiMessage> implements HandlerDecorator<Q> {
     return switch (faults.next(api())) {
       case null -> inner.handle(request, context);
       case Fault.Refusal(ErrorCode error) ->
-          Refusals.ofWork(request, error)
+          ErrorResponses.of(request, error)
               .or(() -> inner.failure(error, context.version()))
               .<Reply>map(Reply.Now::new)
               .orElseGet(() -> new Reply.Close("the test refuses it with " + error));

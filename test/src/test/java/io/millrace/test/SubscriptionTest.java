@@ -163,4 +163,33 @@ final class SubscriptionTest {
     assertThat(client.admin().groups().offsets("readers").get(new TopicPartition("news", 0)))
         .isLessThan(100_000);
   }
+
+  /// Each record comes with a fetch of its own, while the handler of the first one is held.
+  @Test
+  void recordsThatWaitShareATransaction(TestBroker broker) throws Exception {
+    Client client = broker.client();
+    Topic<String, String> orders = client.topic("orders");
+    Topic<String, String> bills = client.topic("bills");
+    CountDownLatch isBusy = new CountDownLatch(1);
+    CountDownLatch areSent = new CountDownLatch(1);
+    orders.send("key", "first");
+    try (Subscription _ =
+        orders
+            .consume("billing")
+            .startExactlyOnce(
+                (record, transaction) -> {
+                  isBusy.countDown();
+                  areSent.await();
+                  transaction.send(bills, "key", record.value());
+                })) {
+      isBusy.await();
+      for (int i = 1; i < 100; i++) {
+        orders.send("key", "later");
+      }
+      areSent.countDown();
+      broker.awaitCommitted("billing", "orders");
+    }
+    long markers = broker.records("bills", 100).getLast().offset() - 99;
+    assertThat(markers).isLessThan(20);
+  }
 }

@@ -26,12 +26,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -63,6 +68,34 @@ final class TestBrokerTest {
           .isThrownBy(refused::get)
           .withMessageContaining("Not authorized");
     }
+  }
+
+  @Test
+  void errorsReachClientsThatExpectOneForEachTopicOrGroup(TestBroker broker) {
+    broker.client().topic("orders").send("a", "tea");
+    var first = Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(1));
+    var other = new org.apache.kafka.clients.admin.NewTopic("other", 1, (short) 1);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+      assertRefused(broker, ApiKey.CREATE_TOPICS, () -> admin.createTopics(List.of(other)).all());
+      assertRefused(
+          broker,
+          ApiKey.CREATE_PARTITIONS,
+          () -> admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(2))).all());
+      assertRefused(broker, ApiKey.DELETE_RECORDS, () -> admin.deleteRecords(first).all());
+      assertRefused(
+          broker, ApiKey.DELETE_TOPICS, () -> admin.deleteTopics(List.of("orders")).all());
+      for (ApiKey api : List.of(ApiKey.FIND_COORDINATOR, ApiKey.OFFSET_FETCH)) {
+        assertRefused(broker, api, () -> admin.listConsumerGroupOffsets("readers").all());
+      }
+    }
+  }
+
+  private static void assertRefused(TestBroker broker, ApiKey api, Supplier<Future<?>> call) {
+    broker.fail(api, ErrorCode.POLICY_VIOLATION, 1);
+    assertThatExceptionOfType(ExecutionException.class)
+        .as(api.toString())
+        .isThrownBy(() -> call.get().get())
+        .withCauseInstanceOf(PolicyViolationException.class);
   }
 
   @Test

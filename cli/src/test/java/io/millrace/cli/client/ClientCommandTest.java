@@ -10,6 +10,8 @@ import io.millrace.client.admin.Groups;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.record.NewRecord;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.test.TestBroker;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -379,5 +381,16 @@ final class ClientCommandTest {
     assertThat(good(new Consume(), "coded", "--decode", "text")).isEqualTo("a\\nb\n");
     assertThat(mistake(1, new Consume(), "coded", "--decode", "hex", "-o", "jsonl"))
         .contains("for patterns");
+  }
+
+  @Test
+  void aGroupIsShownAlthoughItsLagIsRefused() {
+    try (TestBroker own = TestBroker.start()) {
+      own.client().topic("secret").send("a", "1");
+      own.client().admin().groups().seek("readers", Map.of(new TopicPartition("secret", 0), 0L));
+      own.fail(ApiKey.OFFSET_FETCH, ErrorCode.GROUP_AUTHORIZATION_FAILED, 2);
+      assertThat(run(own, new GroupDescribe(), "readers").out()).contains("0 members, lag unknown");
+      assertThat(run(own, new GroupList()).out()).containsPattern("readers .* -1 +-1");
+    }
   }
 }
