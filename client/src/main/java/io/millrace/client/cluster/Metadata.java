@@ -70,7 +70,7 @@ public final class Metadata implements Closeable {
 
   /// Why a topic cannot be described.
   @GuardedBy("lock")
-  private final NavigableMap<String, Trouble> troubles = new TreeMap<>();
+  private final NavigableMap<String, TopicTrouble> troubles = new TreeMap<>();
 
   @GuardedBy("lock")
   private boolean isNeeded = true;
@@ -95,10 +95,7 @@ public final class Metadata implements Closeable {
 
   private int rotation;
 
-  /// @param until up to when the error may be a matter of time
-  /// @param isFinal whether a node has repeated the error after that time. Time alone proves
-  ///   nothing: one node may be behind, and the others out of reach for a while.
-  private record Trouble(ErrorCode code, Deadline until, boolean isFinal) {}
+  private record Answer(Net.Endpoint node, MetadataResponse response) {}
 
   public Metadata(Host host, ConnectionPool pool, ClusterSettings settings) {
     this.host = host;
@@ -178,8 +175,8 @@ public final class Metadata implements Closeable {
     if (mayCreate && settings.createsTopics()) {
       begun.add(topic);
     }
-    Trouble trouble = troubles.get(topic);
-    if (trouble != null && host.clock().isPast(trouble.until)) {
+    TopicTrouble trouble = troubles.get(topic);
+    if (trouble != null && trouble.isFinal()) {
       troubles.remove(topic);
     }
     hurry();
@@ -197,16 +194,16 @@ public final class Metadata implements Closeable {
     lock.lock();
     try {
       ClientException lockout = lockout(topic);
-      Trouble trouble = troubles.get(topic);
-      if (lockout != null || trouble == null || !trouble.isFinal) {
+      TopicTrouble trouble = troubles.get(topic);
+      if (lockout != null || trouble == null || !trouble.isFinal()) {
         return lockout;
       }
       String reason =
-          trouble.code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+          trouble.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
               ? "there is no such topic"
                   + (begun.contains(topic) ? ", and the cluster creates none by itself" : "")
               : null;
-      return ClientException.Refused.because(named(topic), trouble.code, reason);
+      return ClientException.Refused.because(named(topic), trouble.code(), reason);
     } finally {
       lock.unlock();
     }
@@ -332,9 +329,9 @@ public final class Metadata implements Closeable {
     Deadline end = host.clock().deadlineIn(wait);
     lock.lock();
     try {
-      for (Trouble trouble : troubles.values()) {
-        if (!host.clock().isPast(trouble.until)) {
-          end = end.earlier(trouble.until);
+      for (TopicTrouble trouble : troubles.values()) {
+        if (!host.clock().isPast(trouble.until())) {
+          end = end.earlier(trouble.until());
         }
       }
       while (!isClosed && !(isUrgent && endsIfUrgent) && !host.clock().isPast(end)) {
@@ -377,7 +374,7 @@ public final class Metadata implements Closeable {
     return others.isEmpty() ? isSettled : take(ask(others, false), List.of(), number) && isSettled;
   }
 
-  private MetadataResponse ask(List<String> topics, boolean mayCreate) throws IOException {
+  private Answer ask(List<String> topics, boolean mayCreate) throws IOException {
     MetadataRequest request =
         MetadataRequest.builder()
             .topics(
@@ -397,7 +394,7 @@ public final class Metadata implements Closeable {
                     host.clock().deadlineIn(settings.requestTimeout()));
         ErrorCode error = ErrorCode.forCode(response.errorCode());
         if (error == ErrorCode.NONE) {
-          return response;
+          return new Answer(node, response);
         }
         failure = new IOException(node + " does not describe the cluster: " + error);
       } catch (IOException e) {
@@ -454,7 +451,8 @@ public final class Metadata implements Closeable {
   ///
   /// @param created the topics that the cluster was allowed to create
   /// @param number of the question that is answered now; 0 if the answer is not complete yet
-  private boolean take(MetadataResponse response, List<String> created, long number) {
+  private boolean take(Answer answer, List<String> created, long number) {
+    MetadataResponse response = answer.response;
     NavigableMap<Integer, Node> nodes = nodes(response);
     NavigableMap<String, TopicView> topics = new TreeMap<>();
     NavigableMap<String, ErrorCode> failed = new TreeMap<>();
@@ -471,7 +469,7 @@ public final class Metadata implements Closeable {
         new ClusterView(response.clusterId(), response.controllerId(), nodes, topics);
     lock.lock();
     try {
-      view = merge(news, failed);
+      view = merge(news, failed, answer.node);
       for (String topic : created) {
         if (topics.containsKey(topic)) {
           begun.remove(topic);
@@ -491,12 +489,13 @@ public final class Metadata implements Closeable {
   }
 
   @GuardedBy("lock")
-  private ClusterView merge(ClusterView news, NavigableMap<String, ErrorCode> failed) {
+  private ClusterView merge(
+      ClusterView news, NavigableMap<String, ErrorCode> failed, Net.Endpoint witness) {
     ClusterView merged = view.with(news);
     lastFailure = null;
     news.topics().keySet().forEach(troubles::remove);
     for (var entry : failed.entrySet()) {
-      note(entry.getKey(), entry.getValue());
+      note(entry.getKey(), entry.getValue(), witness, news.nodes().size());
       if (entry.getValue() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
         merged = merged.without(entry.getKey());
       }
@@ -507,19 +506,18 @@ public final class Metadata implements Closeable {
   /// Notes that a topic cannot be described. If that lasts, and nobody uses it, it is not asked for
   /// any more.
   @GuardedBy("lock")
-  private void note(String topic, ErrorCode error) {
-    Trouble before = troubles.get(topic);
-    if (before == null || before.code != error) {
+  private void note(String topic, ErrorCode error, Net.Endpoint witness, int nodes) {
+    TopicTrouble trouble = troubles.get(topic);
+    if (trouble == null || trouble.code() != error) {
       Duration patience = begun.contains(topic) ? PATIENCE_FOR_CREATION : PATIENCE;
-      Deadline until = host.clock().deadlineIn(error.isRetriable() ? patience : Duration.ZERO);
-      troubles.put(topic, new Trouble(error, until, !error.isRetriable()));
-    } else if (host.clock().isPast(before.until)) {
-      troubles.put(topic, new Trouble(error, before.until, true));
-      if (host.clock().isPast(wanted.getOrDefault(topic, before.until))) {
-        wanted.remove(topic);
-        begun.remove(topic);
-      }
+      trouble = new TopicTrouble(error, patience, host.clock());
+      troubles.put(topic, trouble);
+    } else if (trouble.isFinal()
+        && host.clock().isPast(wanted.getOrDefault(topic, trouble.until()))) {
+      wanted.remove(topic);
+      begun.remove(topic);
     }
+    trouble.confirm(witness, nodes, host.clock());
   }
 
   @Override

@@ -2,10 +2,9 @@ package io.millrace.client.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.StoppedClock;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.record.Receipt;
-import io.millrace.host.Clock;
-import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
@@ -15,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 
 final class PartitionQueueTest {
@@ -38,30 +35,6 @@ final class PartitionQueueTest {
         new BufferMemory(clock, 1 << 20),
         new Announcements(),
         clock);
-  }
-
-  private static final class StoppedClock implements Clock {
-    private long now;
-
-    @Override
-    public long wallMs() {
-      return now / 1_000_000;
-    }
-
-    @Override
-    public long nanos() {
-      return now;
-    }
-
-    @Override
-    public void sleep(Duration duration) {
-      now += duration.toNanos();
-    }
-
-    @Override
-    public boolean await(Lock lock, Condition condition, Deadline deadline) {
-      throw new IllegalStateException("nobody else changes anything");
-    }
   }
 
   /// Sends records in batches of one. Returns how many were on their way at a time.
