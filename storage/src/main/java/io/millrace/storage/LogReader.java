@@ -3,6 +3,7 @@ package io.millrace.storage;
 import io.millrace.host.Clock;
 import io.millrace.host.Disk;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,14 +102,17 @@ final class LogReader {
     if (end <= start) {
       return range;
     }
-    SegmentScanner scanner =
-        new SegmentScanner(file, end).within(log.epochs(), segment.nextOffset(segment.end()));
-    int stop =
-        scanner.scan(start, end, segment.baseOffset(), true, (window, at, position, bytes) -> true);
-    if (stop == start) {
-      throw new DamagedBatchException(segment, start);
+    try (Arena arena = Arena.ofConfined()) {
+      SegmentScanner scanner =
+          new SegmentScanner(file, end)
+              .within(log.epochs(), segment.nextOffset(segment.end()))
+              .offHeap(arena, end - start);
+      int stop = scanner.scan(start, end, segment.baseOffset(), true, (w, at, p, n) -> true);
+      if (stop == start) {
+        throw new DamagedBatchException(segment, start);
+      }
+      return stop == end ? range : new Cut(stop - start, scanner.expectedOffset());
     }
-    return stop == end ? range : new Cut(stop - start, scanner.expectedOffset());
   }
 
   /// The whole batches from `start` on that fit into `maxBytes`.

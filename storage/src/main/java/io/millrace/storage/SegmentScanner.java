@@ -3,6 +3,7 @@ package io.millrace.storage;
 import io.millrace.host.Disk;
 import io.millrace.protocol.record.RecordBatches;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -53,6 +54,13 @@ final class SegmentScanner {
   SegmentScanner within(LeaderEpochs newEpochs, long newEndOffset) {
     epochs = newEpochs;
     endOffset = newEndOffset;
+    return this;
+  }
+
+  /// Reads up to `bytes` at a time into memory of `arena`. The JDK copies what is read to the heap
+  /// a second time.
+  SegmentScanner offHeap(Arena arena, int bytes) {
+    window = arena.allocate(Math.min(bytes, DATA_CHUNK)).asByteBuffer().limit(0);
     return this;
   }
 
@@ -143,6 +151,10 @@ final class SegmentScanner {
   private boolean isCrcValid(int position, int size) throws IOException {
     int expected = BatchHeader.crc(window, position - windowPosition);
     int end = position + size;
+    // A batch that fits is brought in whole, so that its header need not be read again.
+    if (size <= DATA_CHUNK && !fill(position, size, DATA_CHUNK)) {
+      return false;
+    }
     checksum.reset();
     for (int next = position + BatchHeader.CHECKED_FROM; next < end; ) {
       int piece = Math.min(end - next, DATA_CHUNK);
@@ -155,7 +167,7 @@ final class SegmentScanner {
       next += available;
     }
     checkedBytes += size;
-    return (int) checksum.getValue() == expected && fill(position, BatchHeader.SIZE, DATA_CHUNK);
+    return (int) checksum.getValue() == expected && fill(position, BatchHeader.SIZE, HEADER_CHUNK);
   }
 
   /// Brings `size` bytes from `position` into the window; false if the file ends before.
