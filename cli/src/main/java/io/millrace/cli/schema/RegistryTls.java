@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings `schema.registry.ssl.*`: whom to trust, and the own certificate.
 final class RegistryTls {
-  private static final String TRUSTED = "schema.registry.ssl.truststore";
-  private static final String OWN = "schema.registry.ssl.keystore";
+  private static final String TRUSTED = "schema.registry.ssl.truststore.location";
+  private static final String OWN = "schema.registry.ssl.keystore.location";
 
   private RegistryTls() {}
 
@@ -45,7 +45,7 @@ final class RegistryTls {
       KeyManager[] keys = null;
       if (own != null) {
         var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        String ofStore = file.getOrDefault(OWN + ".password", "");
+        String ofStore = file.getOrDefault(passwordOf(OWN), "");
         factory.init(
             own, file.getOrDefault("schema.registry.ssl.key.password", ofStore).toCharArray());
         keys = factory.getKeyManagers();
@@ -59,21 +59,26 @@ final class RegistryTls {
     }
   }
 
+  /// The setting with the password of the store that another one locates.
+  private static String passwordOf(String setting) {
+    return setting.replace(".location", ".password");
+  }
+
   /// The content tells the type. The JDK's store for PKCS12 reads JKS too.
-  private static @Nullable KeyStore store(Map<String, String> file, String prefix) {
-    String location = file.getOrDefault(prefix + ".location", "").strip();
+  private static @Nullable KeyStore store(Map<String, String> file, String setting) {
+    String location = file.getOrDefault(setting, "").strip();
     if (location.isEmpty()) {
       return null;
     }
-    String what = prefix + ".location: '" + location + "' ";
+    String what = setting + ": '" + location + "' ";
     try {
       byte[] bytes = Files.readAllBytes(Path.of(location));
       KeyStore store = KeyStore.getInstance("PKCS12");
       if (!new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")) {
-        String password = file.get(prefix + ".password");
+        String password = file.get(passwordOf(setting));
         store.load(
             new ByteArrayInputStream(bytes), password == null ? null : password.toCharArray());
-      } else if (prefix.equals(OWN)) {
+      } else if (setting.equals(OWN)) {
         throw new IllegalArgumentException(what + "is PEM, but must be PKCS12 or JKS");
       } else {
         store.load(null, null);
