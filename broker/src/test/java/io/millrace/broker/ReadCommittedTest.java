@@ -72,7 +72,7 @@ final class ReadCommittedTest {
         partition.log().needsVerification(producerId, (short) epoch)
             ? partition.log().beginVerification(producerId, (short) epoch, sequence)
             : VerificationGuard.NONE;
-    await(partition, partition.append(batch, guard));
+    await(partition, partition.append(batch, guard, null));
   }
 
   private static void end(LedPartition partition, long producerId, int epoch, boolean isCommit)
@@ -206,7 +206,7 @@ final class ReadCommittedTest {
               .transactional(true)
               .append(System.currentTimeMillis(), null, new byte[10])
               .build();
-      partition.append(batch, partition.log().beginVerification(9, (short) 0, 0));
+      partition.append(batch, partition.log().beginVerification(9, (short) 0, 0), null);
     }
     try (TestBroker second = TestBroker.start(own)) {
       LedPartition partition = second.partition("again", 0);

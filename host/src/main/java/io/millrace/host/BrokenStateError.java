@@ -17,8 +17,8 @@ public final class BrokenStateError extends Error {
     /// does not know of, and the next append would use their offsets again.
     PARTITION_APPEND,
 
-    /// The task of a request runs a round of the flusher. Logs that it has taken from the queue
-    /// would never be flushed again.
+    /// A writer queues logs for the flusher, or runs a round of it. The logs that it has not
+    /// queued, or has taken from the queue, would never be flushed again.
     FLUSH,
 
     /// The records of a decision of a coordinator are being queued and applied. Groups or

@@ -11,9 +11,11 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.AppendOrigin;
 import io.millrace.storage.Checkpoints;
+import io.millrace.storage.DeferredFlushes;
 import io.millrace.storage.Durability;
 import io.millrace.storage.EpochEndOffset;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.VerificationGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -167,8 +169,9 @@ public final class FollowedPartition implements HostedPartition {
     }
   }
 
-  /// Takes in the answer of the leader to a fetch from [#position].
-  Progress take(FetchResponse.PartitionData answer) {
+  /// Takes in the answer of the leader to a fetch from [#position]. Leaves the flush of its records
+  /// to `flushes`.
+  Progress take(FetchResponse.PartitionData answer, DeferredFlushes flushes) {
     boolean isRaised;
     Progress progress;
     lock.lock();
@@ -177,7 +180,7 @@ public final class FollowedPartition implements HostedPartition {
         return Progress.HALTED;
       }
       long before = replica.highWatermark();
-      progress = takeLocked(answer);
+      progress = takeLocked(answer, flushes);
       isRaised = replica.highWatermark() > before;
     } catch (InvalidBatchException e) {
       LOG.error(
@@ -205,7 +208,8 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   @GuardedBy("lock")
-  private Progress takeLocked(FetchResponse.PartitionData answer) throws IOException {
+  private Progress takeLocked(FetchResponse.PartitionData answer, DeferredFlushes flushes)
+      throws IOException {
     ErrorCode error = ErrorCode.forCode(answer.errorCode());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
       return reset(answer.logStartOffset());
@@ -221,7 +225,7 @@ public final class FollowedPartition implements HostedPartition {
     leaderHighWatermark = answer.highWatermark();
     boolean isAdmitted = isAdmitted(answer.records());
     if (isAdmitted) {
-      append(answer.records(), answer.logStartOffset());
+      append(answer.records(), answer.logStartOffset(), flushes);
     }
     if (answer.logStartOffset() > log.logStartOffset()) {
       log.followLogStartOffset(Math.min(answer.logStartOffset(), log.logEndOffset()));
@@ -254,7 +258,8 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   @GuardedBy("lock")
-  private void append(@Nullable RecordData records, long leaderStart) throws IOException {
+  private void append(@Nullable RecordData records, long leaderStart, DeferredFlushes flushes)
+      throws IOException {
     if (records == null || records.sizeInBytes() == 0) {
       return;
     }
@@ -268,7 +273,8 @@ public final class FollowedPartition implements HostedPartition {
       // the one that an earlier leader had written at this place.
       replica.resetTo(leaderStart);
     }
-    log.append(buffer.bytes(), leaderEpoch, AppendOrigin.REPLICATION);
+    log.append(
+        buffer.bytes(), leaderEpoch, AppendOrigin.REPLICATION, VerificationGuard.NONE, flushes);
   }
 
   /// The checkpoint to write before the leader is told of the new log start offset, if that has

@@ -10,6 +10,8 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.storage.Checkpoints;
+import io.millrace.storage.DeferredFlushes;
+import io.millrace.storage.PartitionLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A fetch tells the leader how far this broker has a partition. In durability mode `fsync` that
 /// must be on disk: the next fetch waits until every partition that was written to is flushed, and
-/// their flushes share a round of the flusher.
+/// their flushes share a round of the flusher. The task runs the round itself if the flusher is
+/// idle.
 final class LeaderFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFetcher.class);
 
@@ -48,6 +51,7 @@ final class LeaderFetcher {
   private final ReplicationThrottle throttle;
   private final FollowerSession session;
   private final StopSignal stop;
+  private final DeferredFlushes flushes = new DeferredFlushes();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -211,12 +215,28 @@ final class LeaderFetcher {
       stop.await(FIRST_BACKOFF);
       return;
     }
-    for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
-      for (FetchResponse.PartitionData answer : topic.partitions()) {
-        take(PartitionKey.byId(topic.topicId(), answer.partitionIndex()), answer, partitions);
+    try {
+      for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
+        for (FetchResponse.PartitionData answer : topic.partitions()) {
+          take(PartitionKey.byId(topic.topicId(), answer.partitionIndex()), answer, partitions);
+        }
       }
+    } finally {
+      flush(partitions);
     }
     keepNewStarts(partitions);
+  }
+
+  /// A task that hangs on one disk could not go on with the partitions on another, even after the
+  /// first has lost its partitions. So it flushes itself only if they are all on one.
+  private void flush(List<FollowedPartition> partitions) {
+    PartitionLog first = partitions.getFirst().log();
+    if (!flushes.isEmpty()
+        && partitions.stream().allMatch(each -> each.log().sharesDiskWith(first))) {
+      flushes.run();
+    } else {
+      flushes.handOver();
+    }
   }
 
   /// Makes deletions by the leader durable, with one checkpoint for each directory. They are rare:
@@ -266,7 +286,7 @@ final class LeaderFetcher {
     if (records != null && slot.partition.isThrottled()) {
       throttle.record(records.sizeInBytes());
     }
-    FollowedPartition.Progress progress = slot.partition.take(answer);
+    FollowedPartition.Progress progress = slot.partition.take(answer, flushes);
     lock.lock();
     try {
       switch (progress) {

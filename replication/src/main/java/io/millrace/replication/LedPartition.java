@@ -6,6 +6,7 @@ import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.AppendOrigin;
 import io.millrace.storage.AppendResult;
+import io.millrace.storage.DeferredFlushes;
 import io.millrace.storage.Durability;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.VerificationGuard;
@@ -189,7 +190,7 @@ public final class LedPartition implements HostedPartition {
   /// Appends batches of a producer that cannot open a transaction (see [PartitionLog#append]). They
   /// are committed when [#awaitCommitted] says so.
   public AppendResult append(ByteBuffer batches) throws IOException {
-    return append(batches, VerificationGuard.NONE);
+    return append(batches, VerificationGuard.NONE, null);
   }
 
   /// Appends batches of a producer that may open a transaction, which was verified under `guard`.
@@ -197,8 +198,12 @@ public final class LedPartition implements HostedPartition {
   /// Throws [io.millrace.protocol.record.InvalidBatchException] with `INVALID_TXN_STATE` if the
   /// guard is stale, because the transaction has ended meanwhile. The error is
   /// `NOT_LEADER_OR_FOLLOWER` if the leadership has ended.
-  public AppendResult append(ByteBuffer batches, VerificationGuard guard) throws IOException {
-    return appended(log.append(batches, leaderEpoch, AppendOrigin.CLIENT, guard));
+  ///
+  /// @param flushes null if the flusher is to be woken at once
+  public AppendResult append(
+      ByteBuffer batches, VerificationGuard guard, @Nullable DeferredFlushes flushes)
+      throws IOException {
+    return appended(log.append(batches, leaderEpoch, AppendOrigin.CLIENT, guard, flushes));
   }
 
   /// Appends batches of a coordinator on this node, which has verified its transactions itself.

@@ -7,6 +7,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.DeferredFlushes;
 import io.millrace.storage.Durability;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,15 +66,15 @@ final class FollowedPartitionTest {
           FollowedPartition followed =
               follow(replica(Durability.REPLICATED), 4, PartitionRegistration.NEVER);
           assertThat(followed.position()).contains(new FollowedPartition.Position(0, 4, -1, 0));
-          followed.take(answer(100).records(records(0, 3, 5)).build());
+          take(followed, answer(100).records(records(0, 3, 5)).build());
           assertThat(followed.position()).contains(new FollowedPartition.Position(5, 4, 3, 0));
           assertThat(followed.highWatermark()).isEqualTo(5);
-          followed.take(answer(2).records(records(5, 4, 1)).build());
+          take(followed, answer(2).records(records(5, 4, 1)).build());
           assertThat(followed.highWatermark()).as("it never falls").isEqualTo(5);
-          followed.take(answer(6).logStartOffset(3).build());
+          take(followed, answer(6).logStartOffset(3).build());
           assertThat(followed.log().logStartOffset()).isEqualTo(3);
           followed.close();
-          assertThat(followed.take(answer(6).records(records(6, 4, 1)).build()))
+          assertThat(take(followed, answer(6).records(records(6, 4, 1)).build()))
               .isEqualTo(FollowedPartition.Progress.HALTED);
           assertThat(followed.log().logEndOffset()).isEqualTo(6);
           assertThat(followed.position()).as("what comes now is not the leader's").isEmpty();
@@ -88,9 +89,10 @@ final class FollowedPartitionTest {
         () -> {
           FollowedPartition followed =
               follow(replica(Durability.REPLICATED), 4, PartitionRegistration.NEVER);
-          followed.take(answer(9).records(records(0, 3, 9)).build());
-          followed.take(answer(9).records(records(9, 3, 1)).build());
-          assertThat(followed.take(answer(12).records(records(9, 4, 3)).logStartOffset(10).build()))
+          take(followed, answer(9).records(records(0, 3, 9)).build());
+          take(followed, answer(9).records(records(9, 3, 1)).build());
+          assertThat(
+                  take(followed, answer(12).records(records(9, 4, 3)).logStartOffset(10).build()))
               .isEqualTo(FollowedPartition.Progress.GOING_ON);
           assertThat(followed.log().logStartOffset()).isEqualTo(10);
           assertThat(followed.log().logEndOffset()).isEqualTo(12);
@@ -105,7 +107,7 @@ final class FollowedPartitionTest {
           FollowedPartition followed =
               follow(replica(Durability.FSYNC), 4, PartitionRegistration.NEVER);
           assertThat(followed.mayReportEnd()).isTrue();
-          followed.take(answer(0).records(records(0, 4, 5)).build());
+          take(followed, answer(0).records(records(0, 4, 5)).build());
           assertThat(followed.mayReportEnd()).isFalse();
           followed.log().flush();
           assertThat(followed.mayReportEnd()).isTrue();
@@ -121,10 +123,10 @@ final class FollowedPartitionTest {
           RecordData.Buffer damaged = (RecordData.Buffer) records(0, 4, 3);
           ByteBuffer bytes = damaged.bytes();
           bytes.put(bytes.limit() - 1, (byte) ~bytes.get(bytes.limit() - 1));
-          assertThat(followed.take(answer(3).records(damaged).build()))
+          assertThat(take(followed, answer(3).records(damaged).build()))
               .isEqualTo(FollowedPartition.Progress.RETRY);
           assertThat(
-                  followed.take(answer(3).errorCode(ErrorCode.FENCED_LEADER_EPOCH.code()).build()))
+                  take(followed, answer(3).errorCode(ErrorCode.FENCED_LEADER_EPOCH.code()).build()))
               .isEqualTo(FollowedPartition.Progress.RETRY);
           assertThat(followed.log().logEndOffset()).isZero();
         });
@@ -136,11 +138,12 @@ final class FollowedPartitionTest {
         () -> {
           Replica replica = replica(Durability.REPLICATED);
           FollowedPartition before = follow(replica, 2, PartitionRegistration.NEVER);
-          before.take(answer(4).records(records(0, 1, 4)).build());
-          before.take(answer(4).records(records(4, 2, 3)).build());
+          take(before, answer(4).records(records(0, 1, 4)).build());
+          take(before, answer(4).records(records(4, 2, 3)).build());
           before.close();
           FollowedPartition followed = follow(replica, 4, PartitionRegistration.NEVER);
-          assertThat(followed.take(diverging(1, 4))).isEqualTo(FollowedPartition.Progress.GOING_ON);
+          assertThat(take(followed, diverging(1, 4)))
+              .isEqualTo(FollowedPartition.Progress.GOING_ON);
           assertThat(followed.position()).contains(new FollowedPartition.Position(4, 4, 1, 0));
         });
   }
@@ -150,13 +153,14 @@ final class FollowedPartitionTest {
     logs.run(
         () -> {
           Replica replica = replica(Durability.REPLICATED);
-          follow(replica, 2, PartitionRegistration.NEVER)
-              .take(answer(4).records(records(0, 1, 4)).build());
+          take(
+              follow(replica, 2, PartitionRegistration.NEVER),
+              answer(4).records(records(0, 1, 4)).build());
           replica.log().beginLeading(3, false);
           replica.log().endLeading(3);
           FollowedPartition followed = follow(replica, 4, PartitionRegistration.NEVER);
           assertThat(followed.position().orElseThrow().lastFetchedEpoch()).isEqualTo(3);
-          followed.take(diverging(1, 9));
+          take(followed, diverging(1, 9));
           assertThat(followed.position()).contains(new FollowedPartition.Position(4, 4, 1, 0));
         });
   }
@@ -167,16 +171,16 @@ final class FollowedPartitionTest {
         () -> {
           Replica replica = replica(Durability.REPLICATED);
           FollowedPartition followed = follow(replica, 2, PartitionRegistration.NEVER);
-          followed.take(answer(4).records(records(0, 1, 2)).build());
-          followed.take(answer(4).records(records(2, 1, 2)).build());
-          assertThat(followed.take(diverging(1, 2))).isEqualTo(FollowedPartition.Progress.HALTED);
+          take(followed, answer(4).records(records(0, 1, 2)).build());
+          take(followed, answer(4).records(records(2, 1, 2)).build());
+          assertThat(take(followed, diverging(1, 2))).isEqualTo(FollowedPartition.Progress.HALTED);
           assertThat(followed.log().logEndOffset()).isEqualTo(4);
           FollowedPartition after = follow(replica, 5, 3);
-          assertThat(after.take(diverging(1, 2))).isEqualTo(FollowedPartition.Progress.GOING_ON);
+          assertThat(take(after, diverging(1, 2))).isEqualTo(FollowedPartition.Progress.GOING_ON);
           assertThat(after.log().logEndOffset()).isEqualTo(2);
           assertThat(after.highWatermark()).isEqualTo(2);
-          after.take(answer(4).records(records(2, 4, 2)).build());
-          assertThat(after.take(diverging(1, 2)))
+          take(after, answer(4).records(records(2, 4, 2)).build());
+          assertThat(take(after, diverging(1, 2)))
               .as("what was committed since the election")
               .isEqualTo(FollowedPartition.Progress.HALTED);
         });
@@ -188,12 +192,12 @@ final class FollowedPartitionTest {
         () -> {
           FollowedPartition followed =
               follow(replica(Durability.REPLICATED), 4, PartitionRegistration.NEVER);
-          followed.take(answer(3).records(records(0, 4, 3)).build());
+          take(followed, answer(3).records(records(0, 4, 3)).build());
           FetchResponse.PartitionData.Builder outOfRange =
               answer(-1).errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code());
-          assertThat(followed.take(outOfRange.logStartOffset(-1).build()))
+          assertThat(take(followed, outOfRange.logStartOffset(-1).build()))
               .isEqualTo(FollowedPartition.Progress.RETRY);
-          assertThat(followed.take(outOfRange.logStartOffset(50).build()))
+          assertThat(take(followed, outOfRange.logStartOffset(50).build()))
               .isEqualTo(FollowedPartition.Progress.GOING_ON);
           assertThat(followed.position()).contains(new FollowedPartition.Position(50, 4, -1, 50));
           assertThat(followed.highWatermark()).isEqualTo(50);
@@ -206,11 +210,13 @@ final class FollowedPartitionTest {
     logs.run(
         () -> {
           Replica replica = replica(Durability.REPLICATED);
-          follow(replica, 2, PartitionRegistration.NEVER)
-              .take(answer(9).records(records(0, 1, 9)).build());
+          take(
+              follow(replica, 2, PartitionRegistration.NEVER),
+              answer(9).records(records(0, 1, 9)).build());
           replica.resetTo(0);
-          follow(replica, 4, PartitionRegistration.NEVER)
-              .take(answer(0).records(records(0, 3, 5)).build());
+          take(
+              follow(replica, 4, PartitionRegistration.NEVER),
+              answer(0).records(records(0, 3, 5)).build());
         });
     logs.host.kill();
     logs.host.restart();
@@ -229,12 +235,21 @@ final class FollowedPartitionTest {
         () -> {
           FollowedPartition followed =
               follow(replica(Durability.REPLICATED), 4, PartitionRegistration.NEVER);
-          followed.take(
+          take(
+              followed,
               answer(-1).errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code()).logStartOffset(7).build());
-          assertThat(followed.take(answer(10).logStartOffset(7).records(records(5, 4, 5)).build()))
+          assertThat(take(followed, answer(10).logStartOffset(7).records(records(5, 4, 5)).build()))
               .isEqualTo(FollowedPartition.Progress.GOING_ON);
           assertThat(followed.position()).contains(new FollowedPartition.Position(10, 4, 4, 7));
           assertThat(followed.highWatermark()).isEqualTo(10);
         });
+  }
+
+  private static FollowedPartition.Progress take(
+      FollowedPartition followed, FetchResponse.PartitionData answer) {
+    DeferredFlushes flushes = new DeferredFlushes();
+    FollowedPartition.Progress progress = followed.take(answer, flushes);
+    flushes.handOver();
+    return progress;
   }
 }

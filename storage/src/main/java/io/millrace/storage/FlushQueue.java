@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /// The logs that wait for a flush, and the turn to flush them. One task at a time has the turn: the
 /// task of the [Flusher], or a writer that has found it idle.
@@ -22,19 +21,13 @@ final class FlushQueue {
   @GuardedBy("lock")
   private boolean isFinished;
 
-  /// The log whose writer will take the turn, so that the flusher need not be woken for it.
-  @GuardedBy("lock")
-  private @Nullable FlushedLog claimed;
-
   /// Queues a log, unless the queue is finished.
   void put(FlushedLog log) {
     lock.lock();
     try {
       if (!isFinished) {
         logs.add(log);
-        if (!log.equals(claimed)) {
-          signalIfDue();
-        }
+        signalIfDue();
       }
     } finally {
       lock.unlock();
@@ -55,27 +48,11 @@ final class FlushQueue {
     }
   }
 
-  /// Claims the next flush of a log if the flusher is idle. Other logs wake it as usual. After a
-  /// success, the caller has to call [#takeClaimedTurn].
-  boolean claim(FlushedLog log) {
+  /// Takes the turn if the flusher is idle. Until [#endTurn], queued logs wake nobody.
+  boolean tryTakeTurn() {
     lock.lock();
     try {
-      if (isTurnTaken || claimed != null || !logs.isEmpty()) {
-        return false;
-      }
-      claimed = log;
-      return true;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Ends a claim. Takes the turn unless the flusher has it, or no log is queued.
-  boolean takeClaimedTurn() {
-    lock.lock();
-    try {
-      claimed = null;
-      if (isTurnTaken || logs.isEmpty()) {
+      if (isTurnTaken || isFinished || !logs.isEmpty()) {
         return false;
       }
       isTurnTaken = true;

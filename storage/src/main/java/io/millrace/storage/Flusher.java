@@ -1,6 +1,5 @@
 package io.millrace.storage;
 
-import io.millrace.host.BrokenStateError;
 import io.millrace.host.Clock;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// rounds: all that is appended while a round runs becomes durable with the next. So the number of
 /// flushes follows the speed of the disk, and no append waits for an idle disk. A log sees to it
 /// that it is queued only once. A writer that finds the flusher idle may run a round itself
-/// ([PartitionLog#borrowFlush]).
+/// ([DeferredFlushes]).
 ///
 /// The small flushes of a round go to the [Journal] together. For the others the segments are
 /// forced, several at the same time: file systems write one commit of their own journal for all
@@ -40,9 +39,6 @@ final class Flusher {
   private final DirectoryFailure failure;
   private final Optional<Journal> journal;
   private final FlushQueue queue = new FlushQueue();
-
-  /// Made in advance, so that a full heap cannot lose a claim.
-  private final Optional<Runnable> borrowedRound = Optional.of(this::runBorrowedRound);
 
   private final JournalThreshold threshold = new JournalThreshold();
   private final Helpers helpers;
@@ -80,22 +76,14 @@ final class Flusher {
     }
   }
 
-  /// See [PartitionLog#borrowFlush].
-  Optional<Runnable> borrowRound(FlushedLog log) {
-    return queue.claim(log) ? borrowedRound : Optional.empty();
+  /// Takes the turn for a writer if no round is running or due. After a success, the writer has to
+  /// call [#runRound].
+  boolean tryTakeTurn() {
+    return queue.tryTakeTurn();
   }
 
-  private void runBorrowedRound() {
-    try {
-      if (queue.takeClaimedTurn()) {
-        runRound();
-      }
-    } catch (RuntimeException | Error e) {
-      throw new BrokenStateError(BrokenStateError.Change.FLUSH, "a log directory", e);
-    }
-  }
-
-  private void runRound() {
+  /// Flushes the queued logs, and ends the turn.
+  void runRound() {
     try {
       List<FlushedLog> logs = queue.takeAll();
       if (!logs.isEmpty()) {

@@ -83,16 +83,26 @@ final class GuardedState {
   /// Like [#write], for batches that [AppendRules] has accepted. It allocates nothing but the
   /// result.
   AppendResult append(
-      BatchCursor batch, int leaderEpoch, AppendOrigin origin, VerificationGuard guard, long nowMs)
+      BatchCursor batch,
+      int leaderEpoch,
+      AppendOrigin origin,
+      VerificationGuard guard,
+      long nowMs,
+      boolean isFlushDeferred)
       throws IOException {
     lock.lock();
     try {
       ensureWritable();
-      return switch (origin) {
-        case CLIENT -> LogAppends.ofClient(state, batch, leaderEpoch, guard, nowMs);
-        case COORDINATOR -> LogAppends.ofCoordinator(state, batch, leaderEpoch, guard, nowMs);
-        case REPLICATION -> LogAppends.ofLeader(state, batch, nowMs);
-      };
+      AppendResult result =
+          switch (origin) {
+            case CLIENT -> LogAppends.ofClient(state, batch, leaderEpoch, guard, nowMs);
+            case COORDINATOR -> LogAppends.ofCoordinator(state, batch, leaderEpoch, guard, nowMs);
+            case REPLICATION -> LogAppends.ofLeader(state, batch, nowMs);
+          };
+      if (!isFlushDeferred) {
+        state.requestFlushIfDue();
+      }
+      return result;
     } finally {
       lock.unlock();
     }

@@ -98,6 +98,7 @@ final class LogAppends {
     if (ProducerRules.checkMarker(state.producers(), marker, transactionVersion)) {
       // The marker is not written, but the verification of the producer ends all the same.
       state.producers().verifications().end(marker.producerId());
+      state.requestFlushIfDue(); // the caller waits for the whole log
       return new AppendResult(offset - 1, offset - 1, -1, state.startOffset(), true);
     }
     state.reserve().admit(DiskReserve.Use.ESSENTIAL);
@@ -106,7 +107,9 @@ final class LogAppends {
     batch.next();
     batch.setBaseOffset(offset);
     batch.setPartitionLeaderEpoch(leaderEpoch);
-    return write(state, bytes, offset, -1, nowMs);
+    AppendResult result = write(state, bytes, offset, -1, nowMs);
+    state.requestFlushIfDue();
+    return result;
   }
 
   /// Appends a batch without records that takes all offsets below `nextOffset`. Compaction leaves
@@ -118,6 +121,7 @@ final class LogAppends {
     if (nextOffset > end) {
       long first = Math.max(end, nextOffset - Integer.MAX_VALUE);
       state.append(BatchHeader.empty(first, nextOffset - 1, leaderEpoch), nowMs);
+      state.requestFlushIfDue();
     }
   }
 

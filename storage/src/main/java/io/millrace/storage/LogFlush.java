@@ -55,7 +55,7 @@ final class LogFlush {
     return truncations;
   }
 
-  /// Queues the log if its configuration wants a flush now. Called with each append.
+  /// Queues the log if its configuration wants a flush now.
   void requestIfDue(LogConfig config, long endOffset) {
     if (isQueued) {
       return;

@@ -151,7 +151,7 @@ final class LogState implements LogView {
   /// Appends whole batches, whose offsets follow those of the log. Throws a
   /// [LogDirectoryFullException] if there is no room; then the log is as before. If the append
   /// fails half way for another reason, either the directory has failed, or the process has to end
-  /// because going on would endanger data.
+  /// because going on would endanger data. The caller sees to [#requestFlushIfDue].
   void append(ByteBuffer batches, long nowMs)
       throws LogDirectoryFailedException, LogDirectoryFullException {
     int bytes = batches.remaining();
@@ -191,7 +191,15 @@ final class LogState implements LogView {
       add(active, batches, at, nowMs);
     }
     endOffset = lastOffset + 1;
-    flush.requestIfDue(config, endOffset);
+  }
+
+  /// Queues the log for the flusher if its configuration wants a flush of what was appended.
+  void requestFlushIfDue() {
+    try {
+      flush.requestIfDue(config, endOffset);
+    } catch (RuntimeException | Error e) {
+      throw new BrokenStateError(Change.FLUSH, path.toString(), e);
+    }
   }
 
   /// Updates the state for a batch that was written to the file.

@@ -84,13 +84,9 @@ public final class PartitionLog {
     return path;
   }
 
-  /// Takes over the next round of the flusher if that is idle, which saves two switches of threads.
-  /// The caller appends to this log, and then has to run the result once. This log may stay
-  /// unflushed until then; other logs are not held up.
-  public Optional<Runnable> borrowFlush() {
-    return config().flushing().durability() == Durability.FSYNC
-        ? home.flusher().borrowRound(flushed)
-        : Optional.empty();
+  /// Whether both logs are in the same log directory.
+  public boolean sharesDiskWith(PartitionLog other) {
+    return home.flusher() == other.home.flusher();
   }
 
   LogHome home() {
@@ -226,6 +222,17 @@ public final class PartitionLog {
   public AppendResult append(
       ByteBuffer batches, int leaderEpoch, AppendOrigin origin, VerificationGuard guard)
       throws IOException {
+    return append(batches, leaderEpoch, origin, guard, null);
+  }
+
+  /// Appends batches, and leaves their flush to `flushes` unless that is null.
+  public AppendResult append(
+      ByteBuffer batches,
+      int leaderEpoch,
+      AppendOrigin origin,
+      VerificationGuard guard,
+      @Nullable DeferredFlushes flushes)
+      throws IOException {
     long nowMs = clock.wallMs();
     BatchCursor batch =
         origin == AppendOrigin.CLIENT
@@ -234,7 +241,8 @@ public final class PartitionLog {
     if (origin == AppendOrigin.REPLICATION) {
       beginAt(BatchHeader.baseOffset(batches, batches.position()));
     }
-    return guarded.append(batch, leaderEpoch, origin, guard, nowMs);
+    boolean isFlushDeferred = flushes != null && flushes.defer(this);
+    return guarded.append(batch, leaderEpoch, origin, guard, nowMs, isFlushDeferred);
   }
 
   /// Lets an empty log begin with the first batch that a leader sends. This batch may begin below

@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What the tests of logs have in common: a host, batches, and ways to look at a log.
 final class Fixture {
@@ -146,6 +147,11 @@ final class Fixture {
   static AppendResult end(PartitionLog log, long producerId, int epoch, boolean isCommit)
       throws IOException {
     return log.appendMarker(producerId, (short) epoch, 0, isCommit, (short) 0, 0);
+  }
+
+  static AppendResult append(PartitionLog log, ByteBuffer batch, @Nullable DeferredFlushes flushes)
+      throws IOException {
+    return log.append(batch, 0, AppendOrigin.CLIENT, VerificationGuard.NONE, flushes);
   }
 
   static AppendResult append(PartitionLog log, ByteBuffer batch) throws IOException {

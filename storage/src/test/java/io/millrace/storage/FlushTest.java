@@ -11,6 +11,7 @@ import io.millrace.simulator.Simulation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,46 +37,83 @@ final class FlushTest {
   }
 
   private static void appendAndFlush(PartitionLog log) throws IOException {
-    Runnable flush = log.borrowFlush().orElseThrow();
-    Fixture.append(log, Fixture.batch(1, 500, 1));
-    flush.run();
+    DeferredFlushes flushes = new DeferredFlushes();
+    Fixture.append(log, Fixture.batch(1, 500, 1), flushes);
+    flushes.run();
+  }
+
+  private static PartitionLog other(LogDirectory directory) throws IOException {
+    return directory.openLog(new TopicPartition("other", 0), new Uuid(7, 7), Fixture.CONFIG);
   }
 
   @Test
-  void aWriterThatStallsHoldsUpNoOtherLog() {
-    simulation.run(
-        host,
-        "append",
-        () -> {
-          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.OPTIONS);
-          PartitionLog other =
-              directory.openLog(new TopicPartition("other", 0), new Uuid(7, 7), Fixture.CONFIG);
-          assertThat(Fixture.openLog(directory, Fixture.CONFIG).borrowFlush()).isPresent();
-          Fixture.append(other, Fixture.batch(1, 10, 1));
-          host.clock().sleep(Duration.ofSeconds(1));
-          assertThat(other.flushedOffset()).isEqualTo(1);
-        });
-  }
-
-  @Test
-  void oneWriterAtATimeBorrowsARound() {
+  void aWriterThatStallsHoldsUpNoOtherWriter() {
     simulation.run(
         host,
         "append",
         () -> {
           PartitionLog log = open();
-          Runnable flush = log.borrowFlush().orElseThrow();
-          assertThat(log.borrowFlush()).isEmpty();
-          Fixture.append(log, Fixture.batch(1, 10, 1));
+          Fixture.append(log, Fixture.batch(1, 10, 1), new DeferredFlushes());
           host.clock().sleep(Duration.ofSeconds(1));
           assertThat(log.flushedOffset()).isZero();
-          flush.run();
-          assertThat(log.flushedOffset()).isEqualTo(1);
-
-          log.borrowFlush().orElseThrow().run();
           Fixture.append(log, Fixture.batch(1, 10, 1));
           host.clock().sleep(Duration.ofSeconds(1));
           assertThat(log.flushedOffset()).isEqualTo(2);
+        });
+  }
+
+  @Test
+  void aWriterFlushesItsLogsInOneRound() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.OPTIONS);
+          List<PartitionLog> logs =
+              List.of(Fixture.openLog(directory, Fixture.CONFIG), other(directory));
+          DeferredFlushes flushes = new DeferredFlushes();
+          for (int i = 0; i < 6; i++) {
+            Fixture.append(logs.get(i % 2), Fixture.batch(1, 10, 1), flushes);
+          }
+          flushes.run();
+          assertThat(logs).extracting(PartitionLog::flushedOffset).containsExactly(3L, 3L);
+          assertThat(directory.work().flushes()).isOne();
+          assertThat(flushes.isEmpty()).isTrue();
+        });
+  }
+
+  @Test
+  void aWriterLeavesItsLogToAFlusherThatIsBusy() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.OPTIONS);
+          PartitionLog log = Fixture.openLog(directory, Fixture.CONFIG);
+          assertThat(log.home().flusher().tryTakeTurn()).isTrue();
+          appendAndFlush(log);
+          assertThat(log.flushedOffset()).isZero();
+          log.home().flusher().runRound();
+          assertThat(log.flushedOffset()).isOne();
+        });
+  }
+
+  @Test
+  void logsInSeveralDirectoriesAreLeftToTheirFlushers() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog first = open();
+          PartitionLog second = other(LogDirectory.open(host, Path.of("/second"), Fixture.OPTIONS));
+          DeferredFlushes flushes = new DeferredFlushes();
+          Fixture.append(first, Fixture.batch(1, 10, 1), flushes);
+          Fixture.append(second, Fixture.batch(1, 10, 1), flushes);
+          flushes.run();
+          assertThat(first.flushedOffset()).as("the writer has not waited").isZero();
+          host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(first.flushedOffset()).isOne();
+          assertThat(second.flushedOffset()).isOne();
         });
   }
 
@@ -92,7 +130,7 @@ final class FlushTest {
           if (isJournaled) {
             appendAndFlush(log);
           }
-          assertThat(log.borrowFlush()).isPresent(); // never run, so the rest stays unflushed
+          assertThat(log.home().flusher().tryTakeTurn()).isTrue(); // so the rest stays unflushed
           while (log.logEndOffset() < 50) {
             Fixture.append(log, Fixture.batch(1, 500, 1));
           }

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -217,9 +216,13 @@ final class JournalTest {
         default -> {
           long timestamp = nextTimestamp++;
           histories.get(index).records.put(log.logEndOffset(), timestamp);
-          Optional<Runnable> flush = random.nextBoolean() ? log.borrowFlush() : Optional.empty();
-          Fixture.append(log, Fixture.batch(1, random.nextInt(1, 700), timestamp));
-          flush.ifPresent(Runnable::run);
+          DeferredFlushes flushes = new DeferredFlushes();
+          boolean isDeferred = random.nextBoolean();
+          Fixture.append(
+              log,
+              Fixture.batch(1, random.nextInt(1, 700), timestamp),
+              isDeferred ? flushes : null);
+          flushes.run();
         }
       }
       if (random.nextInt(3) > 0) {

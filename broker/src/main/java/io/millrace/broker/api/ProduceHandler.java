@@ -2,7 +2,6 @@ package io.millrace.broker.api;
 
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
@@ -21,6 +20,7 @@ import io.millrace.protocol.record.RecordBatches;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
 import io.millrace.storage.AppendResult;
+import io.millrace.storage.DeferredFlushes;
 import io.millrace.storage.LogDirectoryFailedException;
 import io.millrace.storage.LogDirectoryFullException;
 import io.millrace.storage.VerificationGuard;
@@ -78,7 +78,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   public Reply handle(ProduceRequest request, RequestContext context)
       throws IOException, InterruptedException {
     short acks = request.acks();
-    ProduceVerification.Verified verified = verification.verify(request, context.version());
+    ProduceVerification.Verified verified = verification.verify(request, context);
     Appends appends = new Appends(request.topicData().size());
     for (ProduceRequest.TopicProduceData topic : request.topicData()) {
       List<Append> ofTopic = new ArrayList<>(topic.partitionData().size());
@@ -113,6 +113,11 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     @Override
     public boolean awaitBriefly() {
       return appends.areDone(isAll);
+    }
+
+    @Override
+    public boolean awaitsOtherNodes() {
+      return appends.haveFollowers();
     }
 
     @Override
@@ -181,29 +186,12 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             ErrorCode.NOT_ENOUGH_REPLICAS,
             "the producer's first batch was refused, and comes before this one");
       }
-      borrowFlush(partition, request, context.caller().connection());
-      return append(partition, data.index(), batches, verdict.guard(), version);
+      boolean awaitsFlush = acks == ACKS_ALL || (acks == ACKS_LEADER && partition.commitsAlone());
+      DeferredFlushes flushes = awaitsFlush ? context.caller().connection().flushes() : null;
+      return append(partition, data.index(), batches, verdict.guard(), flushes, version);
     } catch (InvalidBatchException e) {
       LOG.info("Refused records for {}: {}", partition.name(), e.getMessage());
       return new Append(data.index(), null, null, e.errorCode(), e.getMessage(), e.badRecords());
-    }
-  }
-
-  /// Has the task of the request flush the log, if the response waits for nothing else. With
-  /// several partitions, a slow append to one would hold up the flush of another.
-  private static void borrowFlush(
-      LedPartition partition, ProduceRequest request, Caller.Connection connection) {
-    boolean isOnlyPartition =
-        request.topicData().size() == 1
-            && request.topicData().getFirst().partitionData().size() == 1;
-    if (isOnlyPartition
-        && request.acks() != ACKS_NONE
-        && partition.commitsAlone()
-        && connection.canTakeWork()) {
-      Optional<Runnable> flush = partition.log().borrowFlush();
-      if (flush.isPresent()) {
-        connection.takeWork(flush.get());
-      }
     }
   }
 
@@ -237,6 +225,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       int index,
       ByteBuffer batches,
       VerificationGuard guard,
+      @Nullable DeferredFlushes flushes,
       short version) {
     // After either error clients ask who leads the partition, and send the batch again.
     ErrorCode failure =
@@ -244,7 +233,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             ? ErrorCode.KAFKA_STORAGE_ERROR
             : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     try {
-      AppendResult result = partition.append(batches, guard);
+      AppendResult result = partition.append(batches, guard, flushes);
       return new Append(index, partition, result, ErrorCode.NONE, null, List.of());
     } catch (LogDirectoryFailedException | LogDirectoryFullException e) {
       return Append.failed(index, failure, e.getMessage());
@@ -343,6 +332,17 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         }
       }
       return Optional.empty();
+    }
+
+    boolean haveFollowers() {
+      for (List<Append> appends : byTopic) {
+        for (Append append : appends) {
+          if (append.partition != null && !append.partition.commitsAlone()) {
+            return true;
+          }
+        }
+      }
+      return false;
     }
 
     boolean areDone(boolean isAll) {

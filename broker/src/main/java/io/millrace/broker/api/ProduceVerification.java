@@ -1,6 +1,7 @@
 package io.millrace.broker.api;
 
 import io.millrace.broker.replicas.PartitionLocator;
+import io.millrace.broker.request.RequestContext;
 import io.millrace.broker.transactions.CoordinatorVerification;
 import io.millrace.metadata.TopicNames;
 import io.millrace.protocol.RecordData;
@@ -12,6 +13,7 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
+import io.millrace.storage.DeferredFlushes;
 import io.millrace.storage.VerificationGuard;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -79,7 +81,8 @@ public final class ProduceVerification {
   /// The coordinator may make the producer wait for the end of its last transaction. The marker of
   /// that end voids all older guards. Then the coordinator has to be asked again, and answers at
   /// once.
-  Verified verify(ProduceRequest request, short version) throws InterruptedException {
+  Verified verify(ProduceRequest request, RequestContext context) throws InterruptedException {
+    short version = context.version();
     String transactionalId = request.transactionalId();
     if (transactionalId == null) {
       return Verified.NOTHING;
@@ -95,6 +98,10 @@ public final class ProduceVerification {
           verified.verdicts.put(opening.key(), new Verdict(opening.guard(), ErrorCode.NONE));
         }
         return verified;
+      }
+      DeferredFlushes ofEarlierRequests = context.caller().connection().flushes();
+      if (ofEarlierRequests != null) {
+        ofEarlierRequests.handOver();
       }
       ask(transactionalId, openings, version, verified);
       if (attempt == MAX_ATTEMPTS || openings.stream().allMatch(Opening::isGuardGood)) {

@@ -13,6 +13,7 @@ import io.millrace.host.StopSignal;
 import io.millrace.protocol.MalformedMessageException;
 import io.millrace.security.tls.NotTlsException;
 import io.millrace.security.tls.TlsException;
+import io.millrace.storage.DeferredFlushes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One client's connection: reads requests and has them handled one after the other by a
-/// [RequestDispatcher]. A [ResponseQueue] sends the replies in the same order.
+/// [RequestDispatcher], in [Burst]s. A [ResponseQueue] sends the replies in the same order.
 ///
 /// [#run] is the connection's reading task. Closing, from any task, ends it.
 public final class ClientConnection {
@@ -34,7 +35,7 @@ public final class ClientConnection {
   private final String listener;
   private final FrameReader frames;
   private final ResponseQueue responses;
-  private final IdleReader reader;
+  private final Burst burst;
   private final RequestDispatcher dispatcher;
   private final BareLogin bareLogin;
   private final RequestFailures failures;
@@ -60,7 +61,11 @@ public final class ClientConnection {
 
   /// The limits that all connections of a server share, and where their failures are logged.
   record Shared(
-      RequestMemory memory, LargeRequests large, RequestFailures failures, Notices notices) {}
+      RequestMemory memory,
+      ReadBuffers readBuffers,
+      LargeRequests large,
+      RequestFailures failures,
+      Notices notices) {}
 
   ClientConnection(
       Net.Connection socket,
@@ -78,12 +83,18 @@ public final class ClientConnection {
     this.listener = listener;
     this.failures = shared.failures();
     this.notices = shared.notices();
-    this.frames = new FrameReader(socket, host.clock(), shared.memory(), maxRequestBytes);
+    this.frames =
+        new FrameReader(
+            socket,
+            host.clock(),
+            shared.memory(),
+            tasks == TaskKind.DEDICATED ? shared.readBuffers() : null,
+            maxRequestBytes);
     this.responses = new ResponseQueue(socket, host, tasks, this::close);
-    this.reader = new IdleReader(frames, responses, tasks);
+    this.burst = new Burst(frames, responses, tasks);
     Caller caller = new Caller(listener, socket.remote(), watch(), login);
     this.dispatcher =
-        new RequestDispatcher(apis, caller, responses, reader, shared.large(), failures, notices);
+        new RequestDispatcher(apis, caller, responses, burst, shared.large(), failures, notices);
     this.bareLogin = new BareLogin(apis, caller);
     this.closed = new StopSignal(host.clock());
     this.openedNanos = host.clock().nanos();
@@ -103,13 +114,8 @@ public final class ClientConnection {
       }
 
       @Override
-      public boolean canTakeWork() {
-        return reader.canTakeWork();
-      }
-
-      @Override
-      public void takeWork(Runnable work) {
-        reader.takeWork(work);
+      public DeferredFlushes flushes() {
+        return burst.flushes();
       }
 
       @Override
@@ -167,7 +173,8 @@ public final class ClientConnection {
       // For example a request that finds no memory, although no other holds any.
       failures.log("Closed the connection from " + remote(), e);
     } finally {
-      frames.release();
+      burst.abandon();
+      frames.close();
       sayGoodbye();
       close();
       closeActions.values().forEach(this::runCloseAction);
@@ -175,13 +182,14 @@ public final class ClientConnection {
   }
 
   /// Waits until the pause is over. Returns whether the connection was closed meanwhile.
-  private boolean isClosedInPause() throws InterruptedException {
+  private boolean isClosedInPause() throws IOException, InterruptedException {
     Deadline until = pause;
     if (until.isNever()) {
       return false;
     }
     pause = Deadline.NEVER;
-    return !host.clock().isPast(until) && closed.await(until);
+    // The requests before the pause are not held up by it.
+    return !host.clock().isPast(until) && (!burst.end() || closed.await(until));
   }
 
   /// Waits for the next request. A pause comes before that, if it is known by now: a large request
@@ -197,7 +205,15 @@ public final class ClientConnection {
   }
 
   private boolean answer(ByteBuffer frame) throws IOException, InterruptedException {
-    return login.awaitsBareMessage() ? answerBare(frame) : dispatcher.dispatch(frame);
+    if (login.awaitsBareMessage()) {
+      return answerBare(frame);
+    }
+    short apiId = frame.getShort(0);
+    boolean goOn = dispatcher.dispatch(frame);
+    if (goOn && burst.takesNext(apiId)) {
+      return true;
+    }
+    return burst.end() && goOn;
   }
 
   /// Writes directly to the socket, since no response is outstanding before a login.

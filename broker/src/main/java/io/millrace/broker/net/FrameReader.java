@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// Cuts the bytes of a connection into frames: a length of four bytes, and as many bytes.
 ///
 /// Small frames stay in the read buffer, which also takes the bytes after them, so that a burst of
-/// small frames costs one read. A large frame gets a buffer of its own, which grows with the bytes
-/// that have arrived. So a false length costs little memory.
+/// small frames costs one read. The first frame of middle size replaces that buffer with one of the
+/// [ReadBuffers], if the connection may have one. A large frame gets a buffer of its own, which
+/// grows with the bytes that have arrived. So a false length costs little memory.
 ///
 /// Used by the connection's reading task only.
 final class FrameReader {
@@ -19,6 +20,7 @@ final class FrameReader {
   static final int MIN_REQUEST = 8;
 
   private static final int INPUT_SIZE = 8 * 1024;
+  private static final ByteBuffer NO_INPUT = ByteBuffer.allocate(0);
 
   /// The first buffer of a large frame. It holds a usual batch, so that growing, which copies, is
   /// rare.
@@ -26,9 +28,10 @@ final class FrameReader {
 
   private final Net.Connection connection;
   private final RequestMemory memory;
+  private final @Nullable ReadBuffers readBuffers;
   private int minFrame = MIN_REQUEST;
   private int maxFrame;
-  private final ByteBuffer input = ByteBuffer.allocateDirect(INPUT_SIZE).limit(0);
+  private ByteBuffer input = ByteBuffer.allocateDirect(INPUT_SIZE).limit(0);
 
   /// The buffer of the last frame, if it has one of its own.
   private @Nullable ByteBuffer owned;
@@ -36,7 +39,14 @@ final class FrameReader {
   /// The progress of the frame that is arriving.
   private final Progress arrival;
 
-  FrameReader(Net.Connection connection, Clock clock, RequestMemory memory, int maxFrame) {
+  /// @param readBuffers null if the read buffer stays small
+  FrameReader(
+      Net.Connection connection,
+      Clock clock,
+      RequestMemory memory,
+      @Nullable ReadBuffers readBuffers,
+      int maxFrame) {
+    this.readBuffers = readBuffers;
     this.arrival = new Progress(clock);
     this.connection = connection;
     this.memory = memory;
@@ -70,14 +80,41 @@ final class FrameReader {
       return inPlace(size);
     }
     arrival.begin();
-    ByteBuffer frame = size <= INPUT_SIZE ? inPlace(size) : large(size);
+    if (readBuffers != null && size > input.capacity() && size <= ReadBuffers.BYTES) {
+      input = readBuffers.take().put(input).flip();
+    }
+    ByteBuffer frame = size <= input.capacity() ? inPlace(size) : large(size);
     arrival.end();
     return frame;
   }
 
-  /// Whether the last frame is small, and no bytes had arrived behind it when it was read.
+  /// Whether the last frame is in the read buffer, and no bytes had arrived behind it when it was
+  /// read.
   boolean isDrained() {
     return owned == null && !input.hasRemaining();
+  }
+
+  /// Whether [#next] will return a request of this API without reading or failing.
+  boolean hasArrived(short apiId) {
+    int at = input.position();
+    int following = input.remaining() - Integer.BYTES;
+    if (following < MIN_REQUEST) {
+      return false;
+    }
+    int size = input.getInt(at);
+    return size >= MIN_REQUEST
+        && size <= Math.min(following, maxFrame)
+        && input.getShort(at + Integer.BYTES) == apiId;
+  }
+
+  /// Gives back all memory. Nothing is read after this.
+  void close() {
+    release();
+    if (readBuffers != null && input.capacity() == ReadBuffers.BYTES) {
+      ByteBuffer large = input;
+      input = NO_INPUT;
+      readBuffers.giveBack(large);
+    }
   }
 
   /// Ends the use of the last frame.
@@ -135,11 +172,15 @@ final class FrameReader {
     input.compact();
     try {
       while (input.position() < count) {
-        if (connection.read(input) < 0) {
+        int read = connection.read(input);
+        if (read < 0) {
           if (input.position() == 0 && !arrival.isUnderWay()) {
             return false;
           }
           throw new EOFException("the stream ended inside a frame");
+        }
+        if (arrival.isUnderWay()) {
+          arrival.moved(read);
         }
       }
     } finally {

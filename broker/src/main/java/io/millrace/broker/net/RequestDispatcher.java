@@ -34,7 +34,7 @@ final class RequestDispatcher {
   private final ApiRegistry apis;
   private final Caller caller;
   private final ResponseQueue responses;
-  private final IdleReader idleReader;
+  private final Burst burst;
   private final LargeRequests large;
   private final RequestFailures failures;
   private final Notices notices;
@@ -43,7 +43,7 @@ final class RequestDispatcher {
       ApiRegistry apis,
       Caller caller,
       ResponseQueue responses,
-      IdleReader idleReader,
+      Burst burst,
       LargeRequests large,
       RequestFailures failures,
       Notices notices) {
@@ -51,7 +51,7 @@ final class RequestDispatcher {
     this.apis = apis;
     this.caller = caller;
     this.responses = responses;
-    this.idleReader = idleReader;
+    this.burst = burst;
     this.large = large;
     this.failures = failures;
   }
@@ -85,7 +85,7 @@ final class RequestDispatcher {
     if (version < api.lowestVersion() || version > api.highestStableVersion()) {
       Optional<ApiMessage> refusal = handler.get().unknownVersion();
       return refusal.isPresent()
-          ? responses.send(ResponseSlot.of(frame, api, (short) 0), refusal.get())
+          ? burst.end() && responses.send(ResponseSlot.of(frame, api, (short) 0), refusal.get())
           : close(
               "version %d of %s is outside %d to %d"
                   .formatted(version, api, api.lowestVersion(), api.highestStableVersion()));
@@ -98,7 +98,8 @@ final class RequestDispatcher {
     try {
       reply = handle(request, LargeRequests.SMALL_BYTES);
     } catch (LargeMessageException _) {
-      return dispatchLarge(request);
+      // Earlier requests do not wait for the turn of this one.
+      return burst.end() && dispatchLarge(request);
     }
     return answer(request, reply);
   }
@@ -116,7 +117,7 @@ final class RequestDispatcher {
     try {
       Reply reply = handle(request, large.maxBytes());
       large.handled(turn.get());
-      return answer(request, reply);
+      return answer(request, reply) && burst.end();
     } catch (LargeMessageException e) {
       LOG.info(
           "A {} request from {} is too large: {}", request.api(), caller.address(), e.getMessage());
@@ -155,12 +156,38 @@ final class RequestDispatcher {
     } catch (RuntimeException | Error e) {
       failures.log("Cannot handle a " + api + " request, version " + version, e);
       return request.failure(ErrorCode.UNKNOWN_SERVER_ERROR);
-    } finally {
-      idleReader.runWork();
     }
   }
 
   private boolean answer(Request request, Reply reply) throws IOException, InterruptedException {
+    if (!burst.isOpen()) {
+      return send(request, reply);
+    }
+    burst.hold(new HeldReply(request, reply));
+    return !reply.endsConnection();
+  }
+
+  private final class HeldReply implements Burst.Held {
+    private final Request request;
+    private final Reply reply;
+
+    HeldReply(Request request, Reply reply) {
+      this.request = request;
+      this.reply = reply;
+    }
+
+    @Override
+    public boolean send() throws IOException, InterruptedException {
+      return RequestDispatcher.this.send(request, reply);
+    }
+
+    @Override
+    public Reply reply() {
+      return reply;
+    }
+  }
+
+  private boolean send(Request request, Reply reply) throws IOException, InterruptedException {
     try {
       return send(request.slot(), reply);
     } catch (UnsendableException e) {
@@ -176,7 +203,7 @@ final class RequestDispatcher {
       case Reply.Now(ApiMessage response, boolean isLast) ->
           responses.send(slot, response) && !isLast;
       case Reply.Later(Reply.Answer answer) ->
-          (idleReader.isIdle() && answer.awaitBriefly())
+          (burst.isAlone() && answer.awaitBriefly())
               ? responses.send(slot, answer.await())
               : responses.sendLater(slot, answer);
       case Reply.Silent _ -> true;

@@ -9,6 +9,8 @@ import io.millrace.protocol.ApiMessage;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -38,6 +40,11 @@ final class ResponseQueue {
   private final TaskKind tasks;
   private final Runnable onFailure;
   private final ResponseWriter writer;
+
+  /// These two are used by the reading task only.
+  private final List<ResponseWriter.Encoded> corked = new ArrayList<>();
+
+  private boolean isCorked;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -70,7 +77,11 @@ final class ResponseQueue {
   boolean send(ResponseSlot slot, ApiMessage response) throws IOException, InterruptedException {
     if (isIdle()) {
       // Only the reading task, which runs this, adds replies. So nobody else writes now.
-      writer.write(slot, response);
+      if (isCorked) {
+        corked.add(ResponseWriter.encode(slot, response));
+      } else {
+        writer.write(slot, response);
+      }
       return true;
     }
     Finished finished = new Finished(ResponseWriter.encode(slot, response));
@@ -83,13 +94,37 @@ final class ResponseQueue {
   }
 
   /// Sends a response in its turn when it is there. Returns false if the connection is closed.
-  boolean sendLater(ResponseSlot slot, Reply.Answer answer) throws InterruptedException {
+  boolean sendLater(ResponseSlot slot, Reply.Answer answer)
+      throws IOException, InterruptedException {
+    try {
+      writer.writeAll(corked);
+    } catch (IOException | RuntimeException | Error e) {
+      answer.abandon();
+      throw e;
+    }
     lock.lock();
     try {
       return enqueue(new Awaited(slot, answer), 0);
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Collects the responses that the reading task would write, until [#uncork].
+  void cork() {
+    isCorked = true;
+  }
+
+  /// Sends the collected responses with one write.
+  void uncork() throws IOException {
+    isCorked = false;
+    writer.writeAll(corked);
+  }
+
+  /// Closes the collected responses, which will not be sent.
+  void dropCorked() {
+    corked.forEach(ResponseWriter.Encoded::close);
+    corked.clear();
   }
 
   /// Waits until no reply is outstanding.

@@ -96,6 +96,23 @@ final class ResponseWriter {
     }
   }
 
+  /// Writes responses together, and clears the list.
+  void writeAll(List<Encoded> responses) throws IOException {
+    if (responses.isEmpty()) {
+      return;
+    }
+    try {
+      List<MessageWriter.Chunk> chunks = new ArrayList<>();
+      for (Encoded encoded : responses) {
+        chunks.addAll(encoded.chunks());
+      }
+      send(chunks);
+    } finally {
+      responses.forEach(Encoded::close);
+      responses.clear();
+    }
+  }
+
   private static void encode(MessageWriter writer, ResponseSlot slot, ApiMessage response) {
     try {
       writer.beginFrame();

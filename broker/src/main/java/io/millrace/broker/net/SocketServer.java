@@ -71,7 +71,9 @@ public final class SocketServer {
     this.admission =
         new Admission(limits.admission(), Admission.addresses(host.net(), limits.admission()));
     LargeRequests large = new LargeRequests(host.clock(), Runtime.getRuntime().maxMemory());
-    this.shared = new ClientConnection.Shared(memory, large, failures, new Notices(host.clock()));
+    this.shared =
+        new ClientConnection.Shared(
+            memory, new ReadBuffers(), large, failures, new Notices(host.clock()));
   }
 
   /// Changes the limits of connections. Existing connections stay.

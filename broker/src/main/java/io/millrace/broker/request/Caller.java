@@ -3,7 +3,9 @@ package io.millrace.broker.request;
 import io.millrace.broker.login.LoginSession;
 import io.millrace.broker.login.Principal;
 import io.millrace.host.Net;
+import io.millrace.storage.DeferredFlushes;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// The sender of requests, at the other end of a connection.
 ///
@@ -43,15 +45,11 @@ public record Caller(
     /// same subject.
     void whenClosed(String subject, Runnable action);
 
-    /// Whether the task of this request has nothing else to do, and may block on the disk.
-    default boolean canTakeWork() {
-      return false;
-    }
-
-    /// Has the task of this request run `work` when the handler has returned or thrown. The time
-    /// does not count against the quota of the client. Allowed only if [#canTakeWork].
-    default void takeWork(Runnable work) {
-      throw new IllegalStateException("the connection takes no work");
+    /// Takes the flushes that the response waits for, so that requests which have arrived together
+    /// share one. Their time does not count against the quota of the client. Null if every append
+    /// has to wake the flusher.
+    default @Nullable DeferredFlushes flushes() {
+      return null;
     }
 
     /// Lets the next request wait.

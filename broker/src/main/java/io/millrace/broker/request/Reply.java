@@ -24,6 +24,11 @@ public sealed interface Reply {
   /// The connection is closed. The client expects no response, but has to learn of the failure.
   record Close(String reason) implements Reply {}
 
+  /// Whether no later request of the connection is handled.
+  default boolean endsConnection() {
+    return this instanceof Close || (this instanceof Now now && now.isLast());
+  }
+
   /// The same with another response, made of this one.
   default Reply map(UnaryOperator<ApiMessage> change) {
     return switch (this) {
@@ -46,6 +51,11 @@ public sealed interface Reply {
     }
 
     @Override
+    public boolean awaitsOtherNodes() {
+      return answer.awaitsOtherNodes();
+    }
+
+    @Override
     public void abandon() {
       answer.abandon();
     }
@@ -60,6 +70,11 @@ public sealed interface Reply {
     /// Waits if the response is about to come. Returns whether [#await] will return at once. Called
     /// by a reading task that has no other request, and then sends the response itself.
     default boolean awaitBriefly() throws InterruptedException {
+      return false;
+    }
+
+    /// Whether the response needs more than the flushes that its request has deferred.
+    default boolean awaitsOtherNodes() {
       return false;
     }
 

@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FrameReaderTest {
   private static final int MAX_FRAME = 3_000_000;
@@ -26,9 +28,13 @@ final class FrameReaderTest {
             throw new AssertionError(task, failure);
           });
 
+  private @Nullable ReadBuffers readBuffers = new ReadBuffers();
+
   /// How the bytes are cut into reads makes no difference.
-  @Test
-  void framesAreTheSameHoweverTheirBytesArrive() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void framesAreTheSameHoweverTheirBytesArrive(boolean mayGrow) throws Exception {
+    readBuffers = mayGrow ? readBuffers : null;
     for (long seed = 0; seed < 60; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<byte[]> frames = randomFrames(random);
@@ -43,7 +49,38 @@ final class FrameReaderTest {
       }
       assertThat(reader.next()).as("seed %d", seed).isNull();
       assertThat(memory.heldBytes()).as("seed %d", seed).isZero();
+      reader.close();
     }
+  }
+
+  @Test
+  void framesOfMiddleSizeShareARead() throws Exception {
+    byte[] frame = new byte[20_000];
+    byte[] two = encode(List.of(frame, frame));
+    byte[] twoAndAHalf = Arrays.copyOf(encode(List.of(frame, frame, frame)), 50_000);
+    FrameReader reader = reader(List.of(two, twoAndAHalf), new RequestMemory(1_000_000));
+    List<Boolean> arrived = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      assertThat(reader.next()).isEqualTo(ByteBuffer.wrap(frame));
+      arrived.add(reader.hasArrived((short) 0));
+      assertThat(reader.hasArrived((short) 1)).isFalse();
+      assertThat(reader.isDrained()).isEqualTo(i == 1);
+    }
+    assertThat(arrived).containsExactly(true, false, true, false);
+  }
+
+  @Test
+  void aReadBufferServesOneConnectionAfterTheOther() throws Exception {
+    ReadBuffers buffers = requireNonNull(readBuffers);
+    ByteBuffer known = buffers.take();
+    buffers.giveBack(known);
+    FrameReader reader = reader(List.of(encode(List.of(bytes(20_000, 1)))), new RequestMemory(1));
+    assertThat(reader.next()).isNotNull();
+    assertThat(buffers.take()).isNotSameAs(known);
+    reader.close();
+    reader.close();
+    assertThat(buffers.take()).isSameAs(known);
+    assertThat(buffers.take()).isNotSameAs(known);
   }
 
   @Test
@@ -110,7 +147,8 @@ final class FrameReaderTest {
   }
 
   private FrameReader reader(List<byte[]> pieces, RequestMemory memory) {
-    return new FrameReader(new ScriptedConnection(pieces), host.clock(), memory, MAX_FRAME);
+    return new FrameReader(
+        new ScriptedConnection(pieces), host.clock(), memory, readBuffers, MAX_FRAME);
   }
 
   private static List<byte[]> randomFrames(SplittableRandom random) {

@@ -243,7 +243,7 @@ final class BrokerConfigText {
       producer.id.expiration.check.interval.ms | INT | 600000 | >= 1 | used internal | How often producer ids are looked for that are to be forgotten.
       producer.id.expiration.ms | INT | 86400000 | >= 1 | used cluster-wide local-only | Time after its last record for which a producer id is remembered.
       producer.purgatory.purge.interval.requests | INT | 1000 | any |  | Known for compatibility with Kafka.
-      queued.max.request.bytes | LONG | -1 | any | used | Most bytes of requests in memory at once; -1 lets the broker choose.
+      queued.max.request.bytes | LONG | -1 | any | used | Most bytes of requests in memory at once, beside the read buffers of connections; -1 lets the broker choose.
       queued.max.requests | INT | 500 | >= 1 |  | Known for compatibility with Kafka.
       quota.window.num | INT | 11 | >= 1 |  | Known for compatibility with Kafka.
       quota.window.size.seconds | INT | 1 | >= 1 |  | Known for compatibility with Kafka.
