@@ -22,6 +22,8 @@ public enum BrokerKind {
   MILLRACE_REPLICATED("Millrace `replicated`", true),
   /// Mode `fsync` with every segment forced by itself, to show the gain of the journal.
   MILLRACE_NO_JOURNAL("Millrace without journal", true),
+  /// An earlier version in mode `fsync`, from another checkout.
+  MILLRACE_BEFORE("Before", true),
   /// Page cache only, as Kafka is shipped. Compares with Millrace's `replicated`.
   KAFKA("Kafka as shipped (page cache)", false),
   /// An fsync for each append, which is the closest that Kafka has to Millrace's `fsync`.
@@ -62,7 +64,7 @@ public enum BrokerKind {
   /// The settings of this kind.
   public Map<String, String> settings() {
     return switch (this) {
-      case MILLRACE_FSYNC -> Map.of("log.durability", "fsync");
+      case MILLRACE_FSYNC, MILLRACE_BEFORE -> Map.of("log.durability", "fsync");
       case MILLRACE_REPLICATED -> Map.of("log.durability", "replicated");
       case MILLRACE_NO_JOURNAL -> Map.of("log.durability", "fsync", "log.journal.bytes", "0");
       case KAFKA -> Map.of();
@@ -89,8 +91,7 @@ public enum BrokerKind {
       return process(address, KafkaPeer.alone(repository, address, folder, all), folder);
     }
     all.putIfAbsent("listeners", "PLAINTEXT://" + address.bootstrap());
-    return process(
-        address, NodeProgram.millrace(repository.launcher(), folder.resolve("data"), all), folder);
+    return process(address, program(repository, folder, all), folder);
   }
 
   /// Creates three nodes on free ports, without starting them. Each is broker and controller.
@@ -124,7 +125,15 @@ public enum BrokerKind {
     }
     var all = new TreeMap<>(address.settings(cluster));
     all.putAll(settings);
-    return NodeProgram.millrace(repository.launcher(), folder.resolve("data"), all);
+    return program(repository, folder, all);
+  }
+
+  /// An earlier version may refuse settings that came after it, so it gets only those of the part.
+  private NodeProgram program(Repository repository, Path folder, Map<String, String> settings) {
+    Path data = folder.resolve("data");
+    return this == MILLRACE_BEFORE
+        ? NodeProgram.millraceWithDefaults(repository.launcher(), data, settings)
+        : NodeProgram.millrace(repository.launcher(), data, settings);
   }
 
   private static NodeProcess process(NodeAddress address, NodeProgram program, Path folder) {

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -137,10 +139,32 @@ final class CompareCommand implements Callable<Integer> {
       description = "Folder for the brokers' data. Default: bench/target/run.")
   private Path work = Path.of("");
 
+  @Option(
+      names = "--before",
+      paramLabel = "CHECKOUT",
+      description =
+          "Another checkout, which is measured in mode fsync too, for a column of ratios.")
+  private @Nullable Path before;
+
+  @Option(
+      names = "--after",
+      paramLabel = "CHECKOUT",
+      description = "The checkout whose Millrace is measured. Default: this one.")
+  private @Nullable Path after;
+
   private final Repository repository = Repository.find();
 
   @Override
   public Integer call() throws Exception {
+    for (Path checkout : Arrays.asList(before, after)) {
+      if (checkout != null && !Files.isExecutable(repository.at(checkout).launcher())) {
+        System.err.println(checkout + " has no bin/millrace. Name the root of a checkout.");
+        return 2;
+      }
+    }
+    if (before != null) {
+      brokers = Stream.concat(brokers.stream(), Stream.of(BrokerKind.MILLRACE_BEFORE)).toList();
+    }
     String stamp = Instant.now().toString().replaceAll("[:.]", "-");
     Path target = repository.root().resolve("bench/target");
     Path folder = target.resolve("results");
@@ -187,9 +211,14 @@ final class CompareCommand implements Callable<Integer> {
     return parts;
   }
 
+  private Repository checkoutOf(BrokerKind kind) {
+    Path other = kind == BrokerKind.MILLRACE_BEFORE ? before : after;
+    return other == null || !kind.isMillrace() ? repository : repository.at(other);
+  }
+
   private Job alone(Part part) {
     return (kind, folder, recorder) -> {
-      try (var broker = kind.create(repository, folder, Map.of())) {
+      try (var broker = kind.create(checkoutOf(kind), folder, Map.of())) {
         part.run(broker, recorder);
       }
     };
@@ -197,7 +226,7 @@ final class CompareCommand implements Callable<Integer> {
 
   private Job clustered(ClusterPart part) {
     return (kind, folder, recorder) -> {
-      try (var cluster = kind.createCluster(repository, folder, part.settings())) {
+      try (var cluster = kind.createCluster(checkoutOf(kind), folder, part.settings())) {
         part.run(cluster, recorder);
       }
     };
@@ -244,7 +273,7 @@ final class CompareCommand implements Callable<Integer> {
       for (BrokerKind kind : brokers) {
         Path folder = runs.resolve("warm-up-" + kind.id());
         deleteRecursively(folder);
-        try (var broker = kind.create(repository, folder, Map.of())) {
+        try (var broker = kind.create(checkoutOf(kind), folder, Map.of())) {
           new StartPart(Duration.ZERO).run(broker, (_, _) -> {});
         }
         deleteRecursively(folder);
@@ -316,8 +345,8 @@ final class CompareCommand implements Callable<Integer> {
           }
 
           @Override
-          public FileVisitResult postVisitDirectory(
-              Path visited, @org.jspecify.annotations.Nullable IOException e) throws IOException {
+          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException e)
+              throws IOException {
             Files.delete(visited);
             return FileVisitResult.CONTINUE;
           }
@@ -328,7 +357,7 @@ final class CompareCommand implements Callable<Integer> {
     @Override
     public BrokerKind convert(String value) {
       for (BrokerKind kind : BrokerKind.values()) {
-        if (kind.id().equals(value)) {
+        if (kind != BrokerKind.MILLRACE_BEFORE && kind.id().equals(value)) {
           return kind;
         }
       }

@@ -40,13 +40,24 @@ final class Results {
         file, sample.toJson() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
+  /// Whether all rounds of one broker are below all rounds of the other. It takes three rounds of
+  /// each: with fewer, that is too likely by chance.
+  boolean areApart(BrokerKind one, BrokerKind other, Measure measure) {
+    double[] a = sorted(one, measure);
+    double[] b = sorted(other, measure);
+    return Math.min(a.length, b.length) >= 3 && (a[a.length - 1] < b[0] || b[b.length - 1] < a[0]);
+  }
+
+  private double[] sorted(BrokerKind broker, Measure measure) {
+    return samples.stream()
+        .filter(sample -> sample.broker() == broker && sample.measure() == measure)
+        .mapToDouble(Sample::value)
+        .sorted()
+        .toArray();
+  }
+
   OptionalDouble median(BrokerKind broker, Measure measure) {
-    double[] values =
-        samples.stream()
-            .filter(sample -> sample.broker() == broker && sample.measure() == measure)
-            .mapToDouble(Sample::value)
-            .sorted()
-            .toArray();
+    double[] values = sorted(broker, measure);
     return values.length == 0
         ? OptionalDouble.empty()
         : OptionalDouble.of(Percentiles.median(values));

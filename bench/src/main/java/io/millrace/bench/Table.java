@@ -6,7 +6,8 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 
 /// The medians as a Markdown table. It has a column for each broker, the ratio to Kafka as shipped
-/// for each Millrace column, and the target.
+/// for each Millrace column, and the target. With an earlier version it has the ratio to that too,
+/// marked with a star if the rounds of the two do not overlap.
 final class Table {
   private Table() {}
 
@@ -17,6 +18,11 @@ final class Table {
     brokers.forEach(broker -> heading.add(broker.title()));
     List<BrokerKind> compared = compared(brokers);
     compared.forEach(broker -> heading.add(broker.title() + " ÷ Kafka"));
+    boolean hasBefore =
+        brokers.containsAll(List.of(BrokerKind.MILLRACE_FSYNC, BrokerKind.MILLRACE_BEFORE));
+    if (hasBefore) {
+      heading.add(BrokerKind.MILLRACE_FSYNC.title() + " ÷ before");
+    }
     heading.add("Aim");
     lines.add(row(heading));
     var rule = new ArrayList<String>();
@@ -34,7 +40,10 @@ final class Table {
       cells.add(measure.title());
       medians.forEach(
           value -> cells.add(value.isPresent() ? measure.format(value.getAsDouble()) : "–"));
-      compared.forEach(broker -> cells.add(ratio(results, broker, measure)));
+      compared.forEach(broker -> cells.add(ratio(results, broker, BrokerKind.KAFKA, measure)));
+      if (hasBefore) {
+        cells.add(change(results, measure));
+      }
       cells.add(measure.aim());
       lines.add(row(cells));
     }
@@ -43,17 +52,27 @@ final class Table {
 
   private static List<BrokerKind> compared(List<BrokerKind> brokers) {
     return brokers.contains(BrokerKind.KAFKA)
-        ? brokers.stream().filter(BrokerKind::isMillrace).toList()
+        ? brokers.stream()
+            .filter(kind -> kind.isMillrace() && kind != BrokerKind.MILLRACE_BEFORE)
+            .toList()
         : List.of();
   }
 
-  private static String ratio(Results results, BrokerKind broker, Measure measure) {
+  private static String change(Results results, Measure measure) {
+    BrokerKind now = BrokerKind.MILLRACE_FSYNC;
+    BrokerKind before = BrokerKind.MILLRACE_BEFORE;
+    return ratio(results, now, before, measure)
+        + (results.areApart(now, before, measure) ? " *" : "");
+  }
+
+  private static String ratio(
+      Results results, BrokerKind broker, BrokerKind other, Measure measure) {
     OptionalDouble own = results.median(broker, measure);
-    OptionalDouble kafka = results.median(BrokerKind.KAFKA, measure);
-    if (own.isEmpty() || kafka.isEmpty() || kafka.getAsDouble() == 0) {
+    OptionalDouble base = results.median(other, measure);
+    if (own.isEmpty() || base.isEmpty() || base.getAsDouble() == 0) {
       return "–";
     }
-    return String.format(Locale.ROOT, "%.2f", own.getAsDouble() / kafka.getAsDouble());
+    return String.format(Locale.ROOT, "%.2f", own.getAsDouble() / base.getAsDouble());
   }
 
   private static String row(List<String> cells) {

@@ -26,12 +26,28 @@ final class TableTest {
             """
             | Median of all rounds | Millrace `fsync` | Kafka as shipped (page cache) | Millrace `fsync` ÷ Kafka | Aim |
             | --- | ---: | ---: | ---: | --- |
-            | Produce: broker CPU per GB, s | 3.00 | 12.00 | 0.25 | ≤ 0.25 × Kafka |
+            | Produce: broker CPU per GB, s | 3.00 | 12.00 | 0.25 | ≤ 0.3 × Kafka |
             | Format step before the first start, ms | – | 1,500 | – |  |
             """);
     assertThat(Files.readAllLines(folder.resolve("samples.jsonl")).getFirst())
         .isEqualTo(
             "{\"round\":1,\"broker\":\"kafka\",\"measure\":\"produce_cpu\",\"unit\":\"s\",\"value\":12.0000}");
+  }
+
+  @Test
+  void marksTheChangesWhoseRoundsDoNotOverlap(@TempDir Path folder) throws Exception {
+    var results = new Results(folder.resolve("samples.jsonl"));
+    for (int round = 1; round <= 3; round++) {
+      results.add(new Sample(round, BrokerKind.MILLRACE_FSYNC, Measure.PRODUCE_CPU, round));
+      results.add(new Sample(round, BrokerKind.MILLRACE_BEFORE, Measure.PRODUCE_CPU, round + 3));
+      results.add(new Sample(round, BrokerKind.MILLRACE_FSYNC, Measure.FORMAT, round));
+      results.add(new Sample(round, BrokerKind.MILLRACE_BEFORE, Measure.FORMAT, round + 2));
+    }
+
+    assertThat(Table.of(results, List.of(BrokerKind.MILLRACE_FSYNC, BrokerKind.MILLRACE_BEFORE)))
+        .contains("| Before | Millrace `fsync` ÷ before |")
+        .contains("| 2.00 | 5.00 | 0.40 * |")
+        .contains("| 2 | 4 | 0.50 |");
   }
 
   @Test

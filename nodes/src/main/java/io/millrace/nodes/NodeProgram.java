@@ -26,12 +26,18 @@ public record NodeProgram(
   /// @param launcher `bin/millrace`
   /// @param settings names from `server.properties` with values
   public static NodeProgram millrace(Path launcher, Path data, Map<String, String> settings) {
+    NodeProgram program = millraceWithDefaults(launcher, data, settings);
+    return settings.containsKey(WEB_ADDRESS)
+        ? program
+        : program.with(List.of("--set", WEB_ADDRESS + "="));
+  }
+
+  /// Like [#millrace], with the default address for metrics.
+  public static NodeProgram millraceWithDefaults(
+      Path launcher, Path data, Map<String, String> settings) {
     List<String> command = new ArrayList<>(List.of(launcher.toString(), "server"));
     if (!settings.containsKey("log.dirs")) {
       command.addAll(List.of("--data", data.toString()));
-    }
-    if (!settings.containsKey(WEB_ADDRESS)) {
-      command.addAll(List.of("--set", WEB_ADDRESS + "="));
     }
     settings.forEach((name, value) -> command.addAll(List.of("--set", name + "=" + value)));
     return new NodeProgram(

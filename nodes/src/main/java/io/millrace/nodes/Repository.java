@@ -34,6 +34,11 @@ public record Repository(Path root, String peer) {
     return new Repository(root, "peer/old");
   }
 
+  /// Another checkout of the project.
+  public Repository at(Path otherRoot) {
+    return new Repository(otherRoot.toAbsolutePath(), peer);
+  }
+
   /// The `millrace` command.
   public Path launcher() {
     return root.resolve("bin/millrace");
