@@ -227,12 +227,12 @@ final class LeaderFetcher {
     keepNewStarts(partitions);
   }
 
-  /// A task that hangs on one disk could not go on with the partitions on another, even after the
-  /// first has lost its partitions. So it flushes itself only if they are all on one.
+  /// Runs the flush on this task only if all partitions are in one log directory. Otherwise a
+  /// hanging fsync in one directory would stop replication in the others until it returns.
   private void flush(List<FollowedPartition> partitions) {
     PartitionLog first = partitions.getFirst().log();
     if (!flushes.isEmpty()
-        && partitions.stream().allMatch(each -> each.log().sharesDiskWith(first))) {
+        && partitions.stream().allMatch(each -> each.log().sharesDirectoryWith(first))) {
       flushes.run();
     } else {
       flushes.handOver();

@@ -7,8 +7,8 @@ import java.util.Set;
 /// The logs that one writer has appended to without waking their flusher. All its appends then
 /// share a round, and the writer can run that round itself, which saves two switches of threads.
 ///
-/// The writer has to call [#run] or [#handOver] soon, also after a failure. A writer that stalls
-/// holds up nobody else: the append of any other writer queues the log as usual.
+/// The writer has to call [#run] or [#handOver] soon, also after a failure. A stalled writer does
+/// not delay other writers: their appends queue the log as usual.
 ///
 /// Used by one task.
 public final class DeferredFlushes {
@@ -37,7 +37,7 @@ public final class DeferredFlushes {
     try {
       PartitionLog first = logs.iterator().next();
       Flusher flusher = first.home().flusher();
-      boolean hasTurn = allShareDiskWith(first) && flusher.tryTakeTurn();
+      boolean hasTurn = allShareDirectoryWith(first) && flusher.tryTakeTurn();
       handOver();
       if (hasTurn) {
         flusher.runRound();
@@ -47,9 +47,9 @@ public final class DeferredFlushes {
     }
   }
 
-  private boolean allShareDiskWith(PartitionLog first) {
+  private boolean allShareDirectoryWith(PartitionLog first) {
     for (PartitionLog log : logs) {
-      if (!log.sharesDiskWith(first)) {
+      if (!log.sharesDirectoryWith(first)) {
         return false;
       }
     }

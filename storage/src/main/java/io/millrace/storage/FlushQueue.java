@@ -48,7 +48,7 @@ final class FlushQueue {
     }
   }
 
-  /// Takes the turn if the flusher is idle. Until [#endTurn], queued logs wake nobody.
+  /// Takes the turn if the flusher is idle. Until [#endTurn], [#put] does not wake the flusher.
   boolean tryTakeTurn() {
     lock.lock();
     try {

@@ -85,7 +85,7 @@ public final class PartitionLog {
   }
 
   /// Whether both logs are in the same log directory.
-  public boolean sharesDiskWith(PartitionLog other) {
+  public boolean sharesDirectoryWith(PartitionLog other) {
     return home.flusher() == other.home.flusher();
   }
 
