@@ -28,8 +28,12 @@ final class FailureTest {
     try (LogDirectory directory = open()) {
       directory.onFailure(failed::release);
       PartitionLog log = Fixture.openLog(directory, Fixture.CONFIG);
+      // Waits for the flusher's own round. After log.flush() that round may still be running, and
+      // would fail the directory before the second append.
+      Semaphore flushed = new Semaphore(0);
+      log.setFlushListener(flushed::release);
       append(log, batch(1, 10, 1));
-      log.flush();
+      flushed.acquire();
       assertThat(log.flushedOffset()).isEqualTo(1);
       disk.failsForce = true;
       append(log, batch(1, 10, 1));
