@@ -1,13 +1,19 @@
 package io.millrace.bench;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 
 /// All samples of a comparison. Each is also appended to a file of JSON lines at once, so that
 /// nothing is lost if a later part fails.
@@ -40,24 +46,29 @@ final class Results {
         file, sample.toJson() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
-  /// Whether all rounds of one broker are below all rounds of the other. It takes three rounds of
-  /// each: with fewer, that is too likely by chance.
-  boolean areApart(BrokerKind one, BrokerKind other, Measure measure) {
-    double[] a = sorted(one, measure);
-    double[] b = sorted(other, measure);
-    return Math.min(a.length, b.length) >= 3 && (a[a.length - 1] < b[0] || b[b.length - 1] < a[0]);
+  /// How a measure of one broker differs from that of `base`, in the rounds that have both.
+  Optional<Change> change(BrokerKind broker, BrokerKind base, Measure measure) {
+    Map<Integer, Double> bases = new HashMap<>();
+    positive(base, measure).forEach(sample -> bases.put(sample.round(), sample.value()));
+    double[] ratios =
+        positive(broker, measure)
+            .filter(sample -> bases.containsKey(sample.round()))
+            .mapToDouble(sample -> sample.value() / requireNonNull(bases.get(sample.round())))
+            .toArray();
+    return ratios.length == 0 ? Optional.empty() : Optional.of(Change.of(ratios));
   }
 
-  private double[] sorted(BrokerKind broker, Measure measure) {
+  private Stream<Sample> positive(BrokerKind broker, Measure measure) {
+    return of(broker, measure).filter(sample -> sample.value() > 0);
+  }
+
+  private Stream<Sample> of(BrokerKind broker, Measure measure) {
     return samples.stream()
-        .filter(sample -> sample.broker() == broker && sample.measure() == measure)
-        .mapToDouble(Sample::value)
-        .sorted()
-        .toArray();
+        .filter(sample -> sample.broker() == broker && sample.measure() == measure);
   }
 
   OptionalDouble median(BrokerKind broker, Measure measure) {
-    double[] values = sorted(broker, measure);
+    double[] values = of(broker, measure).mapToDouble(Sample::value).sorted().toArray();
     return values.length == 0
         ? OptionalDouble.empty()
         : OptionalDouble.of(Percentiles.median(values));

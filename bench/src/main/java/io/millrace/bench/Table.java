@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 
 /// The medians as a Markdown table. It has a column for each broker, the ratio to Kafka as shipped
-/// for each Millrace column, and the target. With an earlier version it has the ratio to that too,
-/// marked with a star if the rounds of the two do not overlap.
+/// for each Millrace column, and the target. With an earlier version it has the [Change] since then
+/// too.
 final class Table {
   private Table() {}
 
@@ -59,10 +59,10 @@ final class Table {
   }
 
   private static String change(Results results, Measure measure) {
-    BrokerKind now = BrokerKind.MILLRACE_FSYNC;
-    BrokerKind before = BrokerKind.MILLRACE_BEFORE;
-    return ratio(results, now, before, measure)
-        + (results.areApart(now, before, measure) ? " *" : "");
+    return results
+        .change(BrokerKind.MILLRACE_FSYNC, BrokerKind.MILLRACE_BEFORE, measure)
+        .map(Change::format)
+        .orElse("–");
   }
 
   private static String ratio(

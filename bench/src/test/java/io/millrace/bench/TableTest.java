@@ -35,19 +35,24 @@ final class TableTest {
   }
 
   @Test
-  void marksTheChangesWhoseRoundsDoNotOverlap(@TempDir Path folder) throws Exception {
+  void comparesWithAnEarlierVersionRoundByRound(@TempDir Path folder) throws Exception {
     var results = new Results(folder.resolve("samples.jsonl"));
-    for (int round = 1; round <= 3; round++) {
-      results.add(new Sample(round, BrokerKind.MILLRACE_FSYNC, Measure.PRODUCE_CPU, round));
-      results.add(new Sample(round, BrokerKind.MILLRACE_BEFORE, Measure.PRODUCE_CPU, round + 3));
-      results.add(new Sample(round, BrokerKind.MILLRACE_FSYNC, Measure.FORMAT, round));
-      results.add(new Sample(round, BrokerKind.MILLRACE_BEFORE, Measure.FORMAT, round + 2));
+    double[] before = {1, 10, 100};
+    double[] after = {2, 40, 800};
+    for (int i = 0; i < before.length; i++) {
+      results.add(new Sample(i + 1, BrokerKind.MILLRACE_FSYNC, Measure.PRODUCE_CPU, after[i]));
+      results.add(new Sample(i + 1, BrokerKind.MILLRACE_BEFORE, Measure.PRODUCE_CPU, before[i]));
     }
+    results.add(new Sample(1, BrokerKind.MILLRACE_FSYNC, Measure.FORMAT, 9));
+    results.add(new Sample(2, BrokerKind.MILLRACE_FSYNC, Measure.FORMAT, 3));
+    results.add(new Sample(2, BrokerKind.MILLRACE_BEFORE, Measure.FORMAT, 6));
+    results.add(new Sample(1, BrokerKind.MILLRACE_FSYNC, Measure.FIRST_ACK, 7));
 
     assertThat(Table.of(results, List.of(BrokerKind.MILLRACE_FSYNC, BrokerKind.MILLRACE_BEFORE)))
         .contains("| Before | Millrace `fsync` ÷ before |")
-        .contains("| 2.00 | 5.00 | 0.40 * |")
-        .contains("| 2 | 4 | 0.50 |");
+        .contains("| 40.00 | 10.00 | 4.00 (0.71 to 22.38) |")
+        .contains("| 6 | 6 | 0.50 |")
+        .contains("| 7 | – | – |");
   }
 
   @Test
