@@ -173,22 +173,43 @@ public final class RecordScanner implements AutoCloseable {
   }
 
   private int readVarint() {
-    // Most numbers of a record are this small.
-    if (read < limit && data.get(read) >= 0 && position() < recordEnd) {
-      byte only = data.get(read++);
-      return (only >>> 1) ^ -(only & 1);
+    int unsigned = readSmall();
+    if (unsigned < 0) {
+      unsigned = readUnsignedInt();
     }
-    long value = readUnsigned(MAX_VARINT_BYTES);
-    if (value >>> 32 != 0) {
-      throw malformedNumber();
-    }
-    int unsigned = (int) value;
     return (unsigned >>> 1) ^ -(unsigned & 1);
   }
 
   private long readVarlong() {
-    long unsigned = readUnsigned(MAX_VARLONG_BYTES);
+    long unsigned = readSmall();
+    if (unsigned < 0) {
+      unsigned = readUnsigned(MAX_VARLONG_BYTES);
+    }
     return (unsigned >>> 1) ^ -(unsigned & 1);
+  }
+
+  /// Reads a number of one or two bytes, as nearly all numbers of a record are. Returns -1 if the
+  /// next number needs [#readUnsigned].
+  private int readSmall() {
+    if (limit - read < 2) {
+      return -1;
+    }
+    int first = data.get(read);
+    int value = first >= 0 ? first : (first & 0x7f) | (data.get(read + 1) << 7);
+    int next = read + (first >= 0 ? 1 : 2);
+    if (value < 0 || passed + next > recordEnd) {
+      return -1;
+    }
+    read = next;
+    return value;
+  }
+
+  private int readUnsignedInt() {
+    long value = readUnsigned(MAX_VARINT_BYTES);
+    if (value >>> 32 != 0) {
+      throw malformedNumber();
+    }
+    return (int) value;
   }
 
   private long readUnsigned(int maxBytes) {

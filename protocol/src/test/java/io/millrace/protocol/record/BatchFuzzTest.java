@@ -139,6 +139,56 @@ final class BatchFuzzTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "LZ4"})
+  void scannerAndCursorReadAlike(Compression compression) {
+    int accepted = 0;
+    for (long seed = 0; seed < 10L * ROUNDS; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      int count = random.nextInt(1, 8);
+      ByteBuffer plain = TestRecord.batch(Compression.NONE, TestRecord.random(random, count));
+      int start = RecordBatches.HEADER_SIZE;
+      ByteBuffer records =
+          (random.nextBoolean()
+                  ? flipped(random, TestBatch.copy(plain), start, 1)
+                  : extremes(random, TestBatch.copy(plain), start))
+              .position(start)
+              .slice();
+      ByteBuffer stored = compression.compress(records, compression.defaultLevel());
+      byte[] bytes = new byte[stored.remaining()];
+      stored.get(bytes);
+      ByteBuffer batch = TestBatch.raw(compression, count, bytes);
+      List<String> expected = cursorSees(batch);
+      assertThat(scannerSees(batch)).as("seed %d", seed).isEqualTo(expected);
+      accepted += expected == null ? 0 : 1;
+    }
+    assertThat(accepted).isStrictlyBetween(0, 10 * ROUNDS);
+  }
+
+  private static @Nullable List<String> cursorSees(ByteBuffer entry) {
+    List<String> all = new ArrayList<>();
+    try (RecordCursor each = BatchValidator.single(entry).records(DecompressionLimit.UNLIMITED)) {
+      while (each.next()) {
+        all.add(each.offset() + " " + each.timestamp() + " " + each.hasKey());
+      }
+      return all;
+    } catch (InvalidBatchException e) {
+      return null;
+    }
+  }
+
+  private static @Nullable List<String> scannerSees(ByteBuffer entry) {
+    List<String> all = new ArrayList<>();
+    try (RecordScanner each = BatchValidator.single(entry).scan(DecompressionLimit.UNLIMITED)) {
+      while (each.next()) {
+        all.add(each.offset() + " " + each.timestamp() + " " + each.hasKey());
+      }
+      return all;
+    } catch (InvalidBatchException e) {
+      return null;
+    }
+  }
+
   /// The reverse does not hold: Kafka takes every negative size for null, we only -1.
   @Test
   void whatWeAcceptKafkaReadsAlike() {
