@@ -289,8 +289,10 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
           ProduceResponse.PartitionProduceResponse.builder()
               .index(index)
               .errorCode(error.code())
-              .errorMessage(message)
-              .recordErrors(recordErrors());
+              .errorMessage(message);
+      if (!badRecords.isEmpty()) {
+        response.recordErrors(recordErrors());
+      }
       if (result == null) {
         return response.baseOffset(-1).build();
       }
