@@ -80,8 +80,8 @@ final class GuardedState {
     }
   }
 
-  /// Like [#write], for batches that [AppendRules] has accepted. It allocates nothing but the
-  /// result.
+  /// Like [#write], for batches that [AppendRules] has accepted. Each batch of a producer comes
+  /// this way, so it does without a lambda.
   AppendResult append(
       BatchCursor batch,
       int leaderEpoch,

@@ -47,6 +47,10 @@ final class JournalFrame {
     Segment segment = end.end().segment();
     int position = end.begin().position();
     putEntry(name, segment.baseOffset(), position, size);
+    if (end.tail().remaining() == size) {
+      buffer.put(end.tail().duplicate());
+      return true;
+    }
     if (read(segment, position, size)) {
       return true;
     }

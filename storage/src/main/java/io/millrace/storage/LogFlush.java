@@ -1,6 +1,7 @@
 package io.millrace.storage;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ final class LogFlush {
   private final LogHome home;
   private final FlushedLog log;
   private final Path path;
+  private final TailCopy tail = new TailCopy();
 
   /// Up to where the log is durable. Read without the lock.
   private volatile FlushPoint point;
@@ -53,6 +55,15 @@ final class LogFlush {
   /// How often the log was cut.
   int truncations() {
     return truncations;
+  }
+
+  /// Notes batches that were written to the active segment.
+  void noteWritten(LogConfig config, ByteBuffer batches) {
+    if (config.flushing().durability() == Durability.FSYNC) {
+      tail.add(batches);
+    } else {
+      tail.clear(); // the next flush is far away
+    }
   }
 
   /// Queues the log if its configuration wants a flush now.
@@ -111,7 +122,15 @@ final class LogFlush {
       hasNewFiles |= !segment.isNameDurable();
     }
     return Optional.of(
-        new Unflushed(path, isDirectoryNew, hasNewFiles, unflushed.reversed(), point, end, term));
+        new Unflushed(
+            path,
+            isDirectoryNew,
+            hasNewFiles,
+            unflushed.reversed(),
+            point,
+            end,
+            tail.take(),
+            term));
   }
 
   /// Ends a successful flush: moves the flush point. Returns whether it has advanced.
@@ -188,6 +207,7 @@ final class LogFlush {
   /// Notes that the log was truncated, and that its segments are durable up to the end of `active`.
   void noteTruncated(Segment active) {
     truncations++;
+    tail.clear();
     term.end();
     term = new FlushTerm();
     point = FlushPoint.atEndOf(active);

@@ -187,6 +187,7 @@ final class LogState implements LogView {
     Segment active = segments.active();
     active.write(batches, host.clock().nanos());
     // What follows needs no room on the disk, so the append is whole from here on.
+    flush.noteWritten(config, batches);
     for (int at = begin; at < end; at += (int) BatchHeader.sizeInBytes(batches, at)) {
       add(active, batches, at, nowMs);
     }

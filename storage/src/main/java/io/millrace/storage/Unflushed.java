@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
 ///   sealed
 /// @param begin the point up to which the log was durable
 /// @param end the end of the log at that moment, which is in the last segment
+/// @param tail the last bytes before `end`, as far as [TailCopy] has them
 /// @param term the term in which the flush began
 record Unflushed(
     Path directory,
@@ -20,6 +22,7 @@ record Unflushed(
     List<Segment> segments,
     FlushPoint begin,
     FlushPoint end,
+    ByteBuffer tail,
     FlushTerm term) {
 
   /// Whether all of it is bytes at the end of one segment, and no more than `mostBytes`.

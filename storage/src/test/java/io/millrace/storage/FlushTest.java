@@ -117,6 +117,47 @@ final class FlushTest {
         });
   }
 
+  @Test
+  void theJournalTakesSmallAppendsWithoutReadingTheSegment() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          appendAndFlush(log);
+          // After a read that fails, the flusher would force the segment.
+          host.disk().faults().fail(DiskFaults.Operation.READ, log.path());
+          host.disk().faults().fail(DiskFaults.Operation.FORCE, log.path());
+          appendAndFlush(log);
+          assertThat(log.flushedOffset()).isEqualTo(2);
+        });
+  }
+
+  /// The sizes make rounds that the [TailCopy] has whole, in part, and not at all.
+  @Test
+  void roundsOfSmallAndLargeAppendsOutliveALossOfPower() {
+    int large = TailCopy.MOST_BYTES;
+    int[][] rounds = {{1}, {5, 6}, {large, 7}, {7, large}, {8, large, 8}, {900, 900, 900, 9}, {10}};
+    long[] end = {0};
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          for (int[] sizes : rounds) {
+            DeferredFlushes flushes = new DeferredFlushes();
+            for (int size : sizes) {
+              Fixture.append(log, Fixture.batch(1, size, ++end[0]), flushes);
+            }
+            flushes.run();
+            assertThat(log.flushedOffset()).isEqualTo(end[0]);
+          }
+        });
+    host.crash();
+    host.restart();
+    simulation.run(host, "look", () -> assertThat(open().logEndOffset()).isEqualTo(end[0]));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aTailThatAStartAcceptsOutlivesALossOfPower(boolean isJournaled) {

@@ -77,6 +77,7 @@ final class JournalReplayTest {
         List.of(segment),
         begin,
         FlushPoint.atEndOf(segment),
+        ByteBuffer.allocate(0),
         term);
   }
 
