@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// A fetch tells the leader how far this broker has a partition. In durability mode `fsync` that
 /// must be on disk: the next fetch waits until every partition that was written to is flushed, and
 /// their flushes share a round of the flusher. The task runs the round itself if the flusher is
-/// idle.
+/// idle. Partitions on a disk that hangs are left out, so that those on other disks go on.
 final class LeaderFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFetcher.class);
 
@@ -43,6 +43,10 @@ final class LeaderFetcher {
 
   /// How much longer than the requested wait a leader may take to answer.
   private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /// How long a fetch waits for a flush. A partition that is left out may have to wait for the end
+  /// of a long poll, so this is well above the time of a flush on a busy disk.
+  private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(1);
 
   private final int leader;
   private final Clock clock;
@@ -70,6 +74,9 @@ final class LeaderFetcher {
     int failures;
     Deadline notBefore;
     boolean isHalted;
+
+    /// When the flush that is under way counts as late; never if there is none.
+    Deadline flushDue = Deadline.NEVER;
 
     Slot(FollowedPartition partition, Deadline notBefore) {
       this.partition = partition;
@@ -172,7 +179,7 @@ final class LeaderFetcher {
       while (!stop.isGiven()) {
         List<FollowedPartition> ready = new ArrayList<>(slots.size());
         Deadline wait = Deadline.NEVER;
-        boolean isFlushing = false;
+        List<Slot> flushing = new ArrayList<>();
         Deadline heldUntil = throttle.heldUntil();
         long now = clock.nanos();
         for (Slot slot : slots.values()) {
@@ -183,21 +190,50 @@ final class LeaderFetcher {
             wait = wait.earlier(slot.notBefore);
           } else if (slot.partition.isThrottled() && !heldUntil.hasPassed(now)) {
             wait = wait.earlier(heldUntil);
-          } else {
-            isFlushing |= !slot.partition.mayReportEnd();
+          } else if (slot.partition.mayReportEnd()) {
+            slot.flushDue = Deadline.NEVER;
             ready.add(slot.partition);
+          } else {
+            slot.flushDue = slot.flushDue.earlier(Deadline.after(now, FLUSH_PATIENCE));
+            flushing.add(slot);
           }
         }
-        if (!ready.isEmpty() && !isFlushing) {
+        Deadline flushesDue = awaitedUntil(flushing, now);
+        if (!ready.isEmpty() && flushesDue.isNever()) {
           return ready;
         }
-        // Nobody wakes this task when a log directory fails, so it looks again after a while.
-        clock.await(lock, changed, isFlushing ? wait.earlier(clock.deadlineIn(GRACE)) : wait);
+        if (!flushing.isEmpty()) {
+          // Nobody wakes this task when a log directory fails, so it looks again after a while.
+          wait = wait.earlier(flushesDue).earlier(Deadline.after(now, GRACE));
+        }
+        clock.await(lock, changed, wait);
       }
       return List.of();
     } finally {
       lock.unlock();
     }
+  }
+
+  /// When the first flush that a fetch waits for becomes late; never if it waits for none. It waits
+  /// for none in a log directory where a flush is late already.
+  private static Deadline awaitedUntil(List<Slot> flushing, long now) {
+    List<PartitionLog> late = new ArrayList<>(); // one log of each such directory
+    for (Slot slot : flushing) {
+      if (slot.flushDue.hasPassed(now) && !isBeside(slot, late)) {
+        late.add(slot.partition.log());
+      }
+    }
+    Deadline first = Deadline.NEVER;
+    for (Slot slot : flushing) {
+      if (!isBeside(slot, late)) {
+        first = first.earlier(slot.flushDue);
+      }
+    }
+    return first;
+  }
+
+  private static boolean isBeside(Slot slot, List<PartitionLog> logs) {
+    return !logs.isEmpty() && logs.stream().anyMatch(slot.partition.log()::sharesDirectoryWith);
   }
 
   private void fetch(List<FollowedPartition> partitions) throws IOException, InterruptedException {

@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 public final class DiskFaults {
   private final SplittableRandom random;
   private final List<Rule> rules = new ArrayList<>();
+  private final List<Path> hanging = new ArrayList<>();
   private long slowNanos;
 
   /// The operations that can fail. [#WRITE] includes everything that changes a file or a directory,
@@ -48,9 +49,15 @@ public final class DiskFaults {
     slowNanos = longest.toNanos();
   }
 
+  /// Makes each force of `path`, and of everything below it, wait until [#heal].
+  public void hang(Path path) {
+    hanging.add(SimulatedDisk.absolute(path));
+  }
+
   /// Ends all faults.
   public void heal() {
     rules.clear();
+    hanging.clear();
     slowNanos = 0;
   }
 
@@ -61,6 +68,11 @@ public final class DiskFaults {
     Path absolute = SimulatedDisk.absolute(path);
     return rules.stream()
         .anyMatch(rule -> rule.operation == operation && absolute.startsWith(rule.path));
+  }
+
+  boolean hangs(String name) {
+    return !hanging.isEmpty()
+        && hanging.stream().anyMatch(SimulatedDisk.absolute(Path.of(name))::startsWith);
   }
 
   /// The number of bytes, of `length`, that are written before a write fails.

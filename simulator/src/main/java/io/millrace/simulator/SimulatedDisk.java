@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// everything that was not forced, which is the strictest behaviour of a real disk. Forces take
 /// simulated time.
 public final class SimulatedDisk implements Disk {
+  /// How often a force that hangs looks whether the disk is healed.
+  private static final long HANG_STEP_NANOS = 100_000_000;
+
   private final Node node;
   private final Scheduler scheduler;
   private final Trace trace;
@@ -227,6 +230,10 @@ public final class SimulatedDisk implements Disk {
   /// it. If a fault applies, runs `loss` instead.
   void force(String name, Runnable action, Runnable loss) throws IOException {
     int process = generation;
+    while (faults.hangs(name)) {
+      scheduler.sleepUninterruptibly(node, HANG_STEP_NANOS);
+      checkAlive(process);
+    }
     boolean first = random.nextBoolean();
     if (faults.fails(Operation.FORCE, Path.of(name))) {
       loss.run();
