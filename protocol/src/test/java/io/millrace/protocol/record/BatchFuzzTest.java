@@ -155,9 +155,7 @@ final class BatchFuzzTest {
               .position(start)
               .slice();
       ByteBuffer stored = compression.compress(records, compression.defaultLevel());
-      byte[] bytes = new byte[stored.remaining()];
-      stored.get(bytes);
-      ByteBuffer batch = TestBatch.raw(compression, count, bytes);
+      ByteBuffer batch = TestBatch.raw(compression, count, TestBatch.array(stored));
       List<String> expected = cursorSees(batch);
       assertThat(scannerSees(batch)).as("seed %d", seed).isEqualTo(expected);
       accepted += expected == null ? 0 : 1;

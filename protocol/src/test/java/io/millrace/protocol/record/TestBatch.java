@@ -22,6 +22,12 @@ final class TestBatch {
     return ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
   }
 
+  static byte[] array(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.duplicate().get(bytes);
+    return bytes;
+  }
+
   static ByteBuffer direct(ByteBuffer heap) {
     return ByteBuffer.allocateDirect(heap.remaining()).put(heap.duplicate()).flip();
   }
