@@ -203,7 +203,7 @@ final class LeaderFetcher {
           return ready;
         }
         if (!flushing.isEmpty()) {
-          // Nobody wakes this task when a log directory fails, so it looks again after a while.
+          // The failure of a log directory does not signal `changed`, so the wait has a limit.
           wait = wait.earlier(flushesDue).earlier(Deadline.after(now, GRACE));
         }
         clock.await(lock, changed, wait);
