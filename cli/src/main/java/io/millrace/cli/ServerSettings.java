@@ -109,8 +109,10 @@ final class ServerSettings {
 
   private static Machine machine() {
     Long megabytes = Long.getLong(DIRECT_MEMORY);
-    long bytes = megabytes == null ? Runtime.getRuntime().maxMemory() : megabytes << 20;
-    return new Machine(ServerSettings::hostName, ServerSettings::isHere, bytes);
+    long heap = Runtime.getRuntime().maxMemory();
+    long buffers = megabytes == null ? heap : megabytes << 20;
+    return new Machine(
+        ServerSettings::hostName, ServerSettings::isHere, buffers, heap, DescriptorLimit.read());
   }
 
   private static boolean isHere(String host) {

@@ -23,7 +23,7 @@ public record BrokerConfig(
   public static BrokerConfig of(ServerProperties properties, Machine machine) {
     GroupProtocols.check(properties);
     AccessSettings.check(properties);
-    NodeConfig node = NodeConfig.of(properties);
+    NodeConfig node = NodeConfig.of(properties, machine);
     NetworkConfig network = NetworkConfig.of(properties, node, machine);
     return new BrokerConfig(
         node,

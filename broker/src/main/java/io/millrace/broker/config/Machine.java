@@ -9,4 +9,19 @@ import java.util.function.Supplier;
 ///   since it may take a look-up
 /// @param isHere whether a host name or address is one of this machine; asked only if needed
 /// @param bufferBytes how much memory outside the heap there is for buffers
-public record Machine(Supplier<String> hostName, Predicate<String> isHere, long bufferBytes) {}
+/// @param heapBytes the size to which the heap may grow
+/// @param descriptors how many files and sockets the process may have open (`ulimit -n`)
+public record Machine(
+    Supplier<String> hostName,
+    Predicate<String> isHere,
+    long bufferBytes,
+    long heapBytes,
+    int descriptors) {
+  private static final long USUAL_HEAP_BYTES = 512L << 20;
+  private static final int USUAL_DESCRIPTORS = 65_536;
+
+  /// A machine with usual limits, for a node that shares its process with others.
+  public Machine(Supplier<String> hostName, Predicate<String> isHere, long bufferBytes) {
+    this(hostName, isHere, bufferBytes, USUAL_HEAP_BYTES, USUAL_DESCRIPTORS);
+  }
+}

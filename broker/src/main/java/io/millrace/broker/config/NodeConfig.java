@@ -12,13 +12,15 @@ import java.util.Optional;
 /// @param clusterId `cluster.id`, which is ours: the cluster that a new data directory is made for
 /// @param isBroker whether it keeps partitions and serves clients (`process.roles`)
 /// @param isController whether it may keep the metadata (`process.roles`)
+/// @param budgets how much of the heap and the descriptors each kind of state may take
 public record NodeConfig(
     int id,
     Optional<String> rack,
     Optional<String> clusterId,
     boolean isBroker,
-    boolean isController) {
-  static NodeConfig of(ServerProperties properties) {
+    boolean isController,
+    Budgets budgets) {
+  static NodeConfig of(ServerProperties properties, Machine machine) {
     Config config = properties.config();
     List<String> roles = config.get(BrokerKeys.PROCESS_ROLES);
     return new NodeConfig(
@@ -26,7 +28,8 @@ public record NodeConfig(
         config.find(BrokerKeys.BROKER_RACK),
         config.find(BrokerKeys.CLUSTER_ID),
         roles.contains("broker"),
-        roles.contains("controller"));
+        roles.contains("controller"),
+        Budgets.of(config, machine));
   }
 
   private static int id(ServerProperties properties) {

@@ -60,6 +60,7 @@ final class BrokerConfigText {
       delete.records.purgatory.purge.interval.requests | INT | 1 | any |  | Known for compatibility with Kafka.
       delete.topic.enable | BOOLEAN | true | any | used | Whether topics can be deleted.
       disk.reserve.bytes | LONG | - | >= 0 | used own | Free space on the disk of each data directory below which records of producers are refused, so that everything else goes on; by default 2 % of the disk, from 32 MB to 1 GB, and at most a tenth of the disk.
+      disk.stall.timeout.ms | LONG | 5000 | >= 100 | used own | Time for which a write or fsync may hang before the broker hands the partitions of that data directory to other replicas.
       early.start.listeners | LIST | - | unique |  | Known for compatibility with Kafka.
       errors.deadletterqueue.auto.create.topics.enable | BOOLEAN | false | any | cluster-wide | Known for compatibility with Kafka.
       errors.deadletterqueue.topic.name.prefix | STRING | dlq. | any | cluster-wide | Known for compatibility with Kafka.
@@ -115,6 +116,7 @@ final class BrokerConfigText {
       group.share.persister.class.name | STRING | org.apache.kafka.server.share.persister.DefaultStatePersister | any | internal | Known for compatibility with Kafka.
       group.share.record.lock.duration.ms | INT | 30000 | 1000..3600000 |  | Known for compatibility with Kafka.
       group.share.session.timeout.ms | INT | 45000 | >= 1 |  | Known for compatibility with Kafka.
+      group.state.max.bytes | LONG | - | >= 1048576 | used own | Heap for the consumer groups and committed offsets that this broker coordinates; by default a quarter of the heap.
       group.streams.acceptable.recovery.lag | LONG | 10000 | >= 0 | internal | Known for compatibility with Kafka.
       group.streams.assignment.interval.ms | INT | 1000 | >= 0 | cluster-wide | Known for compatibility with Kafka.
       group.streams.assignor.offload.enable | BOOLEAN | true | any | internal cluster-wide | Known for compatibility with Kafka.
@@ -177,6 +179,7 @@ final class BrokerConfigText {
       log.journal.bytes | INT | 16777216 | >= 0 | used own | Size in bytes of the journal of each data directory, which makes small writes to many partitions durable together; 0 for none.
       log.local.retention.bytes | LONG | -2 | >= -2 | cluster-wide | Default of the topic setting local.retention.bytes.
       log.local.retention.ms | LONG | -2 | >= -2 | cluster-wide | Default of the topic setting local.retention.ms.
+      log.max.open.files | INT | - | >= 16 | used own | Most segment files that the broker keeps open; by default three eighths of the limit of open files (ulimit -n).
       log.message.timestamp.after.max.ms | LONG | 3600000 | >= 0 | used cluster-wide | Default of the topic setting message.timestamp.after.max.ms.
       log.message.timestamp.before.max.ms | LONG | 9223372036854775807 | >= 0 | used cluster-wide | Default of the topic setting message.timestamp.before.max.ms.
       log.message.timestamp.type | STRING | CreateTime | of CreateTime, LogAppendTime | used cluster-wide | Default of the topic setting message.timestamp.type.
@@ -203,6 +206,7 @@ final class BrokerConfigText {
       max.connections.per.ip.overrides | STRING | "" | counts of hosts | used cluster-wide | Other values of max.connections.per.ip for some clients, as host:count separated by commas.
       max.decompressed.message.bytes | INT | 2147483639 | 1..2147483639 | used cluster-wide | Default of the topic setting max.decompressed.message.bytes.
       max.incremental.fetch.session.cache.slots | INT | 1000 | >= 0 | used | Most fetch sessions that the broker remembers.
+      max.partitions.per.broker | INT | - | >= 1 | used own | Most partition replicas that the controller places on this broker; by default what three tenths of the heap hold.
       max.request.partition.size.limit | INT | 2000 | >= 1 | used | Most partitions that one request to describe topics is answered with.
       message.max.bytes | INT | 1048588 | >= 0 | used cluster-wide | Default of the topic setting max.message.bytes.
       metadata.log.dir | STRING | - | any | used | Directory of the metadata, which the node cannot do without; by default the first of log.dirs.
@@ -214,6 +218,7 @@ final class BrokerConfigText {
       metadata.max.retention.bytes | LONG | 104857600 | any |  | Known for compatibility with Kafka.
       metadata.max.retention.ms | LONG | 604800000 | any |  | Known for compatibility with Kafka.
       metric.reporters | LIST | org.apache.kafka.common.metrics.JmxReporter | unique | cluster-wide local-only | Known for compatibility with Kafka.
+      metrics.max.series | INT | 100000 | >= 1000 | used own | Most series about single partitions, groups and clients on the metrics page; totals are always there.
       metrics.names | STRING | exporter | of exporter, grafana | used own | Names of the metrics on the page for Prometheus: those of the usual exporters, or also those of Grafana's integration.
       metrics.num.samples | INT | 2 | >= 1 |  | Known for compatibility with Kafka.
       metrics.recording.level | STRING | INFO | any |  | Known for compatibility with Kafka.
@@ -243,6 +248,7 @@ final class BrokerConfigText {
       producer.id.expiration.check.interval.ms | INT | 600000 | >= 1 | used internal | How often producer ids are looked for that are to be forgotten.
       producer.id.expiration.ms | INT | 86400000 | >= 1 | used cluster-wide local-only | Time after its last record for which a producer id is remembered.
       producer.purgatory.purge.interval.requests | INT | 1000 | any |  | Known for compatibility with Kafka.
+      producer.state.max.bytes | LONG | - | >= 65536 | used own | Heap for the sequence numbers of idempotent producers in all partitions of this broker; by default an eighth of the heap.
       queued.max.request.bytes | LONG | -1 | any | used | Most bytes of requests in memory at once, beside the read buffers of connections; -1 lets the broker choose.
       queued.max.requests | INT | 500 | >= 1 |  | Known for compatibility with Kafka.
       quota.window.num | INT | 11 | >= 1 |  | Known for compatibility with Kafka.
@@ -398,6 +404,7 @@ final class BrokerConfigText {
       transaction.state.log.num.partitions | INT | 50 | >= 1 | used | Partitions of the topic of transactions, when it is created.
       transaction.state.log.replication.factor | SHORT | 3 | >= 1 | used | Replicas of the topic of transactions, when it is created; by default as many as there are brokers, up to this.
       transaction.state.log.segment.bytes | INT | 104857600 | >= 1 | used | Size of the segments of the topic of transactions, when it is created.
+      transaction.state.max.bytes | LONG | - | >= 1048576 | used own | Heap for the transactional ids that this broker coordinates; by default a sixteenth of the heap.
       transaction.two.phase.commit.enable | BOOLEAN | false | any |  | Known for compatibility with Kafka.
       transactional.id.expiration.ms | INT | 604800000 | >= 1 | used | Time after its last transaction for which a transactional id is remembered.
       unclean.leader.election.enable | BOOLEAN | false | any | used cluster-wide | Default of the topic setting unclean.leader.election.enable.

@@ -57,6 +57,7 @@ public final class BrokerKeys {
       text("delegation.token.secret.key");
   public static final ConfigKey<Boolean> DELETE_TOPIC_ENABLE = bool("delete.topic.enable");
   public static final ConfigKey<Long> DISK_RESERVE_BYTES = number("disk.reserve.bytes");
+  public static final ConfigKey<Duration> DISK_STALL_TIMEOUT_MS = millis("disk.stall.timeout.ms");
   public static final ConfigKey<Integer> FETCH_MAX_BYTES = integer("fetch.max.bytes");
   public static final ConfigKey<Long> FOLLOWER_REPLICATION_THROTTLED_RATE =
       number("follower.replication.throttled.rate");
@@ -91,6 +92,7 @@ public final class BrokerKeys {
   public static final ConfigKey<Integer> GROUP_MAX_SIZE = integer("group.max.size");
   public static final ConfigKey<Integer> GROUP_MIN_SESSION_TIMEOUT_MS =
       integer("group.min.session.timeout.ms");
+  public static final ConfigKey<Long> GROUP_STATE_MAX_BYTES = number("group.state.max.bytes");
   public static final ConfigKey<List<String>> HTTP_LISTENERS = list("http.listeners");
   public static final ConfigKey<String> INITIAL_ADMINISTRATOR = text("initial.administrator");
   public static final ConfigKey<String> INTER_BROKER_LISTENER_NAME =
@@ -112,6 +114,7 @@ public final class BrokerKeys {
   public static final ConfigKey<List<String>> LOG_DIRS = list("log.dirs");
   public static final ConfigKey<String> LOG_DURABILITY = text("log.durability");
   public static final ConfigKey<Integer> LOG_JOURNAL_BYTES = integer("log.journal.bytes");
+  public static final ConfigKey<Integer> LOG_MAX_OPEN_FILES = integer("log.max.open.files");
   public static final ConfigKey<Duration> LOG_RETENTION_CHECK_INTERVAL_MS =
       millis("log.retention.check.interval.ms");
   public static final ConfigKey<Long> LOG_RETENTION_MS = number("log.retention.ms");
@@ -126,11 +129,14 @@ public final class BrokerKeys {
       integer("max.connection.creation.rate");
   public static final ConfigKey<Integer> MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS =
       integer("max.incremental.fetch.session.cache.slots");
+  public static final ConfigKey<Integer> MAX_PARTITIONS_PER_BROKER =
+      integer("max.partitions.per.broker");
   public static final ConfigKey<Integer> MAX_REQUEST_PARTITION_SIZE_LIMIT =
       integer("max.request.partition.size.limit");
   public static final ConfigKey<String> METADATA_LOG_DIR = text("metadata.log.dir");
   public static final ConfigKey<Long> METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS =
       number("metadata.log.max.record.bytes.between.snapshots");
+  public static final ConfigKey<Integer> METRICS_MAX_SERIES = integer("metrics.max.series");
   public static final ConfigKey<String> METRICS_NAMES = text("metrics.names");
   public static final ConfigKey<Integer> MIN_INSYNC_REPLICAS = integer("min.insync.replicas");
   public static final ConfigKey<Integer> NODE_ID = integer("node.id");
@@ -158,6 +164,7 @@ public final class BrokerKeys {
       millis("producer.id.expiration.check.interval.ms");
   public static final ConfigKey<Duration> PRODUCER_ID_EXPIRATION_MS =
       millis("producer.id.expiration.ms");
+  public static final ConfigKey<Long> PRODUCER_STATE_MAX_BYTES = number("producer.state.max.bytes");
   public static final ConfigKey<Long> QUEUED_MAX_REQUEST_BYTES = number("queued.max.request.bytes");
   public static final ConfigKey<Long> REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND =
       number("replica.alter.log.dirs.io.max.bytes.per.second");
@@ -243,6 +250,8 @@ public final class BrokerKeys {
       integer("transaction.state.log.replication.factor");
   public static final ConfigKey<Integer> TRANSACTION_STATE_LOG_SEGMENT_BYTES =
       integer("transaction.state.log.segment.bytes");
+  public static final ConfigKey<Long> TRANSACTION_STATE_MAX_BYTES =
+      number("transaction.state.max.bytes");
   public static final ConfigKey<Duration> UNCLEAN_LEADER_ELECTION_INTERVAL_MS =
       millis("unclean.leader.election.interval.ms");
 
