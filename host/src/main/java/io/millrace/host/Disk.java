@@ -13,7 +13,8 @@ import java.util.Optional;
 /// durable, [#forceDirectory] the names in a directory.
 ///
 /// Whatever needs space throws a [DiskFullException] if there is none: writes, and the operations
-/// that make a name. A barrier that fails throws another exception, whatever the reason.
+/// that make a name. A barrier that fails throws another exception, whatever the reason. Whatever
+/// needs a file descriptor throws a [ShortageException] if there is none.
 public interface Disk {
   /// Opens a file for reading and writing.
   ///
@@ -92,8 +93,20 @@ public interface Disk {
     /// owner must not try again, but give up the log directory.
     void force() throws IOException;
 
+    /// Runs `use` with the file of the host that stands behind this one, which stays open
+    /// meanwhile. A wrapper passes this on, so that sockets can send the file without a copy.
+    default void lend(Borrower use) throws IOException {
+      use.accept(this);
+    }
+
     @Override
     void close() throws IOException;
+  }
+
+  /// See [File#lend].
+  @FunctionalInterface
+  interface Borrower {
+    void accept(File file) throws IOException;
   }
 
   /// A lock file that is held.

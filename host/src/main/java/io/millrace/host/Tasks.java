@@ -15,6 +15,11 @@ public interface Tasks {
   /// long, such as a flusher, and for busy connections.
   Task startDedicated(String name, Body body);
 
+  /// Says how many tasks are stuck in calls of a hanging disk. A virtual thread keeps its carrier
+  /// thread during such a call, so a few of them would stop all others. The host adds carriers for
+  /// as long as `count` is above zero.
+  default void compensateForBlocked(int count) {}
+
   /// The code of a task.
   @FunctionalInterface
   interface Body {

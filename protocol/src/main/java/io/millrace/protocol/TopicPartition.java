@@ -1,5 +1,7 @@
 package io.millrace.protocol;
 
+import org.jspecify.annotations.Nullable;
+
 /// A partition: a topic, and the index of the partition in it, from 0.
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
   @Override
@@ -12,5 +14,19 @@ public record TopicPartition(String topic, int partition) implements Comparable<
   @Override
   public String toString() {
     return topic + "-" + partition;
+  }
+
+  /// With the hash of a record, `a1-31` and `a2-0` collide, and so do most partitions of topics
+  /// with numbered names.
+  @Override
+  public int hashCode() {
+    return topic.hashCode() * 0x9e3779b1 + partition;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof TopicPartition that
+        && partition == that.partition
+        && topic.equals(that.topic);
   }
 }

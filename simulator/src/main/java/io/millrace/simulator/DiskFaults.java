@@ -14,6 +14,8 @@ public final class DiskFaults {
   private final List<Rule> rules = new ArrayList<>();
   private final List<Path> hanging = new ArrayList<>();
   private long slowNanos;
+  private final List<Path> frozen = new ArrayList<>();
+  private int descriptorLimit = Integer.MAX_VALUE;
 
   /// The operations that can fail. [#WRITE] includes everything that changes a file or a directory,
   /// [#FORCE] both barriers, and [#READ] also looking for a file and listing a directory. Access to
@@ -54,10 +56,38 @@ public final class DiskFaults {
     hanging.add(SimulatedDisk.absolute(path));
   }
 
+  /// Makes every change of `path`, and of everything below it, wait like its forces, as `fsfreeze`
+  /// does.
+  public void freeze(Path path) {
+    hang(path);
+    frozen.add(SimulatedDisk.absolute(path));
+  }
+
+  /// Ends [#hang] and [#freeze].
+  public void thaw() {
+    hanging.clear();
+    frozen.clear();
+  }
+
+  /// Lets the process open no file while it has so many open.
+  public void limitDescriptors(int limit) {
+    descriptorLimit = limit;
+  }
+
+  int descriptorLimit() {
+    return descriptorLimit;
+  }
+
+  boolean isFrozen(String name) {
+    return !frozen.isEmpty()
+        && frozen.stream().anyMatch(SimulatedDisk.absolute(Path.of(name))::startsWith);
+  }
+
   /// Ends all faults.
   public void heal() {
     rules.clear();
-    hanging.clear();
+    thaw();
+    descriptorLimit = Integer.MAX_VALUE;
     slowNanos = 0;
   }
 

@@ -1,10 +1,12 @@
 package io.millrace.simulator;
 
 import io.millrace.host.Disk;
+import io.millrace.host.ShortageException;
 import io.millrace.simulator.DiskFaults.Operation;
 import io.millrace.simulator.Inode.DirectoryInode;
 import io.millrace.simulator.Inode.FileInode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -42,6 +44,8 @@ public final class SimulatedDisk implements Disk {
   /// closed.
   private int generation;
 
+  private int openFiles;
+
   SimulatedDisk(Node node, Scheduler scheduler, Trace trace, Seed seed) {
     this.node = node;
     this.scheduler = scheduler;
@@ -65,9 +69,33 @@ public final class SimulatedDisk implements Disk {
     return faults;
   }
 
+  /// Copies a directory as it is now. Takes no simulated time, and may be called by any task.
+  public DiskBackup backUp(Path directory) {
+    try {
+      return new DiskBackup(directory(directory));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Puts a backup in the place of a directory. The node has to be down, and the disk needs room.
+  public void restore(Path directory, DiskBackup backup) {
+    if (node.isUp()) {
+      throw new IllegalStateException(node.name() + " is up");
+    }
+    try {
+      trace("restore", directory, 0);
+      backup.restoreTo(directory(directory), budget);
+      processDied();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @Override
   public File open(Path path, OpenMode mode) throws IOException {
     mayYield();
+    takeDescriptor(path);
     Inode found = find(path);
     if (found != null && mode == OpenMode.CREATE_NEW) {
       throw new FileAlreadyExistsException(path.toString());
@@ -80,6 +108,7 @@ public final class SimulatedDisk implements Disk {
   @Override
   public File openReadOnly(Path path) throws IOException {
     mayYield();
+    takeDescriptor(path);
     FileInode file = file(path, find(path));
     trace("open", path, 1);
     return new SimulatedFile(this, file, path.toString(), true, generation);
@@ -107,6 +136,7 @@ public final class SimulatedDisk implements Disk {
   public List<String> list(Path directory) throws IOException {
     mayYield();
     checkFault(Operation.READ, directory.toString());
+    takeDescriptor(directory);
     List<String> names = new ArrayList<>(directory(directory).names().keySet());
     trace("list", directory, names.size());
     return names;
@@ -184,6 +214,7 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public void forceDirectory(Path directory) throws IOException {
+    takeDescriptor(directory);
     DirectoryInode forced = directory(directory);
     force(directory.toString(), forced::force, () -> {});
   }
@@ -257,6 +288,31 @@ public final class SimulatedDisk implements Disk {
         : random.nextLong(100_000, 400_000);
   }
 
+  private void takeDescriptor(Path path) throws ShortageException {
+    if (openFiles >= faults.descriptorLimit()) {
+      trace("shortage", path, 0);
+      throw new ShortageException(path + ": Too many open files");
+    }
+  }
+
+  /// The number of files that the process has open.
+  public int openFiles() {
+    return openFiles;
+  }
+
+  void noteOpenFiles(int change) {
+    openFiles += change;
+  }
+
+  /// Waits while the file system of `name` is frozen.
+  void awaitThaw(String name) throws IOException {
+    int process = generation;
+    while (faults.isFrozen(name)) {
+      scheduler.sleepUninterruptibly(node, HANG_STEP_NANOS);
+      checkAlive(process);
+    }
+  }
+
   void writeDelay() {
     long delay = faults.writeDelayNanos();
     if (delay > 0) {
@@ -265,6 +321,9 @@ public final class SimulatedDisk implements Disk {
   }
 
   void checkFault(Operation operation, String name) throws IOException {
+    if (operation == Operation.WRITE) {
+      awaitThaw(name);
+    }
     if (faults.fails(operation, Path.of(name))) {
       trace("fault " + operation, name, 0);
       throw DiskFaults.error(name);
@@ -295,6 +354,7 @@ public final class SimulatedDisk implements Disk {
 
   void processDied() {
     generation++;
+    openFiles = 0;
     locked.clear();
     budget.reset();
     processDied(root);
@@ -311,6 +371,7 @@ public final class SimulatedDisk implements Disk {
 
   void crash() {
     generation++;
+    openFiles = 0;
     locked.clear();
     budget.reset();
     root.crash();

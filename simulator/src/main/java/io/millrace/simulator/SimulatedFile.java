@@ -26,6 +26,7 @@ final class SimulatedFile implements Disk.File {
     this.readOnly = readOnly;
     this.generation = generation;
     inode.opened();
+    disk.noteOpenFiles(1);
   }
 
   @Override
@@ -44,6 +45,7 @@ final class SimulatedFile implements Disk.File {
     checkPosition(position);
     disk.mayYield();
     disk.writeDelay();
+    disk.awaitThaw(name);
     checkWritable();
     disk.trace("write", name, Trace.fingerprint(source) ^ position);
     ByteBuffer part = source.duplicate();
@@ -84,6 +86,7 @@ final class SimulatedFile implements Disk.File {
     if (!closed && disk.isAlive(generation)) {
       closed = true;
       inode.closed();
+      disk.noteOpenFiles(-1);
     }
   }
 

@@ -74,6 +74,10 @@ final class JdkConnection implements Net.Connection {
 
   @Override
   public void send(Disk.File file, long position, long count) throws IOException {
+    file.lend(open -> sendOpen(open, position, count));
+  }
+
+  private void sendOpen(Disk.File file, long position, long count) throws IOException {
     if (!(file instanceof JdkFile jdkFile)) {
       copy(file, position, count);
       return;

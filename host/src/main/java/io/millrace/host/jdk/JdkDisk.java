@@ -56,10 +56,14 @@ final class JdkDisk implements Disk {
   }
 
   private File open(Path path, OpenOption... options) throws IOException {
+    return new JdkFile(path, channel(path, options));
+  }
+
+  private static FileChannel channel(Path path, OpenOption... options) throws IOException {
     try {
-      return new JdkFile(path, FileChannel.open(path, options));
+      return FileChannel.open(path, options);
     } catch (IOException e) {
-      throw FullDisks.translate(e, path);
+      throw SystemErrors.translateOpening(e, path);
     }
   }
 
@@ -99,6 +103,8 @@ final class JdkDisk implements Disk {
   public List<String> list(Path directory) throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       return names(directory, entries);
+    } catch (IOException e) {
+      throw SystemErrors.translateOpening(e, directory);
     }
   }
 
@@ -133,7 +139,7 @@ final class JdkDisk implements Disk {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
-      throw FullDisks.translate(e, directory);
+      throw SystemErrors.translate(e, directory);
     }
   }
 
@@ -142,7 +148,7 @@ final class JdkDisk implements Disk {
     try {
       Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      throw FullDisks.translate(e, to);
+      throw SystemErrors.translate(e, to);
     }
   }
 
@@ -164,7 +170,7 @@ final class JdkDisk implements Disk {
   @Override
   public void forceDirectory(Path directory) throws IOException {
     JdkTask task = JdkTask.raise();
-    try (FileChannel channel = FileChannel.open(directory, READ)) {
+    try (FileChannel channel = channel(directory, READ)) {
       channel.force(true);
     } finally {
       JdkTask.lower(task);

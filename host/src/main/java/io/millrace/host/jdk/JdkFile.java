@@ -47,7 +47,7 @@ final class JdkFile implements Disk.File {
         next += write(source, next, source.limit());
       }
     } catch (IOException e) {
-      throw FullDisks.translate(e, path);
+      throw SystemErrors.translate(e, path);
     } finally {
       JdkTask.lower(task);
     }
@@ -85,7 +85,7 @@ final class JdkFile implements Disk.File {
     try {
       channel.truncate(size);
     } catch (IOException e) {
-      throw FullDisks.translate(e, path);
+      throw SystemErrors.translate(e, path);
     } finally {
       JdkTask.lower(task);
     }

@@ -20,7 +20,17 @@ final class JdkTasks implements Tasks {
 
   @Override
   public Task startDedicated(String name, Body body) {
-    return start(Thread.ofPlatform().daemon(), name, body);
+    try {
+      return start(Thread.ofPlatform().daemon(), name, body);
+    } catch (OutOfMemoryError noThreadLeft) {
+      // The limit of threads (ulimit -u, pids.max) is reached. A virtual thread does the same work.
+      return start(Thread.ofVirtual(), name, body);
+    }
+  }
+
+  @Override
+  public void compensateForBlocked(int count) {
+    Carriers.setExtra(2 * count);
   }
 
   private Task start(Thread.Builder threads, String name, Body body) {

@@ -1,0 +1,46 @@
+package io.millrace.host.jdk;
+
+import io.millrace.host.DiskFullException;
+import io.millrace.host.ShortageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Recognises a full disk and a lack of descriptors by the message of the system, because the JDK
+/// does not pass on its error number. `bin/millrace` asks for messages in English.
+final class SystemErrors {
+  private static final List<String> FULL =
+      List.of("No space left on device", "Disk quota exceeded", "Disc quota exceeded");
+
+  private static final List<String> SHORT =
+      List.of(
+          "Too many open files",
+          "Too many open files in system",
+          "No file descriptors available",
+          "Cannot allocate memory");
+
+  private SystemErrors() {}
+
+  /// The exception to throw for one that the JDK has thrown.
+  static IOException translate(IOException e, Path path) {
+    String message = String.valueOf(e.getMessage());
+    for (String known : FULL) {
+      if (message.endsWith(known)) {
+        return new DiskFullException(path + ": " + known, e);
+      }
+    }
+    return e;
+  }
+
+  /// Like [#translate], for a failure to open a file or directory. Such a failure has changed
+  /// nothing.
+  static IOException translateOpening(IOException e, Path path) {
+    String message = String.valueOf(e.getMessage());
+    for (String known : SHORT) {
+      if (message.endsWith(known)) {
+        return new ShortageException(path + ": " + known, e);
+      }
+    }
+    return translate(e, path);
+  }
+}
