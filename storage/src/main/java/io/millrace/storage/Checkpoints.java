@@ -43,6 +43,11 @@ public final class Checkpoints {
 
   private volatile boolean hasChanged;
 
+  /// Whether a log has changed since the last call of [#changes].
+  private volatile boolean hasNews;
+
+  private long changes;
+
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -143,7 +148,7 @@ public final class Checkpoints {
     } finally {
       lock.unlock();
     }
-    hasChanged = true;
+    noteChanged();
   }
 
   /// Notes that a log was deleted or set aside.
@@ -156,7 +161,7 @@ public final class Checkpoints {
     } finally {
       lock.unlock();
     }
-    hasChanged = true;
+    noteChanged();
   }
 
   /// Notes that a topic was deleted and created again while the node was down. All logs of the
@@ -195,6 +200,19 @@ public final class Checkpoints {
     if (!hasChanged) {
       hasChanged = true;
     }
+    if (!hasNews) {
+      hasNews = true;
+    }
+  }
+
+  /// A number that differs from that of the last call if a log has changed since. Called by one
+  /// task.
+  long changes() {
+    if (hasNews) {
+      hasNews = false;
+      changes++;
+    }
+    return changes;
   }
 
   /// Writes a checkpoint if there is something new to say. Whatever was noted before the call

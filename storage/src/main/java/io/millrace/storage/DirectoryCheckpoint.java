@@ -55,6 +55,11 @@ final class DirectoryCheckpoint {
     SmallFile.replace(disk, directory.resolve(FILE), encode(generation, logs));
   }
 
+  /// Writes the checkpoint of a single log, without an fsync.
+  static void writeLazily(Disk disk, Path directory, CheckpointedLog log) throws IOException {
+    SmallFile.replaceLazily(disk, directory.resolve(FILE), encode(0, List.of(log)));
+  }
+
   /// Writes a checkpoint over the last one, which has the same size, because there is no room
   /// beside it. If that is interrupted, the file is damaged, and all logs are read.
   static void overwrite(

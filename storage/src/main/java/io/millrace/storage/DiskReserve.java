@@ -63,6 +63,9 @@ final class DiskReserve {
   /// The last of the uses that are refused now; null if none is.
   private volatile @Nullable Use refused;
 
+  /// Unlike [#refused], this stays while appends are tried after a refusal by the system.
+  private volatile DirectoryState state = DirectoryState.HEALTHY;
+
   /// The kinds of appends, in the order in which they are refused when space gets short.
   enum Use {
     /// Records of producers.
@@ -114,6 +117,11 @@ final class DiskReserve {
     lookIfDue();
     Use lastRefused = refused;
     return lastRefused == null || use.compareTo(lastRefused) > 0;
+  }
+
+  /// The state of the directory as far as its space goes, as of the last look.
+  DirectoryState state() {
+    return state;
   }
 
   /// Counts what was appended.
@@ -195,6 +203,13 @@ final class DiskReserve {
   @GuardedBy("lock")
   private void enter(@Nullable Use nextRefused) {
     refused = nextRefused;
+    state =
+        switch (nextRefused) {
+          case null -> DirectoryState.HEALTHY;
+          case PRODUCED -> DirectoryState.LOW_ON_SPACE;
+          case COPIED -> DirectoryState.NEARLY_FULL;
+          case ESSENTIAL -> DirectoryState.FULL;
+        };
     boolean isShort = nextRefused != null;
     if (isShort && !isReported) {
       LOG.error("{}", explanation());

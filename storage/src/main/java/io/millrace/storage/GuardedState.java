@@ -58,6 +58,17 @@ final class GuardedState {
     }
   }
 
+  /// Runs an operation unless another task holds the lock.
+  void tryChange(Consumer<LogState> operation) {
+    if (lock.tryLock()) {
+      try {
+        operation.accept(state);
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
   /// Runs an operation if the log is open; empty if it is closed.
   <T, E extends Exception> Optional<T> ifOpen(Operation<T, E> operation) throws E {
     lock.lock();

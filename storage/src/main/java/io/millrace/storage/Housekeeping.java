@@ -5,10 +5,13 @@ import io.millrace.host.Deadline;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
+import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +28,7 @@ final class Housekeeping {
 
   private static final Duration KAFKA_CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
   private static final Duration IDLE_FILE_INTERVAL = Duration.ofMinutes(1);
+  private static final int LOGS_PER_CHECKPOINT_INTERVAL = 25_000;
 
   private final LogHome home;
   private final Clock clock;
@@ -32,6 +36,7 @@ final class Housekeeping {
   private final DirectoryPreparation preparation;
   private final LogDirectoryOptions options;
   private final Supplier<List<PartitionLog>> logs;
+  private final Function<TopicPartition, Optional<PartitionLog>> byPartition;
   private final StopSignal stop;
   private Tasks.@Nullable Task task;
 
@@ -46,13 +51,15 @@ final class Housekeeping {
       Path path,
       DirectoryPreparation preparation,
       LogDirectoryOptions options,
-      Supplier<List<PartitionLog>> logs) {
+      Supplier<List<PartitionLog>> logs,
+      Function<TopicPartition, Optional<PartitionLog>> byPartition) {
     this.home = home;
     this.clock = home.host().clock();
     this.path = path;
     this.preparation = preparation;
     this.options = options;
     this.logs = logs;
+    this.byPartition = byPartition;
     this.stop = new StopSignal(clock);
     this.checkpointDue = clock.deadlineIn(options.checkpointInterval());
     this.kafkaCheckpointDue = clock.deadlineIn(KAFKA_CHECKPOINT_INTERVAL);
@@ -115,11 +122,7 @@ final class Housekeeping {
     // Kafka's checkpoints in a directory without an identity would make it look like Kafka's.
     preparation.finish();
     if (clock.isPast(checkpointDue)) {
-      checkpointDue = clock.deadlineIn(options.checkpointInterval());
-      home.checkpoints().writeIfChanged();
-      for (PartitionLog log : logs.get()) {
-        LogMarks.settleLate(log);
-      }
+      checkpoint();
     }
     if (clock.isPast(kafkaCheckpointDue)) {
       kafkaCheckpointDue = clock.deadlineIn(KAFKA_CHECKPOINT_INTERVAL);
@@ -137,6 +140,18 @@ final class Housekeeping {
     }
   }
 
+  /// A checkpoint asks every log. With very many logs the pause grows, so that checkpoints take no
+  /// more than a tenth of a processor.
+  private void checkpoint() throws IOException {
+    List<PartitionLog> all = logs.get();
+    int intervals = Math.ceilDiv(Math.max(1, all.size()), LOGS_PER_CHECKPOINT_INTERVAL);
+    checkpointDue = clock.deadlineIn(options.checkpointInterval().multipliedBy(intervals));
+    home.checkpoints().writeIfChanged();
+    for (PartitionLog log : all) {
+      LogMarks.settleLate(log);
+    }
+  }
+
   /// Writes a checkpoint that knows which segments were deleted, if there is room. A start that
   /// finds neither their files nor such a checkpoint takes them for lost.
   private void noteDeletions() throws IOException {
@@ -148,6 +163,7 @@ final class Housekeeping {
   }
 
   private void applyRetention(long nowMs) throws IOException {
+    home.truncated().expire(nowMs, byPartition, home.deletions());
     for (PartitionLog log : logs.get()) {
       int count = log.reshaping().deleteExpired(nowMs);
       if (count > 0) {

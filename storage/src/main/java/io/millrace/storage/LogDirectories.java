@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,8 +77,9 @@ public final class LogDirectories implements Closeable {
   /// metadata cannot be used, or another one for a reason other than its disk. Other directories
   /// whose disks fail are offline.
   public static LogDirectories open(
-      Host host, Path metadataPath, List<Path> paths, LogDirectoryOptions options)
+      Host host, Path metadataPath, List<Path> paths, LogDirectoryOptions given)
       throws IOException {
+    LogDirectoryOptions options = given.withBudgets();
     LogDirectory metadata = LogDirectory.open(host, metadataPath, options);
     List<LogDirectory> opened = new ArrayList<>();
     List<Path> unopened = new ArrayList<>();
@@ -116,11 +120,7 @@ public final class LogDirectories implements Closeable {
   }
 
   private void endWithoutThem(Host host) {
-    List<LogDirectory> all = new ArrayList<>(opened);
-    if (!all.contains(metadata)) {
-      all.add(metadata);
-    }
-    for (LogDirectory directory : all) {
+    for (LogDirectory directory : all()) {
       directory.onFailure(
           () -> {
             if (metadata.isFailed() || online().isEmpty()) {
@@ -150,7 +150,16 @@ public final class LogDirectories implements Closeable {
     return unopened;
   }
 
-  private List<LogDirectory> online() {
+  /// The directories that could be opened, with that of the metadata last.
+  public List<LogDirectory> all() {
+    List<LogDirectory> all = new ArrayList<>(opened);
+    all.remove(metadata);
+    all.add(metadata);
+    return all;
+  }
+
+  /// The directories that hold partitions and have not failed.
+  public List<LogDirectory> online() {
     return opened(false);
   }
 
@@ -243,6 +252,27 @@ public final class LogDirectories implements Closeable {
     for (LogDirectory directory : opened) {
       directory.closeUnder(brokerEpoch);
     }
+  }
+
+  /// Changes the stamps of the online directories ([DirectoryStamp]), durably. A directory that
+  /// cannot be written fails.
+  public void stamp(LongUnaryOperator change) {
+    for (LogDirectory directory : online()) {
+      directory.watch().setStamp(change);
+    }
+  }
+
+  /// The ids of up to `limit` topics that have a log on this node.
+  public Set<Uuid> topicIds(int limit) {
+    Set<Uuid> ids = new TreeSet<>();
+    for (LogDirectory directory : online()) {
+      try {
+        directory.addTopicIds(ids, limit);
+      } catch (IOException e) {
+        LOG.warn("Cannot tell which topics {} holds: {}", directory.path(), e.toString());
+      }
+    }
+    return ids;
   }
 
   /// Where the replica is that the metadata place in directory `assigned`, whether or not it could
@@ -370,11 +400,8 @@ public final class LogDirectories implements Closeable {
   /// Closes all directories in order, each as far as it still works.
   @Override
   public void close() throws IOException {
-    List<LogDirectory> all = new ArrayList<>(opened);
-    all.remove(metadata);
-    all.add(metadata);
     IOException failure = new IOException("not all log directories were closed in order");
-    closeAll(all, failure);
+    closeAll(all(), failure);
     if (failure.getSuppressed().length > 0) {
       throw failure;
     }

@@ -9,14 +9,12 @@ import io.millrace.protocol.Uuid;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -41,7 +39,9 @@ public final class LogDirectory implements Closeable {
   private final LogRepairs repairs;
   private final LogLoader loader;
   private final FutureLogs futures;
-  private final Map<TopicPartition, PartitionLog> logs = new ConcurrentHashMap<>();
+  private final DirectoryStamp stamp;
+  private final DirectoryWatch watch;
+  private final Map<TopicPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
 
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -55,35 +55,52 @@ public final class LogDirectory implements Closeable {
   private volatile long cleanShutdownEpoch = CleanShutdown.NONE;
   private volatile long closingEpoch = CleanShutdown.NONE;
 
+  /// The host as the logs see it, and the layer of its disk that counts calls.
+  private record Disks(Host host, WatchedDisk watched) {
+    static Disks of(Host node, OpenFiles openFiles) {
+      WatchedDisk watched = new WatchedDisk(node.disk());
+      return new Disks(node.with(new CachingDisk(watched, openFiles)), watched);
+    }
+  }
+
   private LogDirectory(
-      Host host,
+      Disks disks,
       Path path,
       LogDirectoryOptions options,
       DirectoryPreparation preparation,
       Disk.Lock directoryLock,
       Optional<DirectoryCheckpoint.Content> checkpoint,
-      LogLoader.KnownOffsets knownOffsets) {
+      LogLoader.KnownOffsets knownOffsets,
+      DirectoryStamp stamp) {
+    Host host = disks.host();
     this.disk = host.disk();
     this.path = path;
     this.meta = preparation.meta();
     this.directoryLock = directoryLock;
+    this.stamp = stamp;
     DirectoryFailure failure = new DirectoryFailure(path, host.tasks());
     DurableNames names = new DurableNames(disk, path);
     this.checkpoints = new Checkpoints(disk, path, failure, checkpoint, this::addOpenLogs);
     this.home =
         new LogHome(
             host,
-            failure,
+            new DirectoryHealth(
+                path,
+                failure,
+                new DiskReserve(disk, path, options.space().reserveBytes()),
+                new DamageReports(host.clock())),
             names,
             new Deletions(host),
             new Flusher(host, names, failure, journal(options)),
             checkpoints,
-            new DiskReserve(disk, path, options.space().reserveBytes()),
-            new DamageReports(host.clock()));
+            options.budgets().producers(),
+            new TruncatedRecords(host, path));
+    this.watch =
+        new DirectoryWatch(home, path, disks.watched(), stamp, options.limits().stallTimeout());
     this.loader =
         new LogLoader(home, path, options.maxProducersPerPartition(), knownOffsets, preparation);
     this.futures = new FutureLogs(home, path, loader);
-    this.housekeeping = new Housekeeping(home, path, preparation, options, this::logs);
+    this.housekeeping = new Housekeeping(home, path, preparation, options, this::logs, this::log);
     this.compactor = new Compactor(home, this::logs);
     this.scrubber = new Scrubber(home, path, this::logs);
     this.repairs = new LogRepairs(home, this::log);
@@ -103,8 +120,11 @@ public final class LogDirectory implements Closeable {
   ///
   /// @param needsRoom whether a full disk is a reason not to open it. If not, no log can be opened
   ///   until there is room for what a start has to write
-  static LogDirectory open(Host host, Path path, LogDirectoryOptions options, boolean needsRoom)
+  static LogDirectory open(Host node, Path path, LogDirectoryOptions given, boolean needsRoom)
       throws IOException {
+    LogDirectoryOptions options = given.withBudgets();
+    Disks disks = Disks.of(node, options.budgets().openFiles());
+    Host host = disks.host();
     Disk disk = host.disk();
     Disk.Lock held = DirectoryLock.take(disk, path);
     try {
@@ -116,8 +136,9 @@ public final class LogDirectory implements Closeable {
           checkpoint.isPresent()
               ? LogLoader.KnownOffsets.NONE
               : LogLoader.KnownOffsets.read(disk, path);
+      DirectoryStamp stamp = DirectoryStamp.read(disk, path);
       LogDirectory directory =
-          new LogDirectory(host, path, options, preparation, held, checkpoint, offsets);
+          new LogDirectory(disks, path, options, preparation, held, checkpoint, offsets, stamp);
       directory.begin();
       return directory;
     } catch (IOException | RuntimeException e) {
@@ -167,8 +188,13 @@ public final class LogDirectory implements Closeable {
         home.deletions().addDirectory(path.resolve(name), 0);
       } else if (name.endsWith(LogNames.FUTURE_DIRECTORY)) {
         futures.noteLeft(name);
+      } else if (name.endsWith(LogNames.STRAY_DIRECTORY)) {
+        loader.strays().note(name);
+      } else if (LogNames.departed(name, LogNames.TRUNCATED_DIRECTORY).isPresent()) {
+        home.truncated().noteLeft(name);
       }
     }
+    home.producers().addDirectory(this::logs);
     housekeeping.start();
   }
 
@@ -210,6 +236,44 @@ public final class LogDirectory implements Closeable {
   /// the last time.
   public void closeUnder(long brokerEpoch) {
     closingEpoch = brokerEpoch;
+  }
+
+  /// The durable stamp of the directory ([DirectoryStamp]); -1 if it has none.
+  public long stamp() {
+    return stamp.get();
+  }
+
+  /// Whether the directory can take records, as [DiskMonitor] found last.
+  public DirectoryState state() {
+    return home.health().state();
+  }
+
+  /// The disk for other files in this directory, so that a hang is noticed there too.
+  public Disk disk() {
+    return disk;
+  }
+
+  DirectoryWatch watch() {
+    return watch;
+  }
+
+  /// The directories with records that followers have cut off ([TruncatedRecords]).
+  public List<Path> truncatedRecords() {
+    return home.truncated().paths();
+  }
+
+  /// Adds the ids of topics that have a log here, until there are `limit` ids.
+  void addTopicIds(Set<Uuid> ids, int limit) throws IOException {
+    Set<String> seen = new HashSet<>();
+    for (String name : disk.list(path)) {
+      Optional<TopicPartition> partition = LogNames.partition(name);
+      if (ids.size() < limit
+          && partition.isPresent()
+          && seen.add(partition.get().topic())
+          && disk.isDirectory(path.resolve(name))) {
+        PartitionMetadata.read(disk, path.resolve(name)).ifPresent(ids::add);
+      }
+    }
   }
 
   /// Begins to compact the logs whose topics ask for it, or goes on with other options.
@@ -286,6 +350,7 @@ public final class LogDirectory implements Closeable {
       }
     }
     loader.settle(partition);
+    home.producers().enforce(home.host().clock());
     return log;
   }
 
@@ -342,9 +407,7 @@ public final class LogDirectory implements Closeable {
 
   /// All open logs, in the order of their partitions.
   public List<PartitionLog> logs() {
-    List<PartitionLog> all = new ArrayList<>(logs.values());
-    all.sort((a, b) -> a.partition().compareTo(b.partition()));
-    return Collections.unmodifiableList(all);
+    return List.copyOf(logs.values());
   }
 
   /// Deletes a log. Its directory is renamed at once, and its files are removed in the background.
@@ -364,6 +427,7 @@ public final class LogDirectory implements Closeable {
         Deletions.remove(disk, path.resolve(partition.toString()));
       }
     }
+    home.truncated().remove(partition, home.deletions());
     // After the renaming, which the next checkpoint makes durable: a directory that came back would
     // be taken for that of the next log with this name.
     checkpoints.noteGone(partition);

@@ -11,8 +11,7 @@ import java.util.Optional;
 /// @param retentionCheckInterval `log.retention.check.interval.ms`
 /// @param producerExpiration `producer.id.expiration.ms`
 /// @param producerCheckInterval `producer.id.expiration.check.interval.ms`
-/// @param maxProducersPerPartition how many idempotent producers a partition remembers. Beyond that
-///   it forgets the one that has been silent longest
+/// @param limits the bounds on memory, descriptors and the time of a call of the disk
 /// @param space what the directory takes of its disk, and what it leaves free
 public record LogDirectoryOptions(
     int nodeId,
@@ -21,7 +20,7 @@ public record LogDirectoryOptions(
     Duration retentionCheckInterval,
     Duration producerExpiration,
     Duration producerCheckInterval,
-    int maxProducersPerPartition,
+    Limits limits,
     Space space) {
 
   /// The disk space that a directory takes for its journal, and the reserve that it leaves free.
@@ -30,6 +29,18 @@ public record LogDirectoryOptions(
   /// @param reserveBytes `disk.reserve.bytes`: the size of the [DiskReserve]; empty for a share of
   ///   the disk
   public record Space(int journalBytes, Optional<Long> reserveBytes) {}
+
+  /// The bounds on what a directory holds and on how long it waits.
+  ///
+  /// @param producersPerPartition how many idempotent producers a partition remembers. Beyond that
+  ///   it forgets the one that has been silent longest
+  /// @param budgets empty for budgets of a usual size, which are made when a directory is opened
+  /// @param stallTimeout `disk.stall.timeout.ms`
+  public record Limits(
+      int producersPerPartition, Optional<Budgets> budgets, Duration stallTimeout) {}
+
+  /// What all directories of a node share.
+  public record Budgets(ProducerBudget producers, OpenFiles openFiles) {}
 
   /// The defaults for a node.
   public static LogDirectoryOptions of(int nodeId, Optional<String> clusterId) {
@@ -40,7 +51,7 @@ public record LogDirectoryOptions(
         Duration.ofMinutes(5),
         Duration.ofDays(1),
         Duration.ofMinutes(10),
-        10_000,
+        new Limits(10_000, Optional.empty(), Duration.ofSeconds(5)),
         new Space(16 << 20, Optional.empty()));
   }
 
@@ -52,7 +63,7 @@ public record LogDirectoryOptions(
         retentionCheckInterval,
         producerExpiration,
         producerCheckInterval,
-        maxProducersPerPartition,
+        limits,
         space);
   }
 
@@ -64,7 +75,7 @@ public record LogDirectoryOptions(
         retentionCheckInterval,
         producerExpiration,
         producerCheckInterval,
-        maxProducersPerPartition,
+        limits,
         space);
   }
 
@@ -76,7 +87,7 @@ public record LogDirectoryOptions(
         value,
         producerExpiration,
         producerCheckInterval,
-        maxProducersPerPartition,
+        limits,
         space);
   }
 
@@ -88,7 +99,7 @@ public record LogDirectoryOptions(
         retentionCheckInterval,
         value,
         producerCheckInterval,
-        maxProducersPerPartition,
+        limits,
         space);
   }
 
@@ -100,11 +111,48 @@ public record LogDirectoryOptions(
         retentionCheckInterval,
         producerExpiration,
         value,
-        maxProducersPerPartition,
+        limits,
         space);
   }
 
   public LogDirectoryOptions withMaxProducersPerPartition(int value) {
+    return withLimits(new Limits(value, limits.budgets(), limits.stallTimeout()));
+  }
+
+  /// Sets the budgets that all directories of the node share.
+  public LogDirectoryOptions withBudgets(ProducerBudget producers, OpenFiles openFiles) {
+    return withLimits(
+        new Limits(
+            limits.producersPerPartition(),
+            Optional.of(new Budgets(producers, openFiles)),
+            limits.stallTimeout()));
+  }
+
+  /// These options, with budgets of a usual size if they have none.
+  LogDirectoryOptions withBudgets() {
+    return limits.budgets().isPresent()
+        ? this
+        : withBudgets(new ProducerBudget(64 << 20), new OpenFiles(() -> 1024));
+  }
+
+  /// Only after [#withBudgets()].
+  Budgets budgets() {
+    return limits.budgets().orElseThrow();
+  }
+
+  public LogDirectoryOptions withStallTimeout(Duration value) {
+    return withLimits(new Limits(limits.producersPerPartition(), limits.budgets(), value));
+  }
+
+  /// The most producers of one partition. No single log may exceed the budget of the node, which is
+  /// enforced only between logs that are loaded.
+  public int maxProducersPerPartition() {
+    int budget =
+        limits.budgets().map(shared -> shared.producers().maxEntries()).orElse(Integer.MAX_VALUE);
+    return Math.min(limits.producersPerPartition(), budget);
+  }
+
+  private LogDirectoryOptions withLimits(Limits value) {
     return new LogDirectoryOptions(
         nodeId,
         clusterId,
@@ -132,7 +180,7 @@ public record LogDirectoryOptions(
         retentionCheckInterval,
         producerExpiration,
         producerCheckInterval,
-        maxProducersPerPartition,
+        limits,
         value);
   }
 }

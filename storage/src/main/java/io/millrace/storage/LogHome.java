@@ -4,19 +4,33 @@ import io.millrace.host.Host;
 
 /// The services of a directory that a log uses. All logs of the directory share it.
 ///
-/// @param failure a failed write or fsync of one log takes all logs offline
 /// @param names makes the names of the logs' directories durable
 /// @param deletions removes renamed files after a while
 /// @param flusher makes appended records durable
 /// @param checkpoints say after a restart how far each log is durable
-/// @param reserve refuses records while the disk has little room
-/// @param damages what could not be read as it was written
+/// @param producers bounds the producer state of all logs of the node
+/// @param truncated keeps what followers cut off
 record LogHome(
     Host host,
-    DirectoryFailure failure,
+    DirectoryHealth health,
     DurableNames names,
     Deletions deletions,
     Flusher flusher,
     Checkpoints checkpoints,
-    DiskReserve reserve,
-    DamageReports damages) {}
+    ProducerBudget producers,
+    TruncatedRecords truncated) {
+  /// A failed write or fsync of one log takes all logs offline.
+  DirectoryFailure failure() {
+    return health.failure();
+  }
+
+  /// Refuses records while the disk has little room.
+  DiskReserve reserve() {
+    return health.reserve();
+  }
+
+  /// What could not be read as it was written.
+  DamageReports damages() {
+    return health.damages();
+  }
+}

@@ -27,6 +27,7 @@ final class LogLoader {
   private final int maxProducers;
   private final KnownOffsets knownOffsets;
   private final DirectoryPreparation preparation;
+  private final Strays strays;
 
   /// The logs that a crash has interrupted in a truncation or a swap. The last checkpoint does not
   /// fit them, and a mark in their directories says so.
@@ -44,6 +45,7 @@ final class LogLoader {
     this.maxProducers = maxProducers;
     this.knownOffsets = knownOffsets;
     this.preparation = preparation;
+    this.strays = new Strays(disk, directory);
   }
 
   /// The offsets from Kafka's checkpoints, for a directory without a checkpoint of our own: where
@@ -64,6 +66,10 @@ final class LogLoader {
               .orElse(Map.of()),
           reached);
     }
+  }
+
+  Strays strays() {
+    return strays;
   }
 
   private void prepare() throws IOException {
@@ -99,6 +105,17 @@ final class LogLoader {
       found = topicId;
       state = null;
     }
+    Optional<Path> stray = strays.find(partition, found);
+    boolean hadRecords = state != null && state.offsets().end() > 0;
+    if (stray.isPresent() && !hadRecords && (!isThere || Strays.isUnused(disk, path))) {
+      state = bringBack(partition, stray.get(), isThere);
+      isThere = true;
+    } else if (stray.isPresent()) {
+      LOG.warn(
+          "{} has earlier records of {}, which has a log of its own by now",
+          stray.get(),
+          partition);
+    }
     LogRecovery.Opened opened;
     if (isThere) {
       if (state == null) {
@@ -110,6 +127,19 @@ final class LogLoader {
     }
     long highWatermark = state == null || !isThere ? 0 : state.offsets().highWatermark();
     return new PartitionLog(home, partition, found, path, config, opened, !isThere, highWatermark);
+  }
+
+  /// Puts a stray in the place of its partition, where there may be a log without records.
+  private @Nullable CheckpointedLog bringBack(TopicPartition partition, Path stray, boolean isThere)
+      throws IOException {
+    Path path = directory.resolve(partition.toString());
+    if (isThere) {
+      home.deletions().addDirectory(rename(partition, LogNames.DELETED_DIRECTORY), 0);
+    }
+    home.checkpoints().noteGone(partition);
+    home.checkpoints().forgetGone(partition);
+    home.flusher().forget(path);
+    return strays.bringBack(stray, path);
   }
 
   /// Makes the directory of a log. If there is no room for it, nothing is left of it, so that the
@@ -241,6 +271,7 @@ final class LogLoader {
   /// Renames the directory of a partition that does not belong there, so that it is kept.
   void setAside(TopicPartition partition, String why) throws IOException {
     Path renamed = rename(partition, LogNames.STRAY_DIRECTORY);
+    strays.add(renamed, home.checkpoints().state(partition));
     LOG.warn("{} was set aside as {}: {}", partition, renamed.getFileName(), why);
   }
 

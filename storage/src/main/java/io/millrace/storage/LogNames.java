@@ -1,6 +1,7 @@
 package io.millrace.storage;
 
 import io.millrace.protocol.TopicPartition;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /// The names of Kafka's log directory layout.
@@ -45,6 +46,7 @@ final class LogNames {
   static final String DELETED_DIRECTORY = "-delete";
   static final String STRAY_DIRECTORY = "-stray";
   static final String FUTURE_DIRECTORY = "-future";
+  static final String TRUNCATED_DIRECTORY = "-truncated";
 
   private static final int OFFSET_DIGITS = 20;
   private static final int MAX_NAME_LENGTH = 255;
@@ -82,6 +84,11 @@ final class LogNames {
         : -1;
   }
 
+  /// Whether this is the name of a segment's `.log` file, with or without a further suffix.
+  static boolean isSegment(String name) {
+    return name.startsWith(LOG, OFFSET_DIGITS);
+  }
+
   /// The partition whose directory has this name; empty for any other name.
   static Optional<TopicPartition> partition(String directoryName) {
     int dash = directoryName.lastIndexOf('-');
@@ -102,10 +109,35 @@ final class LogNames {
   /// The partition whose log is being moved into a directory of this name; empty for any other
   /// name.
   static Optional<TopicPartition> future(String directoryName) {
-    int dot = directoryName.length() - FUTURE_DIRECTORY.length() - UNIQUE_DIGITS - 1;
-    return dot > 0 && directoryName.endsWith(FUTURE_DIRECTORY) && directoryName.charAt(dot) == '.'
+    return departed(directoryName, FUTURE_DIRECTORY);
+  }
+
+  /// The partition in a name that [#departing] makes for this suffix; empty for any other name. A
+  /// long topic name is cut off there.
+  static Optional<TopicPartition> departed(String directoryName, String suffix) {
+    int dot = directoryName.length() - suffix.length() - UNIQUE_DIGITS - 1;
+    return dot > 0
+            && directoryName.endsWith(suffix)
+            && directoryName.charAt(dot) == '.'
+            && directoryName
+                .chars()
+                .skip(dot + 1L)
+                .limit(UNIQUE_DIGITS)
+                .allMatch(HexFormat::isHexDigit)
         ? partition(directoryName.substring(0, dot))
         : Optional.empty();
+  }
+
+  /// Whether [#departing] may have made this name for the partition.
+  static boolean isDeparting(String directoryName, TopicPartition partition, String suffix) {
+    return departed(directoryName, suffix)
+        .equals(departed(departing(partition, 0, 0, suffix), suffix));
+  }
+
+  /// The first of the two numbers in a name that [#departed] accepts.
+  static long firstUnique(String directoryName, String suffix) {
+    int from = directoryName.length() - suffix.length() - UNIQUE_DIGITS;
+    return HexFormat.fromHexDigitsToLong(directoryName, from, from + UNIQUE_DIGITS / 2);
   }
 
   /// The name of a partition's directory that is being deleted, set aside or moved here:

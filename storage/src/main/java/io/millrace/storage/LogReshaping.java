@@ -5,6 +5,7 @@ import io.millrace.host.DiskFullException;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,6 +151,24 @@ final class LogReshaping {
       CompactedOffset.write(home.host().disk(), path, offset);
     } catch (DiskFullException e) {
       LOG.debug("no room to keep how far {} is compacted: the next start reads more", path, e);
+    }
+  }
+
+  /// See [PartitionLog#keepAside].
+  Optional<Path> keepAside(long offset) throws IOException {
+    lock.lock();
+    try {
+      LogSegments segments = guarded.write(LogState::segments);
+      int index = offset <= segments.first().baseOffset() ? 0 : segments.indexOf(offset);
+      Segment first = segments.get(index);
+      int position = offset <= first.baseOffset() ? 0 : lookUps.positionOf(first, offset);
+      return home.truncated()
+          .keep(partition, offset, segments.subList(index, segments.count()), position);
+    } catch (DamagedBatchException e) {
+      home.damages().add(partition, e.segmentOffset());
+      throw e;
+    } finally {
+      lock.unlock();
     }
   }
 

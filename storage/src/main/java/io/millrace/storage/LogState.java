@@ -66,6 +66,7 @@ final class LogState implements LogView {
     this.segments = LogSegments.of(opened.segments());
     this.epochs = opened.epochs();
     this.producers = opened.producers();
+    producers.chargeTo(home.producers());
     this.undecided = new UndecidedTransactions(producers);
     this.snapshots = new ProducerSnapshots(host.disk(), path, opened.snapshotOffset());
     this.startOffset = opened.logStartOffset();
@@ -128,6 +129,11 @@ final class LogState implements LogView {
   @Override
   public long firstUndecidedOffset() {
     return undecided.firstOffset();
+  }
+
+  @Override
+  public int producerEntries() {
+    return producers.entries();
   }
 
   // --- What changes it

@@ -34,4 +34,7 @@ interface LogView {
   /// The first offset of the earliest transaction that is open or whose end is not committed;
   /// [UndecidedTransactions#NONE] if there is none.
   long firstUndecidedOffset();
+
+  /// The number of entries that count against the [ProducerBudget].
+  int producerEntries();
 }

@@ -210,8 +210,8 @@ public final class PartitionLog {
   ///
   /// Throws [InvalidBatchException] for batches that may not be appended; then nothing was. Throws
   /// [LogDirectoryFullException] if there is too little room, and the same append may succeed
-  /// later. Throws [LogDirectoryFailedException] if the directory has failed, perhaps by this very
-  /// write.
+  /// later, as after a [LogDirectoryHangsException]. Throws [LogDirectoryFailedException] if the
+  /// directory has failed, perhaps by this very write.
   public AppendResult append(ByteBuffer batches, int leaderEpoch, AppendOrigin origin)
       throws IOException {
     return append(batches, leaderEpoch, origin, VerificationGuard.NONE);
@@ -233,6 +233,10 @@ public final class PartitionLog {
       VerificationGuard guard,
       @Nullable DeferredFlushes flushes)
       throws IOException {
+    if (origin == AppendOrigin.CLIENT) {
+      home.health().throwIfHanging();
+    }
+    home.producers().enforce(clock);
     long nowMs = clock.wallMs();
     BatchCursor batch =
         origin == AppendOrigin.CLIENT
@@ -301,6 +305,7 @@ public final class PartitionLog {
   /// guard, and the one with the lowest sequence has to be appended first.
   public VerificationGuard beginVerification(
       long producerId, short producerEpoch, int baseSequence) {
+    home.producers().enforce(clock);
     long nowMs = clock.wallMs();
     return guarded.ask(
         state -> state.producers().verify(producerId, producerEpoch, baseSequence, nowMs));
@@ -320,6 +325,11 @@ public final class PartitionLog {
   /// Whether the log knows what the producer appended last.
   public boolean hasProducer(long producerId) {
     return guarded.ask(state -> state.producers().get(producerId) != null);
+  }
+
+  /// See [ProducerBudget]. Takes no lock.
+  int producerEntries() {
+    return view.producerEntries();
   }
 
   /// Forgets producers that were silent for `expirationMs`. Returns how many.
@@ -432,6 +442,12 @@ public final class PartitionLog {
     }
   }
 
+  /// Copies the records from `offset` on to a file beside the log, durably, before a truncation
+  /// removes them ([TruncatedRecords]). Returns the file; empty if there are no such records.
+  public Optional<Path> keepAside(long offset) throws IOException {
+    return reshaping.keepAside(offset);
+  }
+
   /// Removes all records, durably. The log then starts and ends at `offset`.
   public void truncateFullyAndStartAt(long offset) throws IOException {
     reshaping.truncate(offset, true);
@@ -495,6 +511,11 @@ public final class PartitionLog {
   /// failed.
   public boolean isOffline() {
     return guarded.isClosed() || home.failure().hasHappened();
+  }
+
+  /// Whether the disk of the log's directory hangs.
+  public boolean hangs() {
+    return home.health().state().hangs();
   }
 
   /// Closes the log in order, so that all of it is durable. Returns the state from which to open

@@ -1,6 +1,7 @@
 package io.millrace.storage;
 
 import io.millrace.protocol.record.RecordBatches;
+import java.util.Arrays;
 
 /// The state of one idempotent producer in a log: its epoch, its transaction, and its last batches.
 /// The batches serve to recognise duplicates. Guarded by the lock of the log.
@@ -11,6 +12,7 @@ final class ProducerState {
 
   static final short NO_EPOCH = RecordBatches.NO_PRODUCER_EPOCH;
   static final int NO_SEQUENCE = RecordBatches.NO_SEQUENCE;
+  private static final int BATCH_ELEMENTS = 3;
 
   private final long producerId;
   private short epoch;
@@ -24,12 +26,11 @@ final class ProducerState {
   /// uses this, because clients choose the timestamps of records.
   private long lastSeenMs;
 
-  /// The window is a ring of `count` batches, with the youngest at `youngest`.
-  private final int[] lastSequences = new int[WINDOW];
+  /// The window is a ring of `count` batches, with the youngest at `youngest`. A batch takes three
+  /// elements: last offset, timestamp, and last sequence with offset delta. The ring begins with
+  /// room for one batch, which is all that a short-lived producer may ever write.
+  private long[] window = new long[BATCH_ELEMENTS];
 
-  private final long[] lastOffsets = new long[WINDOW];
-  private final int[] offsetDeltas = new int[WINDOW];
-  private final long[] timestamps = new long[WINDOW];
   private int count;
   private int youngest = -1;
 
@@ -102,12 +103,12 @@ final class ProducerState {
   /// The last sequence. -1 if no batch is known, or the last one had no sequence, as those of
   /// coordinators.
   int lastSequence() {
-    return count == 0 ? NO_SEQUENCE : lastSequences[youngest];
+    return count == 0 ? NO_SEQUENCE : lastSequenceAt(youngest);
   }
 
   /// The last offset, -1 if no batch is known.
   long lastOffset() {
-    return count == 0 ? -1 : lastOffsets[youngest];
+    return count == 0 ? -1 : lastOffsetAt(youngest);
   }
 
   /// The slot of a remembered batch, for the accessors below. Index 0 is the oldest batch.
@@ -116,23 +117,23 @@ final class ProducerState {
   }
 
   int lastSequenceAt(int slot) {
-    return lastSequences[slot];
+    return (int) (window[slot * BATCH_ELEMENTS + 2] >> 32);
   }
 
   long lastOffsetAt(int slot) {
-    return lastOffsets[slot];
+    return window[slot * BATCH_ELEMENTS];
   }
 
   int offsetDeltaAt(int slot) {
-    return offsetDeltas[slot];
+    return (int) window[slot * BATCH_ELEMENTS + 2];
   }
 
   long timestampAt(int slot) {
-    return timestamps[slot];
+    return window[slot * BATCH_ELEMENTS + 1];
   }
 
   long firstOffsetAt(int slot) {
-    return lastOffsets[slot] - offsetDeltas[slot];
+    return lastOffsetAt(slot) - offsetDeltaAt(slot);
   }
 
   /// The slot of the batch with this epoch and exactly these sequences, -1 if it is not remembered.
@@ -142,8 +143,8 @@ final class ProducerState {
     }
     for (int i = 0; i < count; i++) {
       int slot = slot(i);
-      if (lastSequences[slot] == lastSequence
-          && RecordBatches.incrementSequence(baseSequence, offsetDeltas[slot]) == lastSequence) {
+      if (lastSequenceAt(slot) == lastSequence
+          && RecordBatches.incrementSequence(baseSequence, offsetDeltaAt(slot)) == lastSequence) {
         return slot;
       }
     }
@@ -158,7 +159,7 @@ final class ProducerState {
       return false;
     }
     int oldest = slot(0);
-    int first = lastSequences[oldest] - offsetDeltas[oldest];
+    int first = lastSequenceAt(oldest) - offsetDeltaAt(oldest);
     // Sequences beyond the point where they start at 0 again do not count: they may be new.
     return baseSequence <= lastSequence && lastSequence < first;
   }
@@ -192,10 +193,13 @@ final class ProducerState {
     }
     youngest = (youngest + 1) % WINDOW;
     count = Math.min(count + 1, WINDOW);
-    lastSequences[youngest] = lastSequence;
-    lastOffsets[youngest] = lastOffset;
-    offsetDeltas[youngest] = offsetDelta;
-    timestamps[youngest] = timestamp;
+    int at = youngest * BATCH_ELEMENTS;
+    if (at >= window.length) {
+      window = Arrays.copyOf(window, WINDOW * BATCH_ELEMENTS);
+    }
+    window[at] = lastOffset;
+    window[at + 1] = timestamp;
+    window[at + 2] = (long) lastSequence << 32 | Integer.toUnsignedLong(offsetDelta);
     lastTimestamp = timestamp;
   }
 

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The idempotent producers of a log, in the order of their last use, and their open transactions.
@@ -35,6 +37,12 @@ final class ProducerStates {
   /// The producer that appended last. It mostly is the one that appends next.
   private @Nullable ProducerState last;
 
+  /// Null while these states belong to no open log.
+  private @Nullable ProducerBudget budget;
+
+  /// The number of producers and verifications. Read without the lock.
+  private volatile int entries;
+
   ProducerStates(int maxProducers) {
     this.maxProducers = maxProducers;
     this.verifications = new Verifications(maxProducers);
@@ -43,6 +51,56 @@ final class ProducerStates {
   /// No producers, with the same limit.
   ProducerStates emptyCopy() {
     return new ProducerStates(maxProducers);
+  }
+
+  /// Counts these states, and all that are added, against the budget of the node.
+  void chargeTo(ProducerBudget nodeBudget) {
+    budget = nodeBudget;
+    nodeBudget.noteAdded(entries);
+  }
+
+  int entries() {
+    return entries;
+  }
+
+  private void recount() {
+    int now = all().size() + verifications.size();
+    if (budget != null && now > entries) {
+      budget.noteAdded(now - entries);
+    }
+    entries = now;
+  }
+
+  /// Passes on when each entry that may be forgotten was last used.
+  void forEachForgettable(LongConsumer lastSeenMs) {
+    recount();
+    verifications.forEachBegin(lastSeenMs);
+    for (ProducerState state : all()) {
+      if (!state.isInTransaction()) {
+        lastSeenMs.accept(state.lastSeenMs());
+      }
+    }
+  }
+
+  /// Forgets the entries whose time of last use `isOld` accepts, unless they are in a transaction.
+  /// Returns the number of forgotten producers.
+  int forgetIf(LongPredicate isOld) {
+    verifications.forgetIf(isOld);
+    int before = all().size();
+    if (states != null
+        && states
+            .values()
+            .removeIf(state -> !state.isInTransaction() && isOld.test(state.lastSeenMs()))) {
+      last = null;
+      if (states.size() < before / 2) {
+        // A hash table never shrinks, and every log may have had many producers once.
+        LinkedHashMap<Long, ProducerState> smaller = new LinkedHashMap<>(4, LOAD_FACTOR, true);
+        smaller.putAll(states);
+        states = smaller;
+      }
+    }
+    recount();
+    return before - all().size();
   }
 
   boolean isEmpty() {
@@ -84,9 +142,12 @@ final class ProducerStates {
   /// Begins to verify a transaction that a batch is to open. Returns [VerificationGuard#NONE] if
   /// the transaction is already open.
   VerificationGuard verify(long producerId, short epoch, int baseSequence, long nowMs) {
-    return isInTransaction(producerId, epoch)
-        ? VerificationGuard.NONE
-        : verifications.begin(producerId, epoch, baseSequence, nowMs);
+    if (isInTransaction(producerId, epoch)) {
+      return VerificationGuard.NONE;
+    }
+    VerificationGuard guard = verifications.begin(producerId, epoch, baseSequence, nowMs);
+    recount();
+    return guard;
   }
 
   /// Whether the transaction is open, or a batch may open it under `guard`.
@@ -199,6 +260,7 @@ final class ProducerStates {
     if (all.size() > maxProducers) {
       forgetSilent(all);
     }
+    recount();
   }
 
   private void forgetSilent(Map<Long, ProducerState> all) {
@@ -218,19 +280,7 @@ final class ProducerStates {
   /// Forgets producers that were silent for `expirationMs`, unless they are in a transaction.
   /// Returns how many.
   int expire(long nowMs, long expirationMs) {
-    verifications.expire(nowMs, expirationMs);
-    if (states == null) {
-      return 0;
-    }
-    int before = states.size();
-    states
-        .values()
-        .removeIf(state -> !state.isInTransaction() && nowMs - state.lastSeenMs() >= expirationMs);
-    int expired = before - states.size();
-    if (expired > 0) {
-      last = null;
-    }
-    return expired;
+    return forgetIf(lastSeenMs -> nowMs - lastSeenMs >= expirationMs);
   }
 
   List<ActiveProducer> active() {
@@ -253,5 +303,6 @@ final class ProducerStates {
     open = null;
     last = null;
     verifications.clear();
+    entries = 0;
   }
 }

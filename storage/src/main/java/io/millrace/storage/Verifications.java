@@ -2,6 +2,8 @@ package io.millrace.storage;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The verifications of transactions that a log's producers are about to open (KIP-890), one for
@@ -71,9 +73,20 @@ final class Verifications {
     }
   }
 
-  void expire(long nowMs, long expirationMs) {
+  int size() {
+    return pending == null ? 0 : pending.size();
+  }
+
+  void forEachBegin(LongConsumer begunMs) {
     if (pending != null) {
-      pending.values().removeIf(known -> nowMs - known.begunMs() >= expirationMs);
+      pending.values().forEach(known -> begunMs.accept(known.begunMs()));
+    }
+  }
+
+  void forgetIf(LongPredicate isOld) {
+    if (pending != null) {
+      pending.values().removeIf(known -> isOld.test(known.begunMs()));
+      pending = pending.isEmpty() ? null : pending;
     }
   }
 

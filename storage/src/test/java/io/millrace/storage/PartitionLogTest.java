@@ -375,7 +375,7 @@ final class PartitionLogTest {
     directory = Fixture.open(path);
     directory.setAsideStrays(partition -> false);
     assertThat(path.toFile().list()).anyMatch(name -> name.matches("orders-3\\..*-stray"));
-    assertThat(log(CONFIG).logEndOffset()).isZero();
+    assertThat(log(CONFIG).logEndOffset()).as("the stray comes back with its topic").isOne();
     assertThat(directory.nodeId()).isEqualTo(7);
     assertThat(directory.clusterId()).isEqualTo("cluster");
   }
