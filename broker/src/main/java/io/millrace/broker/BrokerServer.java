@@ -6,10 +6,12 @@ import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.PushSettings;
 import io.millrace.broker.listeners.Listeners;
 import io.millrace.broker.listeners.SecureNet;
+import io.millrace.broker.membership.BrokerDisks;
 import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.membership.BrokerRegistration;
 import io.millrace.broker.membership.DataDirectories;
 import io.millrace.broker.membership.HeartbeatTiming;
+import io.millrace.broker.membership.NodeResources;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataLogFactory;
 import io.millrace.broker.metadata.QuorumLogs;
@@ -31,6 +33,8 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.Partitions;
 import io.millrace.storage.LogDirectories;
+import io.millrace.storage.LogDirectory;
+import io.millrace.storage.PatientDisk;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -57,6 +61,7 @@ public final class BrokerServer {
   private final NodePages pages;
   private final Pages console;
   private final BrokerSettings settings;
+  private final NodeResources resources;
   private final Partitions partitions = new Partitions();
 
   /// Closes everything that was opened or started, the last first.
@@ -66,6 +71,7 @@ public final class BrokerServer {
   private List<Net.Endpoint> web = List.of();
   private @Nullable ClusterMetadata metadata;
   private @Nullable CoordinatorsPart coordinators;
+  private @Nullable DisksPart disksPart;
 
   @FunctionalInterface
   private interface Closing {
@@ -107,7 +113,8 @@ public final class BrokerServer {
     this.pages =
         new NodePages(process, config.settings().get(BrokerKeys.METRICS_NAMES).equals("grafana"));
     this.console = console;
-    this.host = host;
+    this.resources = new NodeResources(config.node().budgets());
+    this.host = host.with(new PatientDisk(host.disk(), host.clock(), resources.openFiles()));
     this.net = new SecureNet(host);
     this.config = config;
     this.logs = logs;
@@ -146,21 +153,23 @@ public final class BrokerServer {
   private void startParts() throws IOException, InterruptedException {
     web = serveWeb();
     ConnectionPool network = connect(config.network().nodes().controllers());
-    LogDirectories directories = DataDirectories.open(host, config, network);
+    LogDirectories directories = DataDirectories.open(host, config, network, resources);
     closings.push(directories::close);
     Listeners listeners = new Listeners(net, config);
     closings.push(listeners::close);
     endpoints = listeners.endpoints();
-    Node node = new Node(host, config, settings, directories);
+    Node node = new Node(host, config, settings, directories, resources);
+    LogDirectory home = directories.metadata();
     ControllerPart controller =
-        new ControllerPart(node, logs.open(host, config, directories.metadata(), network), network);
+        new ControllerPart(node, logs.open(host.with(home.disk()), config, home, network), network);
     metadata = controller.metadata();
     ConnectionsPart connections = new ConnectionsPart(node, controller, listeners);
 
     List<Part> parts = new ArrayList<>(List.of(controller));
+    BrokerDisks disks = new BrokerDisks(directories, config, controller.metadata(), host.clock());
     Optional<BrokerLifecycle> broker = Optional.empty();
     if (config.node().isBroker()) {
-      BrokerLifecycle self = lifecycle(node, controller);
+      BrokerLifecycle self = lifecycle(node, controller, disks);
       closings.push(() -> closeUnder(self.lastEpoch(), directories));
       BrokerPeers peers = connectToBrokers(controller.metadata());
       coordinators =
@@ -183,6 +192,9 @@ public final class BrokerServer {
       broker = Optional.of(self);
     }
     parts.add(connections);
+    DisksPart health = new DisksPart(node, disks, broker, partitions, connections::closeClients);
+    parts.add(health);
+    disksPart = health;
     parts.add(new MembershipPart(node, controller, broker));
 
     parts.forEach(controller.runtime()::addListener);
@@ -190,7 +202,7 @@ public final class BrokerServer {
       closings.push(part::close);
       part.start();
     }
-    connections.serveClients(parts, gate);
+    connections.serveClients(parts, handler -> gate.apply(health.over(handler)));
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
     pages.begin(metrics, controller.pageAccess(), this::obstacle);
@@ -235,7 +247,11 @@ public final class BrokerServer {
   }
 
   /// Why this node does not serve, if it does not.
-  private Optional<String> obstacle() {
+  Optional<String> obstacle() {
+    return Optional.ofNullable(disksPart).flatMap(DisksPart::obstacle).or(this::fencing);
+  }
+
+  private Optional<String> fencing() {
     ClusterImage image = metadata == null ? ClusterImage.EMPTY : metadata.committed();
     return !config.node().isBroker()
             || image.broker(config.node().id()).filter(Broker::isActive).isPresent()
@@ -261,14 +277,14 @@ public final class BrokerServer {
         connect(config.network().nodes().brokers()), metadata, config.network().interBroker());
   }
 
-  private BrokerLifecycle lifecycle(Node node, ControllerPart controller) {
+  private BrokerLifecycle lifecycle(Node node, ControllerPart controller, BrokerDisks disks) {
     Uuid incarnation = new Uuid(host.entropy().nextLong(), host.entropy().nextLong());
     BrokerLifecycle self =
         new BrokerLifecycle(
             host,
             controller.channel(),
             controller.metadata(),
-            new BrokerRegistration(config, node.directories(), incarnation, endpoints),
+            new BrokerRegistration(config, disks, incarnation, endpoints),
             node.directories()::failedIds,
             HeartbeatTiming.of(config.settings()));
     node.directories().onFailure(self::hurry);

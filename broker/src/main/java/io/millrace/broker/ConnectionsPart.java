@@ -68,6 +68,7 @@ final class ConnectionsPart implements Part {
             settings.limits(),
             new RequestMemory(node.config().network().requests().queuedMaxBytes()),
             this::pauseFor);
+    server.limitTo(node.resources().maxConnections(), node.resources()::noteConnections);
   }
 
   /// Connections of other nodes do not count, if clients have another listener.
@@ -112,6 +113,11 @@ final class ConnectionsPart implements Part {
     List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
     controller.controllerHandlers().forEach(handler -> handlers.add(observer.over(handler)));
     serve(listeners.controllers(), handlers, UnaryOperator.identity());
+  }
+
+  /// Closes the connections of clients and other brokers, which connect again.
+  void closeClients() {
+    listeners.clients().forEach(listener -> server.closeAll(listener.name()));
   }
 
   /// Lets clients and other brokers in.

@@ -2,12 +2,18 @@ package io.millrace.broker;
 
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.QuorumConfig;
+import io.millrace.broker.membership.NodeResources;
 import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.host.Host;
 import io.millrace.storage.LogDirectories;
 
 /// The common ingredients of a node's parts.
-record Node(Host host, BrokerConfig config, BrokerSettings settings, LogDirectories directories) {
+record Node(
+    Host host,
+    BrokerConfig config,
+    BrokerSettings settings,
+    LogDirectories directories,
+    NodeResources resources) {
   int id() {
     return config.node().id();
   }

@@ -43,6 +43,7 @@ final class ClusterNemesis {
   private final TreeSet<Integer> brokenDisks = new TreeSet<>();
   private final TreeMap<Fault, Integer> counts = new TreeMap<>();
   private final ClusterAdmin admin;
+  private final StorageNemesis storage;
 
   /// What can go wrong, or at least happen.
   enum Fault {
@@ -70,7 +71,13 @@ final class ClusterNemesis {
     /// Also where nodes have one.
     DISK_FULL,
     /// Only in some runs, and always on the same node: other replicas have what is lost.
-    DAMAGE
+    DAMAGE,
+    /// These are for [StorageNemesis].
+    DISK_GOES_BACK,
+    CONTROLLERS_EMPTY,
+    FSYNC_HANGS,
+    DISK_FREEZES,
+    NO_DESCRIPTORS
   }
 
   ClusterNemesis(
@@ -88,6 +95,9 @@ final class ClusterNemesis {
     this.directoryRandom = new SplittableRandom(simulation.seed() * 7919 + 4);
     this.spaceRandom = new SplittableRandom(simulation.seed() * 7919 + 5);
     this.damageRandom = new SplittableRandom(simulation.seed() * 7919 + 6);
+    this.storage =
+        new StorageNemesis(
+            cluster, new SplittableRandom(simulation.seed() * 7919 + 7), this::note, this::restart);
     for (Fault fault : EnumSet.range(Fault.KILL, Fault.ALL_DOWN)) {
       if (random.nextInt(3) == 0) {
         faults.add(fault);
@@ -103,6 +113,7 @@ final class ClusterNemesis {
 
   /// Lets some time pass and something happen.
   void disturb() {
+    storage.disturb();
     damage();
     for (Node node : cluster.nodes()) {
       if (!node.host().isUp() && random.nextInt(3) == 0) {
@@ -205,8 +216,7 @@ final class ClusterNemesis {
     Node node = cluster.nodes().get(chooser.nextInt(cluster.nodes().size()));
     SimulatedHost host = node.host();
     NetworkFaults network = simulation.network();
-    history.note(fault + " " + node.name());
-    counts.merge(fault, 1, Integer::sum);
+    note(fault, node);
     switch (fault) {
       case KILL -> {
         if (host.isUp()) {
@@ -240,6 +250,8 @@ final class ClusterNemesis {
       case ALL_DOWN -> allDown();
       case DIRECTORY_ERROR -> breakSecondDirectory(node);
       case DAMAGE -> damage();
+      case DISK_GOES_BACK, CONTROLLERS_EMPTY, FSYNC_HANGS, DISK_FREEZES, NO_DESCRIPTORS ->
+          storage.disturb();
       case MOVE_REPLICA ->
           admin.moveReplica(
               node.address(),
@@ -253,6 +265,11 @@ final class ClusterNemesis {
         }
       }
     }
+  }
+
+  private void note(Fault fault, Node node) {
+    history.note(fault + " " + node.name());
+    counts.merge(fault, 1, Integer::sum);
   }
 
   /// Leaves no room, or a little.
@@ -352,6 +369,7 @@ final class ClusterNemesis {
   /// Takes everything back, and starts whoever is down. Called until all is well: what is on its
   /// way to fail may still do so.
   void heal() {
+    storage.heal();
     simulation.network().healAll();
     cluster.quorum().calmDown();
     for (Node node : cluster.nodes()) {

@@ -39,6 +39,10 @@ final class SimulatedCluster {
 
   private final Simulation simulation;
   private final SimulatedQuorum quorum;
+
+  /// The quorum that starting nodes find: another one while the controllers lack their disks.
+  private SimulatedQuorum found;
+
   private final Map<String, String> settings;
   private final List<Node> nodes = new ArrayList<>();
   private final Seams seams;
@@ -129,7 +133,7 @@ final class SimulatedCluster {
               (_, _, _, _) ->
                   seams.log(
                       new MetadataLogFactory.Opened(
-                          quorum.logFor(host, id), MetadataLogFactory.QuorumMessages.NONE),
+                          found.logFor(host, id), MetadataLogFactory.QuorumMessages.NONE),
                       SimulatedCluster.this::image));
       server = next;
       host.tasks()
@@ -206,6 +210,7 @@ final class SimulatedCluster {
       all.add(new Quorum.Voter(id, Uuid.ZERO, "CONTROLLER", "b" + id, CONTROLLER_PORT));
     }
     quorum = new SimulatedQuorum(simulation, all);
+    found = quorum;
     for (int id = 1; id <= count; id++) {
       nodes.add(new Node(id));
     }
@@ -235,6 +240,21 @@ final class SimulatedCluster {
     ServerProperties.Builder properties = ServerProperties.builder();
     all.forEach((key, value) -> properties.put(key, value, "simulation"));
     return BrokerConfig.of(properties.build(), new Machine(() -> name, _ -> false, BUFFER_BYTES));
+  }
+
+  /// Has nodes that start from now on find an empty metadata log, under the same cluster id.
+  void loseMetadata() {
+    found = new SimulatedQuorum(simulation, quorum.voters());
+  }
+
+  /// Ends [#loseMetadata].
+  void findMetadata() {
+    found = quorum;
+  }
+
+  /// Changes a setting for the nodes that start from now on.
+  void set(String name, String value) {
+    settings.put(name, value);
   }
 
   List<Path> directories() {

@@ -116,6 +116,8 @@ final class SimulatedClusterRun {
     settings.put("log.index.size.max.bytes", "240");
     settings.put("log.journal.bytes", "65536");
     settings.put("log.scrub.interval.ms", "10000");
+    settings.put("log.max.open.files", "16");
+    settings.put("disk.stall.timeout.ms", "2000");
     return settings;
   }
 

@@ -125,6 +125,14 @@ final class Cluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    // A process that waits for a frozen disk cannot even be killed.
+    try {
+      for (Disk disk : disks) {
+        disk.thaw();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     processes.close();
     network.close();
     for (Disk disk : disks) {

@@ -12,6 +12,7 @@ final class Disk implements AutoCloseable {
   private final Path mountPoint;
   private final Path image;
   private final boolean mounted;
+  private volatile boolean isFrozen;
 
   private Disk(Path mountPoint, Path image, boolean mounted) {
     this.mountPoint = mountPoint;
@@ -94,6 +95,19 @@ final class Disk implements AutoCloseable {
     long available = Long.parseLong(lines[lines.length - 1].strip());
     long take = Math.max(1, available - leftKib);
     Shell.run("fallocate", "-l", take + "KiB", ballast().toString());
+  }
+
+  /// Makes every write to the file system wait until [#thaw].
+  void freeze() throws IOException, InterruptedException {
+    Shell.run("fsfreeze", "--freeze", mountPoint.toString());
+    isFrozen = true;
+  }
+
+  void thaw() throws IOException, InterruptedException {
+    if (isFrozen) {
+      isFrozen = false;
+      Shell.run("fsfreeze", "--unfreeze", mountPoint.toString());
+    }
   }
 
   void free() throws IOException {

@@ -48,6 +48,9 @@ final class Faults {
       case REASSIGN_UNDER_LOAD -> reassign();
       case ALL_AT_ONCE_KILL -> allAtOnceKill();
       case RESTART_STORM -> restartStorm();
+      case DISK_HANGS -> new VolumeFaults(stage).hang();
+      case DISK_GOES_BACK -> new VolumeFaults(stage).goBack();
+      case CONTROLLERS_EMPTY -> new VolumeFaults(stage).loseMetadata();
     };
   }
 

@@ -23,7 +23,10 @@ enum Scenario {
   VOTER_CHANGE,
   REASSIGN_UNDER_LOAD,
   ALL_AT_ONCE_KILL,
-  RESTART_STORM;
+  RESTART_STORM,
+  DISK_HANGS,
+  DISK_GOES_BACK,
+  CONTROLLERS_EMPTY;
 
   /// The name on the command line and in the report.
   String title() {
@@ -31,7 +34,7 @@ enum Scenario {
   }
 
   boolean needsDisks() {
-    return this == POWER_LOSS || this == DISK_FULL;
+    return this == POWER_LOSS || this == DISK_FULL || this == DISK_HANGS;
   }
 
   boolean needsClocks() {
@@ -48,7 +51,13 @@ enum Scenario {
   private boolean needsQuorum() {
     return needsNetwork()
         || switch (this) {
-          case KILL_CONTROLLER, VOTER_CHANGE, REASSIGN_UNDER_LOAD, ROLLING_RESTART -> true;
+          case KILL_CONTROLLER,
+              VOTER_CHANGE,
+              REASSIGN_UNDER_LOAD,
+              ROLLING_RESTART,
+              DISK_GOES_BACK,
+              CONTROLLERS_EMPTY ->
+              true;
           default -> false;
         };
   }
@@ -61,7 +70,9 @@ enum Scenario {
           VOTER_CHANGE,
           REASSIGN_UNDER_LOAD,
           ALL_AT_ONCE_KILL,
-          RESTART_STORM ->
+          RESTART_STORM,
+          DISK_GOES_BACK,
+          CONTROLLERS_EMPTY ->
           false;
       default -> true;
     };

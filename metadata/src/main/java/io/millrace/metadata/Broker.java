@@ -100,6 +100,11 @@ public record Broker(
 
   /// The record that registers the broker.
   public RegisterBrokerRecord toRecord() {
+    return toRecord(BrokerStorage.UNKNOWN);
+  }
+
+  /// The record that registers the broker with its storage.
+  public RegisterBrokerRecord toRecord(BrokerStorage storage) {
     List<RegisterBrokerRecord.BrokerEndpoint> addresses = new ArrayList<>();
     for (Endpoint each : endpoints) {
       addresses.add(
@@ -129,6 +134,7 @@ public record Broker(
         .fenced(fenced())
         .inControlledShutdown(inControlledShutdown())
         .logDirs(logDirs)
+        .unknownTaggedFields(storage.toFields())
         .build();
   }
 

@@ -130,6 +130,11 @@ public record ClusterImage(
     return broker(broker).filter(each -> each.isActive() && each.isOnline(directory)).isPresent();
   }
 
+  /// What the replica of `broker` in `directory` cannot do for now, if it is one of this topic.
+  public Impairment impairment(int broker, Uuid directory, String topic) {
+    return nodes.storageOf(broker).impairment(directory).forTopic(topic);
+  }
+
   /// The dynamic settings of a resource, by name. There may be none.
   public SortedMap<String, String> config(ConfigResource resource) {
     return settings.of(resource);

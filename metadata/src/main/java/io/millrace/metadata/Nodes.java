@@ -18,15 +18,30 @@ import org.pcollections.TreePMap;
 /// The registered brokers and controllers, by id: a part of the [ClusterImage]. Each `apply`
 /// returns the nodes after one record, and adds the ids of changed brokers to `changed`.
 public record Nodes(
-    PSortedMap<Integer, Broker> brokers, PSortedMap<Integer, RegisteredController> controllers) {
-  static final Nodes NONE = new Nodes(TreePMap.empty(), TreePMap.empty());
+    PSortedMap<Integer, Broker> brokers,
+    PSortedMap<Integer, RegisteredController> controllers,
+    PSortedMap<Integer, BrokerStorage> storage) {
+  static final Nodes NONE = new Nodes(TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
-  Nodes apply(RegisterBrokerRecord record, Set<Integer> changed) {
-    return with(Broker.of(record), changed);
+  /// The storage of a broker.
+  public BrokerStorage storageOf(int broker) {
+    return storage.getOrDefault(broker, BrokerStorage.UNKNOWN);
   }
 
+  Nodes apply(RegisterBrokerRecord record, Set<Integer> changed) {
+    return with(Broker.of(record), changed)
+        .with(record.brokerId(), BrokerStorage.in(record.unknownTaggedFields()));
+  }
+
+  /// New stamps alone do not count as a change of the broker. They come every second.
   Nodes apply(BrokerRegistrationChangeRecord change, Set<Integer> changed) {
-    return with(existing(change.brokerId(), change).after(change), changed);
+    Broker before = existing(change.brokerId(), change);
+    Broker after = before.after(change);
+    List<DirectoryStatus> reports = DirectoryStatus.in(change.unknownTaggedFields());
+    BrokerStorage known = storageOf(before.id());
+    boolean hasOnlyStamps =
+        !reports.isEmpty() && after.equals(before) && !known.differsInImpairment(reports);
+    return (hasOnlyStamps ? this : with(after, changed)).with(before.id(), known.with(reports));
   }
 
   Nodes apply(FenceBrokerRecord fence, Set<Integer> changed) {
@@ -39,16 +54,17 @@ public record Nodes(
 
   Nodes apply(UnregisterBrokerRecord record, Set<Integer> changed) {
     changed.add(record.brokerId());
-    return new Nodes(brokers.minus(record.brokerId()), controllers);
+    return new Nodes(
+        brokers.minus(record.brokerId()), controllers, storage.minus(record.brokerId()));
   }
 
   Nodes apply(RegisterControllerRecord record) {
     return new Nodes(
-        brokers, controllers.plus(record.controllerId(), RegisteredController.of(record)));
+        brokers, controllers.plus(record.controllerId(), RegisteredController.of(record)), storage);
   }
 
   Nodes apply(UnregisterControllerRecord record) {
-    return new Nodes(brokers, controllers.minus(record.controllerId()));
+    return new Nodes(brokers, controllers.minus(record.controllerId()), storage);
   }
 
   private Broker existing(int id, MetadataRecord record) {
@@ -61,13 +77,17 @@ public record Nodes(
 
   private Nodes with(Broker broker, Set<Integer> changed) {
     changed.add(broker.id());
-    return new Nodes(brokers.plus(broker.id(), broker), controllers);
+    return new Nodes(brokers.plus(broker.id(), broker), controllers, storage);
+  }
+
+  private Nodes with(int broker, BrokerStorage its) {
+    return new Nodes(brokers, controllers, storage.plus(broker, its));
   }
 
   /// The records that turn no nodes into these.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
-    brokers.values().forEach(broker -> records.add(broker.toRecord()));
+    brokers.values().forEach(broker -> records.add(broker.toRecord(storageOf(broker.id()))));
     controllers.values().forEach(controller -> records.add(controller.toRecord()));
     return records;
   }

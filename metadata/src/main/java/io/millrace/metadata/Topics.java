@@ -25,12 +25,14 @@ import org.pcollections.TreePMap;
 /// @param namesById for look-ups only: the order of this map differs from run to run
 /// @param namesInMetrics the names that others can collide with, by what metrics make of them
 ///   ([TopicNames#inMetrics])
+/// @param replicaCounts the number of replicas on each broker that has any
 public record Topics(
     PSortedMap<String, Topic> byName,
     HashPMap<Uuid, String> namesById,
-    HashPMap<String, String> namesInMetrics) {
+    HashPMap<String, String> namesInMetrics,
+    PSortedMap<Integer, Integer> replicaCounts) {
   static final Topics NONE =
-      new Topics(TreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
+      new Topics(TreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), TreePMap.empty());
 
   /// All topics, ordered by name.
   public Collection<Topic> all() {
@@ -69,13 +71,14 @@ public record Topics(
             namesById.plus(record.topicId(), name),
             TopicNames.hasCollisionCharacter(name)
                 ? namesInMetrics.plus(TopicNames.inMetrics(name), name)
-                : namesInMetrics)
+                : namesInMetrics,
+            replicaCounts)
         .with(Topic.empty(record.name(), record.topicId()), changed);
   }
 
   Topics apply(PartitionRecord record, Set<String> changed) {
     Topic topic = existing(record.topicId());
-    return with(topic.with(record.partitionId(), Partition.of(record)), changed);
+    return with(topic, record.partitionId(), Partition.of(record), changed);
   }
 
   Topics apply(PartitionChangeRecord change, Set<String> changed) {
@@ -84,16 +87,21 @@ public record Topics(
     if (before == null) {
       throw new IllegalStateException("no such partition: " + change);
     }
-    return with(topic.with(change.partitionId(), before.after(change)), changed);
+    return with(topic, change.partitionId(), before.after(change), changed);
   }
 
   Topics apply(RemoveTopicRecord remove, Set<String> changed) {
     Topic topic = existing(remove.topicId());
     changed.add(topic.name());
+    PSortedMap<Integer, Integer> counts = replicaCounts;
+    for (Partition partition : topic.partitions().values()) {
+      counts = counted(counts, partition.replicas(), -1);
+    }
     return new Topics(
         byName.minus(topic.name()),
         namesById.minus(topic.id()),
-        namesInMetrics.minus(TopicNames.inMetrics(topic.name())));
+        namesInMetrics.minus(TopicNames.inMetrics(topic.name())),
+        counts);
   }
 
   /// Clears the eligible leader replicas of one topic or, if the record has no name, of all topics.
@@ -110,7 +118,28 @@ public record Topics(
 
   private Topics with(Topic topic, Set<String> changed) {
     changed.add(topic.name());
-    return new Topics(byName.plus(topic.name(), topic), namesById, namesInMetrics);
+    return new Topics(byName.plus(topic.name(), topic), namesById, namesInMetrics, replicaCounts);
+  }
+
+  private Topics with(Topic topic, int index, Partition partition, Set<String> changed) {
+    @Nullable Partition before = topic.partition(index);
+    List<Integer> old = before == null ? List.of() : before.replicas();
+    PSortedMap<Integer, Integer> counts =
+        old.equals(partition.replicas())
+            ? replicaCounts
+            : counted(counted(replicaCounts, old, -1), partition.replicas(), 1);
+    return new Topics(byName, namesById, namesInMetrics, counts)
+        .with(topic.with(index, partition), changed);
+  }
+
+  private static PSortedMap<Integer, Integer> counted(
+      PSortedMap<Integer, Integer> counts, List<Integer> brokers, int change) {
+    PSortedMap<Integer, Integer> next = counts;
+    for (int broker : brokers) {
+      int count = next.getOrDefault(broker, 0) + change;
+      next = count == 0 ? next.minus(broker) : next.plus(broker, count);
+    }
+    return next;
   }
 
   /// The records that turn no topics into these.

@@ -1,6 +1,9 @@
 package io.millrace.quorum;
 
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.metadata.log.Quorum.Voter;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +25,16 @@ import org.slf4j.LoggerFactory;
 /// removing it and adding it again.
 final class Addresses {
   private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration REMINDER = Duration.ofMinutes(1);
 
   private final Voter self;
 
   /// The voters in the settings.
   private final Map<RaftPeerId, Voter> told = new HashMap<>();
+
+  /// When to say next why no leader is heard of. Used by one task.
+  private Deadline nextWarning = Deadline.NEVER;
 
   Addresses(QuorumSettings settings) {
     this.self = settings.self();
@@ -46,6 +54,27 @@ final class Addresses {
 
   private static boolean isAt(Voter one, Voter other) {
     return one.host().equals(other.host()) && one.port() == other.port();
+  }
+
+  /// Names the cause if this node hears of no leader because the others call it at an address that
+  /// it has left. Called regularly.
+  void explainSilence(RaftConfiguration kept, boolean hasLeader, Clock clock) {
+    @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
+    if (hasLeader || own == null || isAt(self, Peers.voter(own))) {
+      nextWarning = Deadline.NEVER;
+    } else if (nextWarning.isNever()) {
+      nextWarning = clock.deadlineIn(PATIENCE);
+    } else if (clock.isPast(nextWarning)) {
+      nextWarning = clock.deadlineIn(REMINDER);
+      LOG.warn(
+          "This voter hears of no leader. It listens at {}:{} now, but the quorum has it at {}, where"
+              + " the other voters call it. Go back to that address, or remove this node from the"
+              + " voters and add it again (docs/cluster.md, 'Move a voter to another address'). If"
+              + " all voters have moved, start them all with the same controller.quorum.voters",
+          self.host(),
+          self.port(),
+          own.getAddress());
+    }
   }
 
   /// Logs where the settings and the quorum differ.

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +114,7 @@ final class Founders {
       boolean tells = host.clock().isPast(patience);
       for (Voter voter : voters) {
         if (!isKnown(voter.nodeId())) {
-          exchange(voter, transport, tells);
+          exchange(voter, voters, transport, tells);
         }
       }
       if (tells) {
@@ -123,7 +124,7 @@ final class Founders {
     }
   }
 
-  private void exchange(Voter voter, QuorumTransport transport, boolean tells)
+  private void exchange(Voter voter, List<Voter> voters, QuorumTransport transport, boolean tells)
       throws IOException, InterruptedException {
     ByteBuffer answer;
     try {
@@ -131,8 +132,12 @@ final class Founders {
           RpcMessage.answered(
               transport.call(
                   voter,
-                  RpcMessage.of(RpcMessage.EXCHANGE_MARKS, own()),
+                  RpcMessage.of(RpcMessage.EXCHANGE_MARKS, introduction(voters)),
                   host.clock().deadlineIn(ATTEMPT)));
+    } catch (QuorumTransport.OtherClusterException e) {
+      throw new MetadataLogException(
+          "%s is new, and node %d belongs to another cluster. If this is the first start, give all voters the same controller.quorum.voters and empty data directories. If this node was in the quorum before, its volume is missing: mount it. If it is lost: %s"
+              .formatted(directory, voter.nodeId(), QuorumDirectory.WAY_OUT));
     } catch (IOException e) {
       tell(tells, voter, String.valueOf(e.getMessage()));
       return;
@@ -165,7 +170,13 @@ final class Founders {
 
   /// Answers another node's mark with that of this node. The answer is empty if the other node has
   /// changed its mark, or never was one of the first voters.
-  ByteBuffer answer(ByteBuffer content) throws IOException {
+  ByteBuffer answer(ByteBuffer content, List<Voter> voters) throws IOException {
+    // Earlier versions send no checksum.
+    if (!isComplete()
+        && content.remaining() >= MARK_SIZE + Integer.BYTES
+        && content.getInt(content.position() + MARK_SIZE) != checksum(voters)) {
+      return RpcMessage.error(new IOException("node " + nodeId + " was given other voters"));
+    }
     boolean isSame =
         content.remaining() >= MARK_SIZE
             && learn(content.getInt(), new Uuid(content.getLong(), content.getLong()));
@@ -202,6 +213,22 @@ final class Founders {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// The own mark, and a checksum of the voters: nodes with different lists must not begin.
+  private ByteBuffer introduction(List<Voter> voters) {
+    return ByteBuffer.allocate(MARK_SIZE + Integer.BYTES)
+        .put(own())
+        .putInt(checksum(voters))
+        .flip();
+  }
+
+  private static int checksum(List<Voter> voters) {
+    return voters.stream()
+        .map(voter -> voter.nodeId() + "@" + voter.host() + ":" + voter.port())
+        .sorted()
+        .collect(Collectors.joining(","))
+        .hashCode();
   }
 
   private ByteBuffer own() {

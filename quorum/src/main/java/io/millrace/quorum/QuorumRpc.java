@@ -30,6 +30,7 @@ import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,8 @@ final class QuorumRpc implements RaftServerRpc {
     Clock clock();
 
     Followers followers();
+
+    Witnesses witnesses();
 
     /// The time limit for an answer. A part of a snapshot may take ten times as long.
     Duration timeout();
@@ -119,6 +122,7 @@ final class QuorumRpc implements RaftServerRpc {
   /// node becomes an observer instead.
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    checkCandidacy(request);
     RequestVoteReplyProto reply =
         RequestVoteReplyProto.parseFrom(
             call(RpcMessage.REQUEST_VOTE, request.getServerRequest(), request));
@@ -127,6 +131,30 @@ final class QuorumRpc implements RaftServerRpc {
     }
     wiring.onForgotten();
     return reply.toBuilder().setShouldShutdown(false).build();
+  }
+
+  private void checkCandidacy(RequestVoteRequestProto request) throws IOException {
+    Voter voter = addressee(request.getServerRequest());
+    checkOpen();
+    try {
+      wiring.witnesses().compare(voter);
+    } catch (SocketTimeoutException e) {
+      throw new TimeoutIOException("voter " + voter.nodeId() + " did not answer in time", e);
+    } catch (InterruptedException e) {
+      throw IOUtils.toInterruptedIOException("interrupted before a request for a vote", e);
+    }
+    wiring
+        .witnesses()
+        .checkElection(voter.nodeId(), TermIndex.valueOf(request.getCandidateLastEntry()));
+  }
+
+  private Voter addressee(RaftRpcRequestProto header) throws IOException {
+    RaftPeerId to = RaftPeerId.valueOf(header.getReplyId());
+    @Nullable Voter voter = voters.get(to);
+    if (voter == null) {
+      throw new IOException("voter " + to + " is not known");
+    }
+    return voter;
   }
 
   @Override
@@ -188,10 +216,7 @@ final class QuorumRpc implements RaftServerRpc {
   private ByteBuffer call(byte kind, RaftRpcRequestProto header, AbstractMessage request)
       throws IOException {
     RaftPeerId to = RaftPeerId.valueOf(header.getReplyId());
-    @Nullable Voter voter = voters.get(to);
-    if (voter == null) {
-      throw new IOException("voter " + to + " is not known");
-    }
+    Voter voter = addressee(header);
     checkOpen();
     wiring.keepVote();
     Duration timeout =
@@ -217,7 +242,24 @@ final class QuorumRpc implements RaftServerRpc {
     if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
       wiring.onConfiguration();
     }
-    return (AppendEntriesReplyProto) CompletableFuture.anyOf(appended, stopped).join();
+    AppendEntriesReplyProto reply =
+        (AppendEntriesReplyProto) CompletableFuture.anyOf(appended, stopped).join();
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && isComplete(request)) {
+      wiring.witnesses().noteCaughtUp();
+    }
+    return reply;
+  }
+
+  /// Whether a log that has accepted this request has every committed entry. A leader knows how far
+  /// the log is committed only from an entry of its own term on.
+  private static boolean isComplete(AppendEntriesRequestProto request) {
+    int count = request.getEntriesCount();
+    TermIndex last =
+        count == 0
+            ? TermIndex.valueOf(request.getPreviousLog())
+            : TermIndex.valueOf(request.getEntries(count - 1));
+    return last.getTerm() == request.getLeaderTerm()
+        && last.getIndex() >= request.getLeaderCommit();
   }
 
   /// A request that names no previous entry proves only its own entries, but the engine counts one
@@ -256,6 +298,12 @@ final class QuorumRpc implements RaftServerRpc {
             case RpcMessage.REQUEST_VOTE -> {
               RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(content);
               checkAddressee(request.getServerRequest());
+              RaftPeerId candidate =
+                  RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+              wiring
+                  .witnesses()
+                  .checkElection(
+                      Peers.nodeId(candidate), TermIndex.valueOf(request.getCandidateLastEntry()));
               yield server.requestVote(request);
             }
             case RpcMessage.APPEND_ENTRIES -> {
@@ -270,7 +318,7 @@ final class QuorumRpc implements RaftServerRpc {
             }
             case RpcMessage.START_LEADER_ELECTION ->
                 server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(content));
-            default -> throw new IOException("an unknown message of the quorum");
+            default -> throw new IOException(RpcMessage.UNKNOWN_KIND);
           };
     } catch (CompletionException e) {
       return RpcMessage.error(e.getCause() == null ? e : e.getCause());

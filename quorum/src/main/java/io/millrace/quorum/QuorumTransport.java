@@ -17,4 +17,13 @@ public interface QuorumTransport {
   /// the voter cannot be reached.
   ByteBuffer call(Quorum.Voter to, ByteBuffer message, Deadline deadline)
       throws IOException, InterruptedException;
+
+  /// The voter that was called belongs to another cluster.
+  final class OtherClusterException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public OtherClusterException(String message) {
+      super(message);
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.CommandFailedException;
@@ -24,6 +25,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -49,6 +51,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final QuorumTransport transport;
   private final VoteShadow shadow;
   private final Founders founders;
+  private final Witnesses witnesses;
   private final Followers followers = new Followers();
   private final Callbacks callbacks = new Callbacks();
   private final LeaderProbe leaderProbe;
@@ -58,6 +61,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private @Nullable HandOver handOver;
   private Tasks.@Nullable Task handOverTask;
   private Tasks.@Nullable Task noteTask;
+  private Tasks.@Nullable Task witnessTask;
   private @Nullable Leader leader;
   private @Nullable RaftServer server;
   private volatile @Nullable RunningEngine running;
@@ -71,13 +75,21 @@ public final class RatisMetadataLog implements MetadataLog {
       QuorumSettings settings,
       QuorumTransport transport,
       VoteShadow shadow,
-      Founders founders) {
+      Founders founders,
+      WitnessFile witnessFile) {
     this.host = host;
     this.settings = settings;
     this.addresses = new Addresses(settings);
     this.transport = new MovedVoters(transport, this::whereItIs);
     this.shadow = shadow;
     this.founders = founders;
+    this.witnesses =
+        new Witnesses(
+            host.clock(),
+            settings.self().nodeId(),
+            witnessFile,
+            this.transport,
+            new WitnessedEngine(settings.self(), shadow, this::division));
     this.leaderProbe = new LeaderProbe(host, this.transport, this::division);
     this.membership = new Membership(host, this.transport, settings.self(), callbacks);
     this.notes = new ProgressNotes(host.clock(), callbacks);
@@ -112,7 +124,8 @@ public final class RatisMetadataLog implements MetadataLog {
         settings,
         transport,
         QuorumDirectory.open(host, settings),
-        Founders.open(host, settings.directory(), settings.self().nodeId()));
+        Founders.open(host, settings.directory(), settings.self().nodeId()),
+        WitnessFile.open(host.disk(), settings.directory()));
   }
 
   /// The callbacks for the engine's parts and ours.
@@ -135,6 +148,11 @@ public final class RatisMetadataLog implements MetadataLog {
     @Override
     public Followers followers() {
       return followers;
+    }
+
+    @Override
+    public Witnesses witnesses() {
+      return witnesses;
     }
 
     @Override
@@ -191,6 +209,11 @@ public final class RatisMetadataLog implements MetadataLog {
       RatisQuorum current = Objects.requireNonNull(quorum);
       var _ = current.describe();
       current.keepAddresses();
+      DivisionInfo info = division().getInfo();
+      if (info.isLeaderReady()) {
+        witnesses.noteCaughtUp();
+      }
+      addresses.explainSilence(division().getRaftConf(), info.getLeaderId() != null, host.clock());
     }
 
     @Override
@@ -307,6 +330,7 @@ public final class RatisMetadataLog implements MetadataLog {
     isOpen = true;
     addresses.compare(division().getRaftConf());
     noteTask = host.tasks().start("metadata-progress", () -> notes.run(() -> isOpen));
+    witnessTask = host.tasks().start("metadata-witness", () -> witnesses.run(() -> isOpen));
     membership.review();
     try {
       newHandOver.pass();
@@ -359,7 +383,12 @@ public final class RatisMetadataLog implements MetadataLog {
     QuorumRpc current = rpc;
     return switch (RpcMessage.kind(message)) {
       case RpcMessage.PING -> RpcMessage.answer(ByteBuffer.allocate(0));
-      case RpcMessage.EXCHANGE_MARKS -> founders.answer(RpcMessage.content(message));
+      case RpcMessage.EXCHANGE_MARKS ->
+          founders.answer(RpcMessage.content(message), settings.voters());
+      case RpcMessage.PROGRESS ->
+          isOpen
+              ? witnesses.answer(RpcMessage.content(message))
+              : RpcMessage.error(new ServerNotReadyException("the quorum is starting or closed"));
       case RpcMessage.OBSERVE -> observe(Membership.asking(RpcMessage.content(message)));
       default ->
           current == null
@@ -376,6 +405,11 @@ public final class RatisMetadataLog implements MetadataLog {
     } catch (CommandFailedException e) {
       return RpcMessage.error(e);
     }
+  }
+
+  /// Whether this voter has lost entries, and stays out of elections ([Witnesses]).
+  boolean isBehind() {
+    return witnesses.isBehind();
   }
 
   /// Notes that a connection with messages of other voters was closed. The leader may be gone.
@@ -439,6 +473,11 @@ public final class RatisMetadataLog implements MetadataLog {
       keep(true);
     }
     halt();
+    try {
+      witnesses.save();
+    } catch (DiskFullException e) {
+      LOG.debug("No room for the progress of the other voters", e);
+    }
   }
 
   private void handLeadershipOver(RatisQuorum current) throws IOException {
@@ -461,6 +500,10 @@ public final class RatisMetadataLog implements MetadataLog {
     if (noteTask != null) {
       noteTask.cancel();
       join(noteTask);
+    }
+    if (witnessTask != null) {
+      witnessTask.cancel();
+      join(witnessTask);
     }
     QuorumRpc answering = rpc;
     if (answering != null) {

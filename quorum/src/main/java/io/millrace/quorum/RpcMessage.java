@@ -26,6 +26,12 @@ final class RpcMessage {
   /// A node that was removed from the voters asks the leader to make it an observer ([Membership]).
   static final byte OBSERVE = 7;
 
+  /// The content belongs to [Witnesses].
+  static final byte PROGRESS = 8;
+
+  /// The text of the error for a kind of request that a voter does not know. All versions send it.
+  static final String UNKNOWN_KIND = "an unknown message of the quorum";
+
   private static final byte ANSWER = 0;
   private static final byte FAILED = 1;
   private static final byte GROUP_MISMATCH = 2;
@@ -80,6 +86,13 @@ final class RpcMessage {
       throw new IOException("an empty message of the quorum");
     }
     return message.slice(message.position() + 1, message.remaining() - 1);
+  }
+
+  /// Whether an answer says that the other voter does not know the kind of the request, because it
+  /// runs an earlier version.
+  static boolean isUnknownKind(ByteBuffer answer) throws IOException {
+    return kind(answer) == FAILED
+        && StandardCharsets.UTF_8.decode(content(answer)).toString().endsWith(UNKNOWN_KIND);
   }
 
   /// The content of an answer. If the answer is an error, throws it.

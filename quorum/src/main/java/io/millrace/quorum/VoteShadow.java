@@ -155,6 +155,11 @@ final class VoteShadow {
     return last.committedIndex;
   }
 
+  Witnesses.Progress progress() {
+    Vote known = last;
+    return new Witnesses.Progress(known.term, known.committedIndex);
+  }
+
   /// Checks that the log reaches what was known to be committed. Throws [MetadataLogException]
   /// otherwise (case E).
   void checkLog(long lastIndex) throws MetadataLogException {

@@ -72,9 +72,14 @@ final class TestQuorum implements AutoCloseable {
 
   /// Starts nodes at the same time: at first each needs all others.
   void startAll(int... ids) throws IOException, InterruptedException {
+    startAll(ids, voters(ids));
+  }
+
+  /// Starts some of the voters at the same time.
+  void startAll(int[] ids, List<Voter> voters) throws IOException, InterruptedException {
     List<Tasks.Task> starting = new ArrayList<>();
     for (int id : ids) {
-      Node node = open(id, voters(ids));
+      Node node = open(id, voters);
       starting.add(
           host.tasks().startDedicated("start-" + id, () -> node.log.follow(node.recorder)));
     }

@@ -18,6 +18,7 @@ import io.millrace.storage.PartitionLog;
 import io.millrace.storage.VerificationGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
 /// leader goes on without it, and it catches up later.
 ///
 /// It never truncates below its own high watermark, unless the controller has recorded an unclean
-/// election. Otherwise it keeps its records and stops following.
+/// election. Otherwise it keeps its records and stops following. Its high watermark may be behind
+/// the leader's, so what it cuts off above it is kept in a file beside the log.
 ///
 /// [#take] and [#close] exclude each other: nothing from the leader is written once the role has
 /// ended.
@@ -303,7 +305,20 @@ public final class FollowedPartition implements HostedPartition {
     if (target < replica.highWatermark() && !isBeforeElection && !isDamaged) {
       return refuse(target);
     }
-    if (target < log.logEndOffset()) {
+    Optional<Path> kept =
+        target < log.logEndOffset() && !isBeforeElection ? log.keepAside(target) : Optional.empty();
+    if (kept.isPresent()) {
+      LOG.warn(
+          "{} has offsets {} to {}, which its new leader, broker {}, lacks. They are cut off, and"
+              + " kept in {}. As a rule the previous leader failed before it acknowledged them. If"
+              + " broker {} was restored from a backup, they may be acknowledged records",
+          name(),
+          target,
+          log.logEndOffset() - 1,
+          leader,
+          kept.get(),
+          leader);
+    } else if (target < log.logEndOffset()) {
       LOG.info(
           "Cutting {} at offset {} (it ended at {}): the records of leader epoch {} end at {} at"
               + " broker {}",

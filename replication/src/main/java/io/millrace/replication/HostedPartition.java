@@ -17,6 +17,11 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
   /// Whether the role has ended. Another object then has it, or will have it soon.
   boolean isClosed();
 
+  /// Whether requests are to be answered as if the role had ended.
+  default boolean givesWay() {
+    return false;
+  }
+
   /// Registers a watcher, which is told when there is more to read and when the role ends.
   void watch(Watcher watcher);
 

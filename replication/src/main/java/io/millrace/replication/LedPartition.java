@@ -187,6 +187,19 @@ public final class LedPartition implements HostedPartition {
     return closed;
   }
 
+  /// Whether clients are sent away because the disk hangs and another replica can lead. The role
+  /// may go on long after the controller has replaced this leader: the task that would end it may
+  /// be stuck in a call of the disk.
+  @Override
+  public boolean givesWay() {
+    return isrSize > 1 && log.hangs();
+  }
+
+  /// Has waiting fetches look again, after [#givesWay] may have changed.
+  public void wakeReaders() {
+    watchers.tell();
+  }
+
   /// Appends batches of a producer that cannot open a transaction (see [PartitionLog#append]). They
   /// are committed when [#awaitCommitted] says so.
   public AppendResult append(ByteBuffer batches) throws IOException {
@@ -279,7 +292,7 @@ public final class LedPartition implements HostedPartition {
       if (isDecided || clock.isPast(deadline)) {
         return outcome;
       }
-      if (!context.brokers().isInTouch()) {
+      if (!context.brokers().isInTouch() || givesWay()) {
         return ErrorCode.NOT_LEADER_OR_FOLLOWER;
       }
     }
@@ -321,6 +334,9 @@ public final class LedPartition implements HostedPartition {
   /// Checks whether replicas have fallen behind or caught up. Called regularly, and when brokers
   /// have changed.
   public void reviewReplicas() {
+    if (replicaCount == 1) {
+      return;
+    }
     Optional<IsrChanges.Proposal> proposal;
     boolean isComplete;
     lock.lock();

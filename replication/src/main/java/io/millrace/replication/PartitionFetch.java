@@ -134,10 +134,10 @@ final class PartitionFetch implements HostedPartition.Watcher {
 
   private FetchedPartition outOfRange(HostedPartition current) {
     if (!session.reader().isReplica()
-        && current instanceof LedPartition led
-        && position.fetchOffset() > led.log().logEndOffset()
-        && !led.isSurelyLed()) {
-      // The consumer has read that offset at another broker, which leads by now.
+        && position.fetchOffset() > current.log().logEndOffset()
+        && !(current instanceof LedPartition led && led.isSurelyLed())) {
+      // The consumer may have read that offset at the leader, which alone can say that there is
+      // none.
       return FetchedPartition.failed(key, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
     long start = session.reader().isReplica() ? current.log().logStartOffset() : -1;

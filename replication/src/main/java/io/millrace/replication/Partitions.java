@@ -3,8 +3,10 @@ package io.millrace.replication;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /// The partitions that this broker leads or follows, by topic id and by name. Only the task that
 /// follows the metadata changes them. Any task may read them.
@@ -15,11 +17,18 @@ public final class Partitions {
       new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Id, FollowedPartition> followedById = new ConcurrentHashMap<>();
 
+  /// The same in order. Sorting 100,000 partitions for each review would take a processor.
+  private final Map<TopicPartition, LedPartition> ledInOrder = new ConcurrentSkipListMap<>();
+
+  private final Map<TopicPartition, FollowedPartition> followedInOrder =
+      new ConcurrentSkipListMap<>();
+
   /// Adds a partition that is led here. It replaces and closes the object of an earlier leader
   /// epoch.
   public void add(LedPartition partition) {
     LedPartition before = byName.put(partition.name(), partition);
     byId.put(id(partition), partition);
+    ledInOrder.put(partition.name(), partition);
     if (before != null && before != partition) {
       before.close();
     }
@@ -29,6 +38,7 @@ public final class Partitions {
   public void add(FollowedPartition partition) {
     followedByName.put(partition.name(), partition);
     followedById.put(id(partition), partition);
+    followedInOrder.put(partition.name(), partition);
   }
 
   /// Removes a partition and ends its leadership. Does nothing if it is not led here.
@@ -36,6 +46,7 @@ public final class Partitions {
     LedPartition partition = byName.remove(name);
     if (partition != null) {
       byId.remove(id(partition));
+      ledInOrder.remove(name);
       partition.close();
     }
   }
@@ -45,6 +56,7 @@ public final class Partitions {
     FollowedPartition partition = followedByName.remove(name);
     if (partition != null) {
       followedById.remove(id(partition));
+      followedInOrder.remove(name);
     }
     return Optional.ofNullable(partition);
   }
@@ -63,11 +75,13 @@ public final class Partitions {
     return Optional.ofNullable(byId.get(new Id(topicId, partition)));
   }
 
-  /// The partition, if it is led here.
+  /// The partition, if it is led here and serves requests.
   public Optional<LedPartition> find(PartitionKey key) {
-    return key.isById()
-        ? find(key.topicId(), key.partition())
-        : find(new TopicPartition(key.topic(), key.partition()));
+    Optional<LedPartition> found =
+        key.isById()
+            ? find(key.topicId(), key.partition())
+            : find(new TopicPartition(key.topic(), key.partition()));
+    return found.isPresent() && found.get().givesWay() ? Optional.empty() : found;
   }
 
   /// The partition, if it is followed here.
@@ -95,12 +109,12 @@ public final class Partitions {
 
   /// All partitions that are led here, ordered by topic and partition.
   public List<LedPartition> led() {
-    return byName.values().stream().sorted((a, b) -> a.name().compareTo(b.name())).toList();
+    return List.copyOf(ledInOrder.values());
   }
 
   /// All partitions that are followed here, ordered by topic and partition.
   public List<FollowedPartition> followed() {
-    return followedByName.values().stream().sorted((a, b) -> a.name().compareTo(b.name())).toList();
+    return List.copyOf(followedInOrder.values());
   }
 
   private record Id(Uuid topicId, int partition) {}

@@ -5,9 +5,12 @@ import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
 import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.FailDirectories;
+import io.millrace.metadata.controller.IsBeyondLog;
+import io.millrace.metadata.controller.ReportDirectories;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.ApiKey;
@@ -21,7 +24,7 @@ import java.util.Optional;
 /// to be fenced or to shut down (KIP-631). When the connection ends, the broker may be gone.
 ///
 /// Versions: 1 names failed log directories (KIP-858), 2 cordoned ones (KIP-1066), which no broker
-/// here has.
+/// here has. A field of our own has the stamps and impairments of the directories.
 public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatRequest> {
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
@@ -57,7 +60,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
   }
 
   private ApiMessage heartbeat(BrokerHeartbeatRequest request) throws InterruptedException {
-    ErrorCode error = failDirectories(request);
+    ErrorCode error = prepare(request);
     if (error != ErrorCode.NONE) {
       return BrokerHeartbeatResponse.builder().errorCode(error.code()).build();
     }
@@ -77,7 +80,32 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
         .build();
   }
 
-  private ErrorCode failDirectories(BrokerHeartbeatRequest request) throws InterruptedException {
+  /// Takes in what the heartbeat says of the broker's storage.
+  private ErrorCode prepare(BrokerHeartbeatRequest request) throws InterruptedException {
+    try {
+      if (isAheadOfMetadata(request.currentMetadataOffset())) {
+        return ErrorCode.INVALID_REGISTRATION;
+      }
+      sessions.report(
+          new ReportDirectories.Report(
+              request.brokerId(),
+              request.brokerEpoch(),
+              DirectoryStatus.in(request.unknownTaggedFields())));
+      return failDirectories(request);
+    } catch (CommandFailedException e) {
+      return e.error();
+    }
+  }
+
+  /// A broker may be ahead of the committed image of this node, so the command decides.
+  private boolean isAheadOfMetadata(long offset)
+      throws CommandFailedException, InterruptedException {
+    return offset > controller.image().offset()
+        && controller.submit(new IsBeyondLog(offset), clock.deadlineIn(COMMIT_LIMIT));
+  }
+
+  private ErrorCode failDirectories(BrokerHeartbeatRequest request)
+      throws CommandFailedException, InterruptedException {
     boolean isNews =
         controller
             .image()
@@ -88,15 +116,11 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
     if (!isNews) {
       return ErrorCode.NONE;
     }
-    try {
-      return controller
-          .submit(
-              new FailDirectories(
-                  request.brokerId(), request.brokerEpoch(), request.offlineLogDirs()),
-              clock.deadlineIn(COMMIT_LIMIT))
-          .error();
-    } catch (CommandFailedException e) {
-      return e.error();
-    }
+    return controller
+        .submit(
+            new FailDirectories(
+                request.brokerId(), request.brokerEpoch(), request.offlineLogDirs()),
+            clock.deadlineIn(COMMIT_LIMIT))
+        .error();
   }
 }

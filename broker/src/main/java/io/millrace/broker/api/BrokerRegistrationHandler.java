@@ -9,7 +9,10 @@ import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.RegisterBroker;
+import io.millrace.metadata.controller.StorageProof;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.OwnField;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.BrokerRegistrationRequest;
 import io.millrace.protocol.message.BrokerRegistrationResponse;
@@ -19,6 +22,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +82,19 @@ public final class BrokerRegistrationHandler implements ApiHandler<BrokerRegistr
         }
         return failed(error);
       }
-      return BrokerRegistrationResponse.builder().brokerEpoch(answer.brokerEpoch()).build();
+      String wentBack =
+          answer.wentBack().stream().map(Uuid::toString).collect(Collectors.joining(" "));
+      if (!wentBack.isEmpty()) {
+        LOG.warn(
+            "Broker {} has an older copy of its log directories {}. Its replicas there are not"
+                + " eligible to lead until they have caught up",
+            command.brokerId(),
+            wentBack);
+      }
+      return BrokerRegistrationResponse.builder()
+          .brokerEpoch(answer.brokerEpoch())
+          .unknownTaggedFields(OwnField.WENT_BACK.of(wentBack))
+          .build();
     } catch (CommandFailedException e) {
       return failed(e.error());
     }
@@ -97,7 +113,7 @@ public final class BrokerRegistrationHandler implements ApiHandler<BrokerRegistr
         Optional.ofNullable(request.rack()),
         request.logDirs(),
         features(request),
-        request.previousBrokerEpoch());
+        StorageProof.in(request.unknownTaggedFields(), request.previousBrokerEpoch()));
   }
 
   private static SortedMap<String, FeatureRange> features(BrokerRegistrationRequest request) {

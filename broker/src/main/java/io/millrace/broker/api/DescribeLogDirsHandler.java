@@ -6,6 +6,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Disk;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.OwnField;
+import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeLogDirsRequest;
@@ -25,11 +26,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Describes the log directories of this broker: the size of each partition, and the space on the
 /// disk. An offline directory has only the error KAFKA_STORAGE_ERROR. A replica that is being moved
 /// is in two directories, and its copy is marked as a future one. The losses of a log are in a
-/// field of our own ([OwnField#LOSSES]).
+/// field of our own ([OwnField#LOSSES]), and so are the impairment of a directory and the records
+/// that followers have cut off there.
 ///
 /// Versions: 1 is the oldest; 2 has tagged fields; 3 adds a top-level error; 4 the total and usable
 /// bytes (KIP-827); 5 whether a directory is cordoned (KIP-1066).
@@ -80,17 +83,29 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
   private DescribeLogDirsResponse.DescribeLogDirsResult result(
       LogDirectory directory, Predicate<TopicPartition> isWanted, short version)
       throws IOException {
-    Disk.Space space = disk.space(directory.path());
+    // Nothing here may call a disk that hangs.
+    boolean hangs = directory.state().hangs();
+    Disk.Space space = hangs ? new Disk.Space(-1, -1) : disk.space(directory.path());
+    List<RawTaggedField> own = new ArrayList<>();
+    if (version >= FIRST_WITH_TAGS) {
+      own.addAll(OwnField.IMPAIRMENT.of(directory.state().description()));
+      own.addAll(
+          OwnField.TRUNCATED.of(
+              directory.truncatedRecords().stream()
+                  .map(Path::toString)
+                  .collect(Collectors.joining("\n"))));
+    }
     return DescribeLogDirsResponse.DescribeLogDirsResult.builder()
         .logDir(directory.path().toString())
-        .topics(topics(directory, isWanted, version))
+        .topics(topics(directory, isWanted, version >= FIRST_WITH_TAGS && !hangs))
         .totalBytes(space.totalBytes())
         .usableBytes(space.usableBytes())
+        .unknownTaggedFields(own)
         .build();
   }
 
   private List<DescribeLogDirsResponse.DescribeLogDirsTopic> topics(
-      LogDirectory directory, Predicate<TopicPartition> isWanted, short version)
+      LogDirectory directory, Predicate<TopicPartition> isWanted, boolean withLosses)
       throws IOException {
     Map<String, List<DescribeLogDirsResponse.DescribeLogDirsPartition>> byTopic = new TreeMap<>();
     for (PartitionLog log : directory.logs()) {
@@ -99,8 +114,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
             .computeIfAbsent(log.partition().topic(), _ -> new ArrayList<>())
             .add(
                 partition(log)
-                    .unknownTaggedFields(
-                        version < FIRST_WITH_TAGS ? List.of() : OwnField.LOSSES.of(losses(log)))
+                    .unknownTaggedFields(withLosses ? OwnField.LOSSES.of(losses(log)) : List.of())
                     .build());
       }
     }

@@ -23,6 +23,7 @@ import io.millrace.storage.AppendResult;
 import io.millrace.storage.DeferredFlushes;
 import io.millrace.storage.LogDirectoryFailedException;
 import io.millrace.storage.LogDirectoryFullException;
+import io.millrace.storage.LogDirectoryHangsException;
 import io.millrace.storage.VerificationGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -235,7 +236,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     try {
       AppendResult result = partition.append(batches, guard, flushes);
       return new Append(index, partition, result, ErrorCode.NONE, null, List.of());
-    } catch (LogDirectoryFailedException | LogDirectoryFullException e) {
+    } catch (LogDirectoryFailedException
+        | LogDirectoryFullException
+        | LogDirectoryHangsException e) {
       return Append.failed(index, failure, e.getMessage());
     } catch (IOException e) {
       LOG.error("Cannot append to {}", partition.name(), e);

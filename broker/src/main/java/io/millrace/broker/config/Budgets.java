@@ -4,29 +4,52 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 
 /// How the heap and the file descriptors of a node are divided among the things that clients can
-/// create. The shares of the heap add up to three quarters; the rest is for requests and for the
-/// garbage collector.
+/// create. The shares of the heap add up to seven eighths, and are hardly ever all used; the rest
+/// is for requests and for the garbage collector.
 ///
 /// @param groupBytes `group.state.max.bytes`: consumer groups, their members and offsets
 /// @param transactionBytes `transaction.state.max.bytes`: transactional ids
 /// @param producerBytes `producer.state.max.bytes`: producer state in all partitions
 /// @param partitions `max.partitions.per.broker`
-/// @param openFiles `log.max.open.files`
-/// @param connections the most connections that the descriptors leave room for
+/// @param connections the most connections of clients that the heap and the descriptors allow
 public record Budgets(
     long groupBytes,
     long transactionBytes,
     long producerBytes,
     int partitions,
-    int openFiles,
+    Descriptors descriptors,
     int connections) {
   /// The heap that a partition replica with a few segments takes, its metadata included.
-  static final int PARTITION_BYTES = 6 << 10;
+  static final int PARTITION_BYTES = 5 << 10;
+
+  /// The heap that an idle connection takes.
+  static final int CONNECTION_BYTES = 8 << 10;
+
+  /// The file descriptors of a node.
+  ///
+  /// @param shared those for connections and segment files. The rest is a reserve for the JVM, for
+  ///   files that are open for a moment, and for connections of other nodes
+  /// @param maxOpenFiles `log.max.open.files`
+  public record Descriptors(int shared, int maxOpenFiles) {
+    static Descriptors of(Config config, int limit) {
+      int shared = Math.max(limit / 4, limit - Math.clamp(limit / 8, 160, 4096));
+      return new Descriptors(shared, config.find(BrokerKeys.LOG_MAX_OPEN_FILES).orElse(shared));
+    }
+
+    /// How many segment files may be open beside so many connections.
+    public int openFiles(int connections) {
+      return Math.min(maxOpenFiles, shared - connections);
+    }
+
+    /// Connections leave an eighth to the files, up to what the work of a busy node needs.
+    int maxConnections() {
+      return shared - Math.min(shared / 8, 1024);
+    }
+  }
 
   static Budgets of(Config config, Machine machine) {
     long heap = machine.heapBytes();
-    int descriptors = machine.descriptors();
-    int openFiles = config.find(BrokerKeys.LOG_MAX_OPEN_FILES).orElse(descriptors / 8 * 3);
+    Descriptors descriptors = Descriptors.of(config, machine.descriptors());
     return new Budgets(
         config.find(BrokerKeys.GROUP_STATE_MAX_BYTES).orElse(heap / 4),
         config.find(BrokerKeys.TRANSACTION_STATE_MAX_BYTES).orElse(heap / 16),
@@ -34,7 +57,7 @@ public record Budgets(
         config
             .find(BrokerKeys.MAX_PARTITIONS_PER_BROKER)
             .orElse((int) (heap * 3 / 10 / PARTITION_BYTES)),
-        openFiles,
-        descriptors - openFiles - descriptors / 4);
+        descriptors,
+        (int) Math.min(descriptors.maxConnections(), heap / 8 / CONNECTION_BYTES));
   }
 }

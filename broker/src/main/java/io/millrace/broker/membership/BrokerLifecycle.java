@@ -9,6 +9,7 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.Broker;
+import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.config.Config;
@@ -146,8 +147,8 @@ public final class BrokerLifecycle implements ImageListener {
     return !clock.isPast(sessionEnd);
   }
 
-  /// Sends a heartbeat now, because a log directory has failed: other brokers have to lead its
-  /// partitions.
+  /// Sends a heartbeat now, because there is news of a log directory: other brokers may have to
+  /// lead its partitions.
   public void hurry() {
     lock.lock();
     try {
@@ -235,7 +236,7 @@ public final class BrokerLifecycle implements ImageListener {
     }
   }
 
-  private void run() throws InterruptedException {
+  private void run() throws IOException, InterruptedException {
     tellPace();
     for (State now = state(); now != State.GONE; now = state()) {
       switch (now) {
@@ -267,6 +268,11 @@ public final class BrokerLifecycle implements ImageListener {
       ErrorCode error = ErrorCode.forCode(response.errorCode());
       switch (error) {
         case NONE -> {
+          registration
+              .disks()
+              .noteRegistered(
+                  response.brokerEpoch(),
+                  OwnField.WENT_BACK.textIn(response.unknownTaggedFields()));
           brokerEpoch = response.brokerEpoch();
           refusals = 0;
           moveTo(State.REGISTERING, State.FENCED);
@@ -281,6 +287,11 @@ public final class BrokerLifecycle implements ImageListener {
           pause(REGISTRATION_RETRY);
         }
         case NOT_CONTROLLER, REQUEST_TIMED_OUT -> pause(REGISTRATION_RETRY);
+        case INVALID_REGISTRATION -> {
+          if (!registration.disks().acceptOlderMetadata()) {
+            refuse(registration.disks().olderMetadata());
+          }
+        }
         // These do not pass before somebody changes something.
         case INCONSISTENT_CLUSTER_ID, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED ->
             refuse("the controller does not register broker " + brokerId + ": " + error);
@@ -296,7 +307,7 @@ public final class BrokerLifecycle implements ImageListener {
     }
   }
 
-  private void heartbeat(boolean isLeaving) throws InterruptedException {
+  private void heartbeat(boolean isLeaving) throws IOException, InterruptedException {
     BrokerHeartbeatRequest request =
         BrokerHeartbeatRequest.builder()
             .brokerId(brokerId)
@@ -306,6 +317,7 @@ public final class BrokerLifecycle implements ImageListener {
             .wantFence(false)
             .wantShutDown(isLeaving)
             .offlineLogDirs(failedDirectories.get())
+            .unknownTaggedFields(DirectoryStatus.toFields(registration.disks().report()))
             .build();
     try {
       long sentAtNanos = clock.nanos();
@@ -323,6 +335,8 @@ public final class BrokerLifecycle implements ImageListener {
           heard(response);
         }
         case NOT_CONTROLLER, REQUEST_TIMED_OUT -> pause(QUICK_RETRY);
+        // What this process knows of the metadata cannot be undone.
+        case INVALID_REGISTRATION -> throw new IOException(registration.disks().olderMetadata());
         case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> {
           LOG.warn("The controller does not know this broker any more ({}): it registers", error);
           moveTo(State.FENCED, State.REGISTERING);

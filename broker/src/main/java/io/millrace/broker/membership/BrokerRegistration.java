@@ -4,6 +4,7 @@ import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
 import io.millrace.host.Net;
 import io.millrace.metadata.FeatureRange;
+import io.millrace.metadata.controller.StorageProof;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.BrokerRegistrationRequest;
 import io.millrace.storage.LogDirectories;
@@ -16,12 +17,11 @@ import java.util.Map;
 /// @param incarnation tells this process from the next
 /// @param endpoints the addresses for clients, in the order of the listeners
 public record BrokerRegistration(
-    BrokerConfig config,
-    LogDirectories directories,
-    Uuid incarnation,
-    List<Net.Endpoint> endpoints) {
+    BrokerConfig config, BrokerDisks disks, Uuid incarnation, List<Net.Endpoint> endpoints) {
   /// The request, with the log directories that can be used now.
   BrokerRegistrationRequest request() {
+    LogDirectories directories = disks.directories();
+    StorageProof proof = disks.proof();
     return BrokerRegistrationRequest.builder()
         .brokerId(config.node().id())
         .clusterId(directories.clusterId())
@@ -30,7 +30,8 @@ public record BrokerRegistration(
         .features(features())
         .rack(config.node().rack().orElse(null))
         .logDirs(directories.onlineIds())
-        .previousBrokerEpoch(directories.cleanShutdownEpoch())
+        .previousBrokerEpoch(proof.previousBrokerEpoch())
+        .unknownTaggedFields(proof.toFields())
         .build();
   }
 

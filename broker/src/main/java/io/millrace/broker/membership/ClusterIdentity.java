@@ -7,16 +7,13 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.metadata.log.Quorum;
-import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,14 +21,16 @@ import org.slf4j.LoggerFactory;
 /// Finds out which cluster a new data directory belongs to, so that operators need not format
 /// directories or hand out ids.
 ///
-/// The first voters of a cluster all derive its id from the list of voters, which each was given. A
-/// node that joins later asks them. A node that is alone makes an id of its own.
+/// The id is random, so that controllers which start without their disks never pass for the cluster
+/// that they were. The first voter with the lowest node id chooses it, unless another voter has one
+/// already. All other nodes ask. A node that is alone chooses its own.
 public final class ClusterIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
 
   private static final String META_PROPERTIES = "meta.properties";
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration QUICK_PAUSE = Duration.ofMillis(50);
 
   /// The time without an answer after which the log says what may be missing.
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -58,29 +57,61 @@ public final class ClusterIdentity {
     QuorumConfig quorum = config.quorum();
     return switch (quorum.membership()) {
       case ALONE -> Optional.empty();
-      // Without its disk, a lone voter must not pass for the old cluster.
-      case VOTER -> quorum.voters().size() == 1 ? Optional.empty() : Optional.of(derived(quorum));
+      case VOTER -> askVoters(host, config, network);
       case CANDIDATE, OBSERVER -> Optional.of(ask(host, config, network));
     };
   }
 
-  private static String derived(QuorumConfig quorum) {
-    StringBuilder voters = new StringBuilder();
-    for (Quorum.Voter voter : quorum.voters()) {
-      voters.append(voter.nodeId() + "@" + voter.host() + ":" + voter.port() + ",");
+  /// A voter that has lost its directory gets the id too. The quorum then refuses it.
+  private static Optional<String> askVoters(Host host, BrokerConfig config, ConnectionPool network)
+      throws InterruptedException {
+    List<Quorum.Voter> voters = config.quorum().voters();
+    Quorum.Voter first = voters.getFirst();
+    Deadline patience = host.clock().deadlineIn(PATIENCE);
+    while (true) {
+      String problem = "";
+      for (Quorum.Voter voter : voters.reversed()) {
+        try {
+          if (voter.nodeId() != config.node().id()) {
+            Net.Endpoint address = new Net.Endpoint(voter.host(), voter.port());
+            return Optional.of(askOne(host, network, address).clusterId());
+          }
+        } catch (IOException e) {
+          problem = String.valueOf(e.getMessage());
+        }
+      }
+      if (first.nodeId() == config.node().id()) {
+        return Optional.empty();
+      }
+      if (host.clock().isPast(patience)) {
+        LOG.info(
+            "The first start of a quorum needs all of its voters. Waiting for node {} at {}:{},"
+                + " which chooses the cluster id: {}",
+            first.nodeId(),
+            first.host(),
+            first.port(),
+            problem);
+        patience = host.clock().deadlineIn(REMINDER);
+      }
+      host.clock().sleep(QUICK_PAUSE);
     }
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256")
-              .digest(voters.toString().getBytes(StandardCharsets.UTF_8));
-      ByteBuffer bits = ByteBuffer.wrap(hash);
-      // The form of a random id of type 4, whose text never begins with a dash.
-      long high = (bits.getLong() & 0x7fff_ffff_ffff_0fffL) | 0x4000L;
-      long low = (bits.getLong() & 0x3fff_ffff_ffff_ffffL) | 0x8000_0000_0000_0000L;
-      return new Uuid(high, low).toString();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+  }
+
+  private static FollowMetadataResponse askOne(
+      Host host, ConnectionPool network, Net.Endpoint controller)
+      throws IOException, InterruptedException {
+    FollowMetadataResponse response =
+        (FollowMetadataResponse)
+            network.call(
+                controller,
+                ApiKey.FOLLOW_METADATA,
+                (short) 0,
+                QUESTION,
+                host.clock().deadlineIn(ATTEMPT));
+    if (response.errorCode() != ErrorCode.NONE.code()) {
+      throw new IOException(controller + " answers " + ErrorCode.forCode(response.errorCode()));
     }
+    return response;
   }
 
   /// Throws `IOException` if the node votes in the cluster. It has forgotten its votes, and may
@@ -93,14 +124,7 @@ public final class ClusterIdentity {
       for (Net.Endpoint controller : config.quorum().bootstrap()) {
         FollowMetadataResponse response;
         try {
-          response =
-              (FollowMetadataResponse)
-                  network.call(
-                      controller,
-                      ApiKey.FOLLOW_METADATA,
-                      (short) 0,
-                      QUESTION,
-                      host.clock().deadlineIn(ATTEMPT));
+          response = askOne(host, network, controller);
         } catch (IOException e) {
           if (!isTold) {
             LOG.info(

@@ -5,6 +5,7 @@ import io.millrace.broker.config.StorageConfig;
 import io.millrace.broker.metadata.QuorumLogs;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
+import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.storage.KafkaDirectory;
 import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogDirectory;
@@ -20,7 +21,8 @@ public final class DataDirectories {
   private DataDirectories() {}
 
   /// Throws `IOException` with one line for people if a directory cannot be used.
-  public static LogDirectories open(Host host, BrokerConfig config, ConnectionPool network)
+  public static LogDirectories open(
+      Host host, BrokerConfig config, ConnectionPool network, NodeResources resources)
       throws IOException, InterruptedException {
     StorageConfig storage = config.storage();
     KafkaDirectory.refuse(host.disk(), List.of(storage.metadataDirectory()));
@@ -32,7 +34,9 @@ public final class DataDirectories {
             .withProducerExpiration(storage.producerIdExpiration())
             .withProducerCheckInterval(storage.producerIdCheckInterval())
             .withJournalBytes(storage.journalBytes())
-            .withReserveBytes(storage.reserveBytes());
+            .withReserveBytes(storage.reserveBytes())
+            .withBudgets(resources.producers(), resources.openFiles())
+            .withStallTimeout(config.settings().get(BrokerKeys.DISK_STALL_TIMEOUT_MS));
     return LogDirectories.open(host, storage.metadataDirectory(), storage.directories(), options);
   }
 

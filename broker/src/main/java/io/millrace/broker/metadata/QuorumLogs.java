@@ -178,8 +178,8 @@ public final class QuorumLogs implements MetadataLogFactory {
                   deadline);
       ErrorCode error = ErrorCode.forCode(response.errorCode());
       if (error == ErrorCode.INCONSISTENT_CLUSTER_ID) {
-        throw new IOException(
-            "node %d was given other voters, or belongs to another cluster".formatted(to.nodeId()));
+        throw new QuorumTransport.OtherClusterException(
+            "node %d belongs to another cluster".formatted(to.nodeId()));
       }
       if (error != ErrorCode.NONE) {
         throw new IOException("voter " + to.nodeId() + " answers " + error);

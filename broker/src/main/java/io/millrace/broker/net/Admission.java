@@ -15,11 +15,20 @@ import org.slf4j.LoggerFactory;
 final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
+  /// Other nodes may exceed the capacity by this many, so that clients cannot lock them out. The
+  /// reserve of descriptors has room for that.
+  private static final int FOR_NODES = 48;
+
   private final Map<String, Integer> countByAddress = new HashMap<>();
   private final Map<String, Integer> countByListener = new HashMap<>();
 
   /// The number of connections that count for `max.connections`.
   private int count;
+
+  /// The number of all connections, and how many the node has room for.
+  private int total;
+
+  private int capacity = Integer.MAX_VALUE;
 
   private AdmissionLimits limits;
   private Map<String, Integer> maxByAddress;
@@ -62,8 +71,17 @@ final class Admission {
     maxByAddress = newMaxByAddress;
   }
 
+  void setCapacity(int connections) {
+    capacity = connections;
+  }
+
   /// Lets a connection in and counts it. Otherwise returns the reason for a refusal.
   Optional<String> enter(String listener, String address) {
+    if (total - (limits.exempt().contains(listener) ? FOR_NODES : 0) >= capacity) {
+      return Optional.of(
+          "there are %d, which is all that the limit of open files (ulimit -n) and the heap (--heap) have room for"
+              .formatted(total));
+    }
     if (count >= limits.max() && !limits.exempt().contains(listener)) {
       return Optional.of("there are " + count + " (max.connections)");
     }
@@ -78,6 +96,7 @@ final class Admission {
     if (!limits.exempt().contains(listener)) {
       count++;
     }
+    total++;
     countByListener.put(listener, ofListener + 1);
     countByAddress.put(address, ofAddress + 1);
     return Optional.empty();
@@ -93,6 +112,7 @@ final class Admission {
     if (!limits.exempt().contains(listener)) {
       count--;
     }
+    total--;
     countByListener.merge(listener, -1, Admission::sumOrNone);
     countByAddress.merge(address, -1, Admission::sumOrNone);
   }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,10 +53,15 @@ public final class SocketServer {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final Map<ClientConnection, Tasks.Task> connections = new LinkedHashMap<>();
+  private final Map<ClientConnection, Served> connections = new LinkedHashMap<>();
+
+  /// Is told the number of connections whenever it changes.
+  private volatile IntConsumer onCount = _ -> {};
 
   @GuardedBy("lock")
   private final Admission admission;
+
+  private record Served(String listener, Tasks.Task task) {}
 
   /// Says for how long a new connection to a listener has to wait.
   @FunctionalInterface
@@ -74,6 +80,37 @@ public final class SocketServer {
     this.shared =
         new ClientConnection.Shared(
             memory, new ReadBuffers(), large, failures, new Notices(host.clock()));
+  }
+
+  /// Sets how many connections the node has descriptors and memory for, whatever the settings
+  /// allow.
+  ///
+  /// @param onCount is told the number of connections whenever it changes
+  public void limitTo(int capacity, IntConsumer onCount) {
+    this.onCount = onCount;
+    lock.lock();
+    try {
+      admission.setCapacity(capacity);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Closes the connections of a listener.
+  public void closeAll(String listener) {
+    List<ClientConnection> open = new ArrayList<>();
+    lock.lock();
+    try {
+      connections.forEach(
+          (connection, served) -> {
+            if (served.listener().equals(listener)) {
+              open.add(connection);
+            }
+          });
+    } finally {
+      lock.unlock();
+    }
+    open.forEach(ClientConnection::close);
   }
 
   /// Changes the limits of connections. Existing connections stay.
@@ -126,7 +163,7 @@ public final class SocketServer {
     lock.lock();
     try {
       open = new ArrayList<>(connections.keySet());
-      tasks = new ArrayList<>(connections.values());
+      tasks = connections.values().stream().map(Served::task).toList();
     } finally {
       lock.unlock();
     }
@@ -211,12 +248,13 @@ public final class SocketServer {
     if (!pause.isZero()) {
       connection.pauseFor(pause);
     }
-    connections.put(
-        connection,
+    Tasks.Task task =
         kind.start(
             host.tasks(),
             "requests of " + socket.remote(),
-            () -> serveUntilClosed(connection, name)));
+            () -> serveUntilClosed(connection, name));
+    connections.put(connection, new Served(name, task));
+    onCount.accept(connections.size());
   }
 
   private void serveUntilClosed(ClientConnection connection, String name)
@@ -227,6 +265,7 @@ public final class SocketServer {
       lock.lock();
       try {
         connections.remove(connection);
+        onCount.accept(connections.size());
         admission.leave(name, connection.remote().host());
       } finally {
         lock.unlock();

@@ -3,6 +3,7 @@ package io.millrace.broker.replicas;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.BrokerView;
 import io.millrace.replication.PartitionKey;
@@ -27,13 +28,16 @@ final class ImageBrokers implements BrokerView {
   @Override
   public boolean isEligible(PartitionKey partition, int brokerId, long brokerEpoch) {
     ClusterImage current = metadata.committed();
+    Optional<Topic> topic = current.topic(partition.topicId());
     Uuid directory =
-        current
-            .topic(partition.topicId())
-            .flatMap(topic -> Optional.ofNullable(topic.partition(partition.partition())))
+        topic
+            .map(found -> found.partition(partition.partition()))
             .map(placement -> placement.directory(brokerId))
             .orElse(Uuid.ZERO);
     return current.isActive(brokerId, directory)
+        && !current
+            .impairment(brokerId, directory, topic.map(Topic::name).orElse(""))
+            .stallsCommits()
         && (brokerEpoch < 0 || epoch(brokerId) == brokerEpoch);
   }
 

@@ -17,13 +17,17 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.PartitionRegistration;
 import io.millrace.replication.Replica;
+import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogDirectory;
 import io.millrace.storage.LogDirectoryFailedException;
+import io.millrace.storage.LogOpenings;
 import io.millrace.storage.PartitionLog;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -118,6 +122,7 @@ public final class LocalPartitions implements ImageListener {
                 }
               });
     }
+    openTogether(delta);
     for (String name : delta.changedTopics()) {
       delta.after().topic(name).ifPresent(topic -> place(topic, delta));
     }
@@ -152,6 +157,48 @@ public final class LocalPartitions implements ImageListener {
 
   private void compact(Config own) {
     storage.directories().compactWith(TopicLogs.compaction(own));
+  }
+
+  /// Opens the logs that [#place] is about to need.
+  private void openTogether(ImageDelta delta) {
+    LogOpenings openings = new LogOpenings();
+    try {
+      for (String name : delta.changedTopics()) {
+        Optional<Topic> topic = delta.after().topic(name);
+        if (topic.isPresent()) {
+          addNewLogs(topic.get(), delta, openings);
+        }
+      }
+      Map<String, Config> configs = new HashMap<>();
+      for (PartitionLog log : openings.run()) {
+        host(
+            log,
+            configs.computeIfAbsent(
+                log.partition().topic(), name -> settings.topic(delta.after(), name)));
+      }
+    } catch (IOException e) {
+      LOG.debug("Logs are opened one by one", e);
+    }
+  }
+
+  private void addNewLogs(Topic topic, ImageDelta delta, LogOpenings openings) throws IOException {
+    Topic before = delta.before().topic(topic.id()).orElse(null);
+    int known = before == null ? 0 : before.partitionCount();
+    if (known == topic.partitionCount()) {
+      return;
+    }
+    LogConfig config = TopicLogs.logConfig(settings.topic(delta.after(), topic.name()));
+    for (int index = known; index < topic.partitionCount(); index++) {
+      Partition placement = topic.partition(index);
+      TopicPartition name = new TopicPartition(topic.name(), index);
+      if (placement != null
+          && placement.isOn(brokerId)
+          && placement.hasLeader()
+          && storage.directories().homeOf(name, placement.directory(brokerId))
+              instanceof LogDirectories.Home.Here here) {
+        openings.add(here.directory(), name, topic.id(), config);
+      }
+    }
   }
 
   /// Gives the changed partitions of a topic their new roles.
@@ -353,7 +400,11 @@ public final class LocalPartitions implements ImageListener {
     if (known != null) {
       return known;
     }
-    PartitionLog log = home.openLog(name, topicId, TopicLogs.logConfig(config));
+    return host(home.openLog(name, topicId, TopicLogs.logConfig(config)), config);
+  }
+
+  private Replica host(PartitionLog log, Config config) {
+    TopicPartition name = log.partition();
     Replica replica = new Replica(log);
     replica.throttle(throttled(config, name.partition()));
     hosted.put(name, replica);

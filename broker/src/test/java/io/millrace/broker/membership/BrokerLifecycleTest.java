@@ -43,6 +43,7 @@ final class BrokerLifecycleTest {
   private static final Set<ErrorCode> LASTING =
       EnumSet.of(
           ErrorCode.INCONSISTENT_CLUSTER_ID,
+          ErrorCode.INVALID_REGISTRATION,
           ErrorCode.UNSUPPORTED_VERSION,
           ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
 
@@ -101,14 +102,15 @@ final class BrokerLifecycleTest {
                   DIRECTORY,
                   List.of(DIRECTORY),
                   LogDirectoryOptions.of(config.node().id(), Optional.empty()))) {
+            ClusterMetadata metadata = new ClusterMetadata(() -> ClusterImage.EMPTY, host.clock());
             BrokerLifecycle broker =
                 new BrokerLifecycle(
                     host,
                     controller,
-                    new ClusterMetadata(() -> ClusterImage.EMPTY, host.clock()),
+                    metadata,
                     new BrokerRegistration(
                         config,
-                        directories,
+                        new BrokerDisks(directories, config, metadata, host.clock()),
                         new Uuid(1, 1),
                         List.of(new Net.Endpoint("broker", 9092))),
                     List::of,

@@ -52,36 +52,43 @@ final class ClusterStatus extends AdminCommand {
           .forEach(partition -> report.add(name, partition, minIsr.getOrDefault(name, 1)));
     }
     QuorumReport quorum = quorum(client);
+    LossTable losses = new LossTable();
+    DirectoryTable directories = new DirectoryTable();
+    askBrokers(client, cluster, losses, directories);
     out.printf(
         "cluster %s: %s, %d brokers%n%n",
         cluster.clusterId(), quorum.summary(), cluster.brokers().size());
-    printNodes(out, cluster, quorum, report);
+    printNodes(out, cluster, quorum, report, directories);
     report.print(out, Instant.now(), ZoneId.systemDefault());
-    losses(client, cluster).print(out);
+    directories.print(out);
+    losses.print(out);
   }
 
   /// Asks every broker that serves. One that does not answer in time is named.
-  private static LossTable losses(AdminClient client, DescribeClusterResponse cluster) {
-    LossTable losses = new LossTable();
+  private static void askBrokers(
+      AdminClient client,
+      DescribeClusterResponse cluster,
+      LossTable losses,
+      DirectoryTable directories) {
     for (DescribeClusterResponse.DescribeClusterBroker broker : cluster.brokers()) {
       if (broker.isFenced()) {
         continue;
       }
       try {
-        losses.add(
-            broker.brokerId(),
+        DescribeLogDirsResponse response =
             client.ask(
                 new Net.Endpoint(broker.host(), broker.port()),
                 DescribeLogDirsResponse.class,
                 ApiKey.DESCRIBE_LOG_DIRS,
                 4,
                 DescribeLogDirsRequest.builder().topics(null).build(),
-                BROKER_TIMEOUT));
+                BROKER_TIMEOUT);
+        losses.add(broker.brokerId(), response);
+        directories.add(broker.brokerId(), response);
       } catch (IOException e) {
         losses.addUnknown(broker.brokerId());
       }
     }
-    return losses;
   }
 
   /// Asked for last and not for long: without a controller there is no answer, and all the rest is
@@ -121,7 +128,8 @@ final class ClusterStatus extends AdminCommand {
       PrintWriter out,
       DescribeClusterResponse cluster,
       QuorumReport quorum,
-      PartitionReport report) {
+      PartitionReport report,
+      DirectoryTable directories) {
     String row = "%-6s%-12s%-22s%-10s%7s%10s%13s  %s%n";
     out.printf(
         row, "node", "state", "address", "rack", "leads", "replicas", "out of sync", "metadata");
@@ -134,7 +142,7 @@ final class ClusterStatus extends AdminCommand {
       out.printf(
           row,
           id,
-          broker.isFenced() ? "FENCED" : "serving",
+          broker.isFenced() ? "FENCED" : directories.isImpaired(id) ? "BAD DISK" : "serving",
           broker.host() + ":" + broker.port(),
           rack == null ? "-" : rack,
           load.leads,

@@ -6,6 +6,7 @@ package io.millrace.metadata.config;
 final class BrokerConfigText {
   static final String BROKER =
       """
+      accept.older.metadata | BOOLEAN | false | any | used own | Lets a broker register although the metadata of the cluster are older than its data, or know nothing of them. For one start, after the controllers were lost for good.
       access.audit.topic | STRING | "" | any | used own | Topic that everything is written to that access rules refuse.
       add.partitions.to.txn.retry.backoff.max.ms | INT | 100 | >= 0 |  | Known for compatibility with Kafka.
       add.partitions.to.txn.retry.backoff.ms | INT | 20 | >= 1 |  | Known for compatibility with Kafka.
@@ -23,7 +24,7 @@ final class BrokerConfigText {
       broker.rack | STRING | - | any | used | Rack or zone of this broker; replicas of a partition are spread over racks.
       broker.session.timeout.ms | INT | 2000 | any | used | Time after which a broker that sent no heartbeat is taken out of service; one whose process is seen to be gone is at once. Kafka's default is 9000.
       client.quota.callback.class | CLASS | - | any |  | Known for compatibility with Kafka.
-      cluster.id | STRING | - | any | used own | Cluster that a new data directory is made for; by default the first voters derive it from controller.quorum.voters, and other nodes ask.
+      cluster.id | STRING | - | any | used own | Cluster that a new data directory is made for; by default the first voter chooses a random one, and other nodes ask.
       compression.gzip.level | INT | -1 | 1..9 or -1 | used cluster-wide | Default of the topic setting compression.gzip.level.
       compression.lz4.level | INT | 9 | 1..17 | used cluster-wide | Default of the topic setting compression.lz4.level.
       compression.type | STRING | producer | of uncompressed, zstd, lz4, snappy, gzip, producer | used cluster-wide | Default of the topic setting compression.type.
@@ -179,7 +180,7 @@ final class BrokerConfigText {
       log.journal.bytes | INT | 16777216 | >= 0 | used own | Size in bytes of the journal of each data directory, which makes small writes to many partitions durable together; 0 for none.
       log.local.retention.bytes | LONG | -2 | >= -2 | cluster-wide | Default of the topic setting local.retention.bytes.
       log.local.retention.ms | LONG | -2 | >= -2 | cluster-wide | Default of the topic setting local.retention.ms.
-      log.max.open.files | INT | - | >= 16 | used own | Most segment files that the broker keeps open; by default three eighths of the limit of open files (ulimit -n).
+      log.max.open.files | INT | - | >= 16 | used own | Most segment files that the broker keeps open; by default what the connections leave of the limit of open files (ulimit -n).
       log.message.timestamp.after.max.ms | LONG | 3600000 | >= 0 | used cluster-wide | Default of the topic setting message.timestamp.after.max.ms.
       log.message.timestamp.before.max.ms | LONG | 9223372036854775807 | >= 0 | used cluster-wide | Default of the topic setting message.timestamp.before.max.ms.
       log.message.timestamp.type | STRING | CreateTime | of CreateTime, LogAppendTime | used cluster-wide | Default of the topic setting message.timestamp.type.

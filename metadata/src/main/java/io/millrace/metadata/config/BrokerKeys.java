@@ -15,6 +15,7 @@ import java.util.List;
 
 /// The settings of a broker that the code reads.
 public final class BrokerKeys {
+  public static final ConfigKey<Boolean> ACCEPT_OLDER_METADATA = bool("accept.older.metadata");
   public static final ConfigKey<String> ACCESS_AUDIT_TOPIC = text("access.audit.topic");
   public static final ConfigKey<List<String>> ADVERTISED_LISTENERS = list("advertised.listeners");
   public static final ConfigKey<Boolean> ALLOW_EVERYONE_IF_NO_ACL_FOUND =

@@ -76,7 +76,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
     }
     Outcome outcome = checkEpochs(partition, proposal);
     if (outcome.isDone()) {
-      outcome = checkIsr(image, partition, proposal);
+      outcome = checkIsr(image, topic.get().name(), partition, proposal);
     }
     if (!outcome.isDone()) {
       return refused(proposal, outcome);
@@ -132,7 +132,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
     return Outcome.DONE;
   }
 
-  private Outcome checkIsr(ClusterImage image, Partition partition, IsrProposal proposal) {
+  private Outcome checkIsr(
+      ClusterImage image, String topic, Partition partition, IsrProposal proposal) {
     List<Integer> isr = proposal.isr().stream().map(IsrMember::brokerId).toList();
     if (new HashSet<>(isr).size() < isr.size() || !partition.replicas().containsAll(isr)) {
       return Outcome.failed(
@@ -153,7 +154,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
           "While it is recovering only the leader can be in the ISR, not " + isr);
     }
     for (IsrMember member : proposal.isr()) {
-      Optional<String> complaint = complaint(image, partition, member);
+      Optional<String> complaint = complaint(image, topic, partition, member);
       if (complaint.isPresent()) {
         return Outcome.failed(
             ErrorCode.INELIGIBLE_REPLICA,
@@ -165,7 +166,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
 
   /// Why a broker cannot be in sync. The leader can, even while its broker shuts down: it proposes
   /// other replicas so that one of them can lead.
-  private Optional<String> complaint(ClusterImage image, Partition partition, IsrMember member) {
+  private Optional<String> complaint(
+      ClusterImage image, String topic, Partition partition, IsrMember member) {
     Optional<Broker> broker = image.broker(member.brokerId());
     if (broker.isEmpty()) {
       return Optional.of("is not registered");
@@ -184,6 +186,12 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
     }
     if (!broker.get().isOnline(partition.directory(member.brokerId()))) {
       return Optional.of("has its replica in a log directory that is offline");
+    }
+    if (!partition.isr().contains(member.brokerId())
+        && image
+            .impairment(member.brokerId(), partition.directory(member.brokerId()), topic)
+            .stallsCommits()) {
+      return Optional.of("has its replica on a disk that is full or hangs");
     }
     return broker.get().inControlledShutdown() ? Optional.of("is shutting down") : Optional.empty();
   }

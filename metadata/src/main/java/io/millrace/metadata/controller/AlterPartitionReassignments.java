@@ -79,6 +79,10 @@ public record AlterPartitionReassignments(
           "Only %s are in sync, of which the assignment of partition %d has too few"
               .formatted(partition.isr(), wanted.partition()));
     }
+    outcome = changes.limits().take(wanted.topic(), List.of(minus(target, partition.replicas())));
+    if (!outcome.isDone()) {
+      return outcome;
+    }
     changes.add(
         change.replicas(
             replicas,

@@ -2,11 +2,16 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Impairment;
 import io.millrace.metadata.Partition;
 import io.millrace.protocol.OwnField;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Function;
 
 /// Checks replicas that a user has chosen, and creates partitions with given replicas.
 final class Assignments {
@@ -50,13 +55,24 @@ final class Assignments {
   /// directories.
   static Partition newPartition(
       Situation situation, List<Integer> brokers, DirectoryPlacer placer) {
-    List<Integer> isr = active(situation.image(), brokers);
+    List<Integer> active = active(situation.image(), brokers);
+    List<Uuid> directories = brokers.stream().map(placer::place).toList();
+    Function<Integer, Impairment> impairment =
+        id ->
+            situation
+                .image()
+                .nodes()
+                .storageOf(id)
+                .impairment(directories.get(brokers.indexOf(id)));
+    List<Integer> able =
+        active.stream().filter(id -> !impairment.apply(id).stallsCommits()).toList();
+    List<Integer> isr = able.isEmpty() ? active : able;
     return new Partition(
         brokers,
-        brokers.stream().map(placer::place).toList(),
+        directories,
         Partition.Reassignment.NONE,
         Partition.InSync.of(isr),
-        Partition.Leadership.first(isr.getFirst()),
+        Partition.Leadership.first(Collections.min(isr, Comparator.comparing(impairment))),
         0,
         isr.size() == brokers.size() ? OwnField.ABSENT : situation.nowMs());
   }

@@ -45,6 +45,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
   private final Settings settings;
   private final LivenessProbe probe;
   private final BrokerFencing fencing;
+  private final DirectoryReports reports;
 
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -98,6 +99,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     this.settings = settings;
     this.probe = probe;
     this.fencing = new BrokerFencing(host, controller);
+    this.reports = new DirectoryReports(clock, controller);
   }
 
   /// The silence after which a broker is fenced.
@@ -193,6 +195,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
                   .formatted(command.brokerId())),
           -1);
     }
+    reports.propose();
     RegisterBroker.Registration answer = controller.submit(command, deadline);
     if (answer.outcome().isDone()) {
       lock.lock();
@@ -238,6 +241,11 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
         current.sessions.begin(brokerId, brokerEpoch, controller.image().offset(), clock.nanos());
     current.changed.signalAll();
     return begun;
+  }
+
+  /// Takes what a heartbeat says of log directories. To be called before [#heartbeat].
+  public void report(ReportDirectories.Report report) throws CommandFailedException {
+    reports.take(report);
   }
 
   /// Handles a heartbeat. The broker may ask to be fenced or to shut down. Otherwise it is unfenced

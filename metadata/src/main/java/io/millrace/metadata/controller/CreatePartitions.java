@@ -42,6 +42,7 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
     private final ClusterImage image;
     private final ReplicaPlacer placer;
     private final DirectoryPlacer directories;
+    private final ReplicaLimits limits;
     private final List<MetadataRecord> records = new ArrayList<>();
 
     Addition(Situation situation) {
@@ -49,6 +50,7 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
       this.image = situation.image();
       this.placer = new ReplicaPlacer(image.brokers().values());
       this.directories = new DirectoryPlacer(image);
+      this.limits = new ReplicaLimits(image);
     }
 
     Outcome add(MorePartitions wanted) {
@@ -57,10 +59,7 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
         return Outcome.unknownTopic(wanted.topic());
       }
       Outcome outcome = check(topic.get(), wanted);
-      if (outcome.isDone()) {
-        write(topic.get(), wanted);
-      }
-      return outcome;
+      return outcome.isDone() ? write(topic.get(), wanted) : outcome;
     }
 
     private Outcome check(Topic topic, MorePartitions wanted) {
@@ -98,7 +97,7 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
       return Outcome.DONE;
     }
 
-    private void write(Topic topic, MorePartitions wanted) {
+    private Outcome write(Topic topic, MorePartitions wanted) {
       int existing = topic.partitionCount();
       int more = wanted.count() - existing;
       @Nullable List<List<Integer>> assigned = wanted.assignments();
@@ -106,11 +105,13 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
           assigned != null
               ? assigned
               : placer.place(more, topic.replicationFactor(), situation.entropy());
-      for (int i = 0; i < more; i++) {
+      Outcome outcome = limits.take(topic.name(), replicas);
+      for (int i = 0; outcome.isDone() && i < more; i++) {
         Partition partition =
             Assignments.newPartition(situation, List.copyOf(replicas.get(i)), directories);
         records.add(partition.toRecord(topic.id(), existing + i));
       }
+      return outcome;
     }
   }
 }

@@ -76,6 +76,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
     private final Config broker;
     private final ReplicaPlacer placer;
     private final DirectoryPlacer directories;
+    private final ReplicaLimits limits;
     private final List<MetadataRecord> records = new ArrayList<>();
 
     /// The names of the created topics, by what metrics make of them ([TopicNames#inMetrics]).
@@ -89,6 +90,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       this.broker = situation.brokerSettings();
       this.placer = new ReplicaPlacer(image.brokers().values());
       this.directories = new DirectoryPlacer(image);
+      this.limits = new ReplicaLimits(image);
     }
 
     CreatedTopic create(NewTopic wanted) {
@@ -99,8 +101,13 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       if (outcome.isDone()) {
         outcome = wanted.assignments().isEmpty() ? checkCounts(wanted) : checkAssignments(wanted);
       }
+      if (!outcome.isDone()) {
+        return CreatedTopic.failed(wanted.name(), outcome);
+      }
+      List<List<Integer>> replicas = replicas(wanted);
+      outcome = limits.take(wanted.name(), replicas);
       return outcome.isDone()
-          ? write(wanted, replicas(wanted))
+          ? write(wanted, replicas)
           : CreatedTopic.failed(wanted.name(), outcome);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.Broker;
+import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
@@ -9,8 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Chooses the log directories of new replicas: the online directory of the broker with the fewest
-/// replicas, counting those that were chosen before.
+/// Chooses the log directories of new replicas: of the least impaired online directories of the
+/// broker, the one with the fewest replicas, counting those that were chosen before.
 ///
 /// In Kafka the broker chooses a directory and reports it later (KIP-858). If a directory fails
 /// before that, the controller does not know which replicas are lost, and one could start again,
@@ -39,9 +40,12 @@ final class DirectoryPlacer {
         }
       }
     }
+    BrokerStorage storage = image.nodes().storageOf(broker);
     Uuid chosen = directories.getFirst();
     for (Uuid each : directories) {
-      if (counts.getOrDefault(each, 0) < counts.getOrDefault(chosen, 0)) {
+      int impairment = storage.impairment(each).compareTo(storage.impairment(chosen));
+      if (impairment < 0
+          || (impairment == 0 && counts.getOrDefault(each, 0) < counts.getOrDefault(chosen, 0))) {
         chosen = each;
       }
     }

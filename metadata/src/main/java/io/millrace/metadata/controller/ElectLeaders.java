@@ -62,7 +62,8 @@ public record ElectLeaders(ElectionType type, @Nullable List<TopicPartition> par
             ? Outcome.DONE
             : Outcome.failed(
                 ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-                "Broker %d is preferred, but not in service and in sync".formatted(preferred));
+                "Broker %d is preferred, but not in service and in sync, or its disk is full or hangs"
+                    .formatted(preferred));
       }
       case UNCLEAN -> {
         if (partition.hasLeader()) {

@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Impairment;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.record.PartitionChangeRecord;
@@ -20,14 +21,16 @@ import java.util.function.IntPredicate;
 /// 1. A reassignment ends when all replicas that it adds are in sync. Enough of the remaining
 ///    replicas must have all committed records: as many as a commit needs.
 /// 2. Only active replicas are in sync: their brokers are in service, and their log directories are
-///    online. If a broker is shutting down, its replica stays in sync only while no other is.
+///    online. If a broker is shutting down, its replica stays in sync only while no other is. A
+///    replica that would stall commits ([Impairment]) stays only while every other one would too.
 /// 3. While fewer replicas are in sync than `min.insync.replicas` demands, nothing is committed. So
 ///    a replica that leaves the ISR then, or makes it that small, stays eligible to lead (KIP-966),
 ///    unless it has lost records.
-/// 4. The leader stays if it can. Otherwise the first replica that can lead is elected, in the
-///    order of the replicas: first one that is in sync, then an eligible one. If there is neither,
-///    it is the last leader, or, if the topic allows that, any replica. Such a leader may lack
-///    committed records, so the partition is recovering until its leader says that it is done.
+/// 4. The leader stays if it can, and no replica in sync is less impaired. Otherwise the least
+///    impaired replica that can lead is elected, in the order of the replicas: first one that is in
+///    sync, then an eligible one. If there is neither, it is the last leader, or, if the topic
+///    allows that, any replica. Such a leader may lack committed records, so the partition is
+///    recovering until its leader says that it is done.
 final class PartitionChange {
   private final Situation situation;
   private final ClusterImage image;
@@ -103,8 +106,9 @@ final class PartitionChange {
     return this;
   }
 
-  /// Notes that the replica of `broker` has lost everything, because its directory is gone. Then it
-  /// cannot even lead as the last leader, unless it is the only replica.
+  /// Notes that the replica of `broker` has lost records for certain, because its directory is gone
+  /// or is an older copy. Then it cannot even lead as the last leader, unless it is the only
+  /// replica.
   PartitionChange lost(int broker) {
     lost.add(broker);
     return suspect(broker);
@@ -190,7 +194,12 @@ final class PartitionChange {
   /// Applies rule 2.
   private void keepActive() {
     List<Integer> active = without(isr, broker -> !isActive(broker));
-    isr = active.isEmpty() ? without(isr, broker -> !isLeaving(broker)) : active;
+    List<Integer> able = without(active, broker -> impairment(broker).stallsCommits());
+    if (active.isEmpty()) {
+      isr = without(isr, broker -> !isLeaving(broker));
+    } else {
+      isr = able.isEmpty() ? active : able;
+    }
   }
 
   /// Applies rule 3.
@@ -218,14 +227,14 @@ final class PartitionChange {
 
   /// Applies rule 4.
   private void elect() {
-    if (wantsPreferred && isr.contains(replicas.getFirst()) && isActive(replicas.getFirst())) {
+    Optional<Integer> inSync = firstActive(isr);
+    if (wantsPreferred && isAsGood(replicas.getFirst(), inSync)) {
       leader = replicas.getFirst();
       return;
     }
-    if (isr.contains(leader) && isActive(leader)) {
+    if (isAsGood(leader, inSync)) {
       return;
     }
-    Optional<Integer> inSync = firstActive(isr);
     Optional<Integer> eligible = firstActive(elr);
     if (inSync.isPresent()) {
       leader = inSync.get();
@@ -236,6 +245,13 @@ final class PartitionChange {
     } else if (!isr.contains(leader)) {
       leader = isr.getFirst();
     }
+  }
+
+  /// Whether a replica can lead, and is no more impaired than the best one in sync.
+  private boolean isAsGood(int broker, Optional<Integer> best) {
+    return isr.contains(broker)
+        && isActive(broker)
+        && impairment(broker) == impairment(best.orElseThrow());
   }
 
   private void electEligible(int elected) {
@@ -269,13 +285,21 @@ final class PartitionChange {
     isElectedUncleanly = true;
   }
 
+  /// The first of the least impaired candidates that are active.
   private Optional<Integer> firstActive(List<Integer> candidates) {
+    int best = Partition.NO_LEADER;
     for (int broker : replicas) {
-      if (candidates.contains(broker) && isActive(broker)) {
-        return Optional.of(broker);
+      if (candidates.contains(broker)
+          && isActive(broker)
+          && (best == Partition.NO_LEADER || impairment(broker).compareTo(impairment(best)) < 0)) {
+        best = broker;
       }
     }
-    return Optional.empty();
+    return best == Partition.NO_LEADER ? Optional.empty() : Optional.of(best);
+  }
+
+  private Impairment impairment(int broker) {
+    return image.impairment(broker, directory(broker), topic.name());
   }
 
   private boolean isActive(int broker) {

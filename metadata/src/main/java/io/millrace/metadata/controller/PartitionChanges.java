@@ -17,6 +17,7 @@ final class PartitionChanges {
   private final Situation situation;
   private final TopicRules rules;
   private final DirectoryPlacer directories;
+  private final ReplicaLimits limits;
   private final List<MetadataRecord> records = new ArrayList<>();
 
   /// @param situation has the brokers and settings as they are after the decision
@@ -24,11 +25,17 @@ final class PartitionChanges {
     this.situation = situation;
     this.rules = new TopicRules(situation);
     this.directories = new DirectoryPlacer(situation.image());
+    this.limits = new ReplicaLimits(situation.image());
   }
 
   /// Chooses directories for the replicas that the changes add.
   DirectoryPlacer directories() {
     return directories;
+  }
+
+  /// Counts the replicas that the changes add.
+  ReplicaLimits limits() {
+    return limits;
   }
 
   List<MetadataRecord> records() {

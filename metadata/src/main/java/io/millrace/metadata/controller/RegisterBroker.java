@@ -1,7 +1,9 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.Broker;
+import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.SharedSettings;
@@ -13,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,8 +24,7 @@ import java.util.TreeMap;
 /// under its id ([BrokerSessions#register]).
 ///
 /// @param features the feature levels that it supports, by name
-/// @param previousBrokerEpoch the epoch under which it last shut down cleanly, -1 if it did not
-///   (KIP-966)
+/// @param proof what shows that its log directories are those that the cluster last saw
 public record RegisterBroker(
     int brokerId,
     Uuid incarnationId,
@@ -30,11 +32,36 @@ public record RegisterBroker(
     Optional<String> rack,
     List<Uuid> logDirs,
     SortedMap<String, FeatureRange> features,
-    long previousBrokerEpoch)
+    StorageProof proof)
     implements Command<RegisterBroker.Registration> {
 
   /// The epoch under which a broker is registered, -1 if it is not.
-  public record Registration(Outcome outcome, long brokerEpoch) {}
+  ///
+  /// @param wentBack its log directories that are older than the cluster has seen them
+  public record Registration(Outcome outcome, long brokerEpoch, Set<Uuid> wentBack) {
+    public Registration(Outcome outcome, long brokerEpoch) {
+      this(outcome, brokerEpoch, Set.of());
+    }
+  }
+
+  /// A broker that shows only the epoch of its last clean shutdown.
+  public RegisterBroker(
+      int brokerId,
+      Uuid incarnationId,
+      List<Broker.Endpoint> endpoints,
+      Optional<String> rack,
+      List<Uuid> logDirs,
+      SortedMap<String, FeatureRange> features,
+      long previousBrokerEpoch) {
+    this(
+        brokerId,
+        incarnationId,
+        endpoints,
+        rack,
+        logDirs,
+        features,
+        StorageProof.of(previousBrokerEpoch));
+  }
 
   /// A broker without data on features and on its last shutdown.
   public RegisterBroker(
@@ -68,21 +95,41 @@ public record RegisterBroker(
             List.copyOf(logDirs),
             features,
             isSame ? before.get().state() : Broker.State.FENCED);
-    Optional<Outcome> unsupported = unsupportedFeature(image, broker);
-    if (unsupported.isPresent()) {
-      return Decision.unchanged(new Registration(unsupported.get(), -1));
+    Optional<Outcome> refusal =
+        unsupportedFeature(image, broker)
+            .or(
+                () ->
+                    proof
+                        .objection(brokerId, image)
+                        .map(why -> Outcome.failed(ErrorCode.INVALID_REGISTRATION, why)));
+    if (refusal.isPresent()) {
+      return Decision.unchanged(new Registration(refusal.get(), -1));
     }
-    Registration answer = new Registration(Outcome.DONE, broker.epoch());
     if (isSame && broker.equals(before.get())) {
-      return Decision.unchanged(answer);
+      return Decision.unchanged(new Registration(Outcome.DONE, broker.epoch()));
     }
+    BrokerStorage recorded = image.nodes().storageOf(brokerId);
+    Set<Uuid> wentBack = isSame ? Set.of() : proof.wentBack(recorded);
     List<MetadataRecord> records = new ArrayList<>();
-    records.add(broker.toRecord());
+    records.add(
+        broker.toRecord(
+            isSame ? recorded : proof.toRecord(recorded, id -> holdsReplicas(image, id))));
     if (!isSame) {
       records.addAll(SharedSettings.missing(situation.started(), situation.after(records).image()));
-      records.addAll(restarted(situation.after(records), broker, before));
+      records.addAll(restarted(situation.after(records), broker, before, wentBack));
     }
-    return new Decision<>(records, answer);
+    return new Decision<>(records, new Registration(Outcome.DONE, broker.epoch(), wentBack));
+  }
+
+  private boolean holdsReplicas(ClusterImage image, Uuid directory) {
+    return image.topics().all().stream()
+        .flatMap(topic -> topic.partitions().values().stream())
+        .anyMatch(partition -> isIn(partition, Set.of(directory)));
+  }
+
+  private boolean isIn(Partition partition, Set<Uuid> directories) {
+    Uuid named = partition.directory(brokerId);
+    return directories.stream().anyMatch(id -> id.equals(named) || id.asUnusable().equals(named));
   }
 
   private static Optional<Outcome> unsupportedFeature(ClusterImage image, Broker broker) {
@@ -103,21 +150,35 @@ public record RegisterBroker(
   /// Changes the partitions of a broker that was started again. Its last process may have lost
   /// records that were not on stable storage. So its replicas stay eligible to lead only in two
   /// cases: the broker proves, by its epoch, that it shut down cleanly, or the topic acknowledges
-  /// records only when they are on stable storage.
+  /// records only when they are on stable storage. Neither helps a replica in a directory that went
+  /// back in time: it leads again only after it has copied what it lacks.
   ///
   /// If only this broker holds a partition, nobody else can lead it, and its leadership and leader
   /// epoch go on. So a cluster of one broker restarts without a record for each partition. Replicas
   /// in directories that the broker does not name any more are not active. The broker finds out
   /// whether these directories come back or are gone for good ([AssignReplicas]).
   private List<MetadataRecord> restarted(
-      Situation situation, Broker broker, Optional<Broker> before) {
+      Situation situation, Broker broker, Optional<Broker> before, Set<Uuid> wentBack) {
+    long lastEpoch = before.map(Broker::epoch).orElse(-1L);
+    long cleanEpoch = proof.previousBrokerEpoch();
+    boolean isClean = before.isPresent() && lastEpoch == cleanEpoch;
+    // All that tells an old copy of a directory from a version without stamps. It is also true
+    // after a start that was cut short before the answer to its registration, so it counts only
+    // where another replica has the records.
+    boolean looksOld =
+        cleanEpoch >= 0
+            && cleanEpoch < lastEpoch
+            && proof.storage().directories().stream()
+                .anyMatch(each -> each.stamp() == DirectoryStatus.NO_STAMP);
     PartitionChanges changes = new PartitionChanges(situation);
     changes.all(
-        partition -> isAffected(partition, broker, before),
+        partition -> isIn(partition, wentBack) || isAffected(partition, broker, before),
         change -> {
-          boolean isClean = before.isPresent() && before.get().epoch() == previousBrokerEpoch;
-          if (!isClean && !change.rules().survivesCrashes()) {
-            change.suspect(broker.id());
+          if (isIn(change.before(), wentBack)) {
+            change.lost(brokerId);
+          } else if ((!isClean && !change.rules().survivesCrashes())
+              || (looksOld && change.before().isCompleteWithout(brokerId))) {
+            change.suspect(brokerId);
           }
         });
     return changes.records();

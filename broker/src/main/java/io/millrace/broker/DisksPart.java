@@ -1,0 +1,121 @@
+package io.millrace.broker;
+
+import io.millrace.broker.membership.BrokerDisks;
+import io.millrace.broker.membership.BrokerLifecycle;
+import io.millrace.broker.metrics.MetricSource;
+import io.millrace.broker.metrics.ResourceMetrics;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.HandlerDecorator;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.replication.LedPartition;
+import io.millrace.replication.Partitions;
+import io.millrace.storage.DirectoryState;
+import io.millrace.storage.DiskMonitor;
+import io.millrace.storage.LogDirectory;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Watches the disks of a node. If one hangs or is short of space, this tells the controller at
+/// once, sends clients away, and shows it in `/readyz` and the metrics.
+final class DisksPart implements Part {
+  private final Node node;
+  private final BrokerDisks disks;
+  private final Optional<BrokerLifecycle> broker;
+  private final Partitions partitions;
+  private final Runnable closeClients;
+  private final DiskMonitor monitor;
+
+  /// The number of directories that hang. Used by the task of the monitor.
+  private long hanging;
+
+  /// @param closeClients closes the connections of all clients
+  DisksPart(
+      Node node,
+      BrokerDisks disks,
+      Optional<BrokerLifecycle> broker,
+      Partitions partitions,
+      Runnable closeClients) {
+    this.node = node;
+    this.disks = disks;
+    this.broker = broker;
+    this.partitions = partitions;
+    this.closeClients = closeClients;
+    this.monitor =
+        new DiskMonitor(node.host(), node.directories(), disks::nextStamp, this::onChange);
+  }
+
+  @Override
+  public void start() {
+    monitor.start();
+  }
+
+  private void onChange() {
+    broker.ifPresent(BrokerLifecycle::hurry);
+    long before = hanging;
+    hanging = node.directories().all().stream().filter(each -> each.state().hangs()).count();
+    if (hanging > before) {
+      partitions.led().stream().filter(LedPartition::givesWay).forEach(LedPartition::wakeReaders);
+      // A connection may be stuck in a call of the disk, with all requests behind that one. Its
+      // client would wait for its own timeout before it looked for leaders and coordinators again.
+      closeClients.run();
+    }
+  }
+
+  /// Ends the connection after an answer about leaders or coordinators that may be out of date, so
+  /// that the client asks another broker next.
+  <R extends ApiMessage> ApiHandler<R> over(ApiHandler<R> handler) {
+    if (handler.api() != ApiKey.METADATA && handler.api() != ApiKey.FIND_COORDINATOR) {
+      return handler;
+    }
+    return new HandlerDecorator<R>() {
+      @Override
+      public ApiHandler<R> handler() {
+        return handler;
+      }
+
+      @Override
+      public Reply handle(R request, RequestContext context)
+          throws IOException, InterruptedException {
+        Reply reply = handler.handle(request, context);
+        return disks.hasStaleMetadata() && reply instanceof Reply.Now now
+            ? new Reply.Now(now.response(), true)
+            : reply;
+      }
+    };
+  }
+
+  /// Why the node is not ready, if a disk is the reason. A lack of space counts only if no
+  /// directory can take records.
+  Optional<String> obstacle() {
+    List<LogDirectory> impaired =
+        node.directories().all().stream()
+            .filter(each -> each.state() != DirectoryState.HEALTHY)
+            .toList();
+    boolean isReady =
+        impaired.stream().noneMatch(each -> each.state().hangs())
+            && !impaired.containsAll(node.directories().online());
+    return isReady || impaired.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            impaired.stream()
+                .map(
+                    each -> "Log directory " + each.path() + " " + each.state().description() + ".")
+                .collect(Collectors.joining("\n")));
+  }
+
+  @Override
+  public List<MetricSource> metrics() {
+    return List.of(
+        new ResourceMetrics(node.directories(), node.resources(), node.config().node().budgets()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    monitor.close();
+  }
+}

@@ -1,0 +1,167 @@
+package io.millrace.broker.membership;
+
+import io.millrace.broker.config.BrokerConfig;
+import io.millrace.broker.config.QuorumConfig;
+import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.metadata.BrokerStorage;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.Impairment;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.controller.StorageProof;
+import io.millrace.storage.DirectoryState;
+import io.millrace.storage.LogDirectories;
+import io.millrace.storage.LogDirectory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What this broker tells the controller of its log directories, and what it does about the
+/// answers.
+public final class BrokerDisks {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerDisks.class);
+
+  /// The topics by which a controller recognises a broker that is not registered.
+  private static final int MAX_HELD_TOPICS = 64;
+
+  /// For how long the node may act on no change of the metadata while a disk hangs.
+  private static final Duration STUCK_LIMIT = Duration.ofSeconds(2);
+
+  private final LogDirectories directories;
+  private final BrokerConfig config;
+  private final ClusterMetadata metadata;
+  private final Clock clock;
+
+  /// A lone node with one directory has its metadata in it, so both go back in time together.
+  private final boolean usesStamps;
+
+  private volatile boolean isRegistered;
+
+  // Used by the task of BrokerLifecycle alone.
+  private boolean isTrusted;
+  private long offsetInForce;
+  private Deadline stuckAt = Deadline.NEVER;
+
+  public BrokerDisks(
+      LogDirectories directories, BrokerConfig config, ClusterMetadata metadata, Clock clock) {
+    this.directories = directories;
+    this.config = config;
+    this.metadata = metadata;
+    this.clock = clock;
+    this.usesStamps =
+        config.quorum().membership() != QuorumConfig.Membership.ALONE
+            || config.storage().directories().size() > 1
+            || directories.all().size() > 1;
+  }
+
+  LogDirectories directories() {
+    return directories;
+  }
+
+  /// What a directory that is written to gets as its stamp; negative before the controller has
+  /// checked the old stamps.
+  public long nextStamp() {
+    return usesStamps && isRegistered ? metadata.committed().offset() : DirectoryStatus.NO_STAMP;
+  }
+
+  StorageProof proof() {
+    isRegistered = false;
+    boolean isKnown = metadata.committed().broker(config.node().id()).isPresent();
+    return new StorageProof(
+        new BrokerStorage(config.node().budgets().partitions(), report()),
+        directories.cleanShutdownEpoch(),
+        isTrusted || (isKnown && !usesStamps)
+            ? List.of()
+            : List.copyOf(directories.topicIds(MAX_HELD_TOPICS)));
+  }
+
+  /// Stamps the directories, so that every copy from before this registration is recognised.
+  ///
+  /// @param wentBack see [io.millrace.protocol.OwnField#WENT_BACK]
+  void noteRegistered(long brokerEpoch, String wentBack) {
+    for (LogDirectory directory : directories.online()) {
+      if (wentBack.contains(directory.directoryId().toString())) {
+        LOG.error(
+            "Log directory {} is older than the cluster last saw it: it comes from a backup or a"
+                + " snapshot, or its disk has lost writes. Its replicas copy what they lack before"
+                + " they may lead. A partition of which no other replica has all records stays"
+                + " offline until one is back, or until 'kafka-leader-election.sh --election-type"
+                + " unclean' gives the records up. A partition with no other replica has lost them",
+            directory.path());
+      }
+    }
+    if (usesStamps) {
+      directories.stamp(old -> isTrusted ? brokerEpoch : Math.max(old, brokerEpoch));
+    }
+    isTrusted = false;
+    isRegistered = true;
+  }
+
+  /// Handles the controller's finding that its metadata are older than the data of this broker.
+  /// Returns false unless the operator has allowed the broker to go on.
+  boolean acceptOlderMetadata() {
+    if (!config.settings().get(BrokerKeys.ACCEPT_OLDER_METADATA)) {
+      return false;
+    }
+    LOG.warn(
+        "The metadata are older than the data of this broker, which goes on with them"
+            + " (accept.older.metadata). Partitions that they lack are set aside as -stray. Remove the setting again");
+    isTrusted = true;
+    return true;
+  }
+
+  /// One line for people about metadata that are older than the data.
+  String olderMetadata() {
+    return "the metadata of the cluster are older than the data of broker %d in %s, or know nothing of them: the controllers have started with empty directories or from a backup. Nothing was changed here. Give the controllers their volumes back. If those are lost for good, start this broker once with --set accept.older.metadata=true"
+        .formatted(config.node().id(), config.storage().directories().getFirst());
+  }
+
+  /// The stamps and impairments of the directories that are online.
+  List<DirectoryStatus> report() {
+    boolean isStuck = isStuck();
+    List<DirectoryStatus> report = new ArrayList<>();
+    for (LogDirectory directory : directories.online()) {
+      long stamp = usesStamps ? directory.stamp() : DirectoryStatus.TRUSTED;
+      report.add(
+          new DirectoryStatus(
+              directory.directoryId(),
+              isTrusted ? DirectoryStatus.TRUSTED : stamp,
+              isStuck ? Impairment.NO_WRITES : impairment(directory.state())));
+    }
+    return report;
+  }
+
+  private static Impairment impairment(DirectoryState state) {
+    return switch (state) {
+      case HEALTHY -> Impairment.NONE;
+      case LOW_ON_SPACE -> Impairment.NO_PRODUCERS;
+      case NEARLY_FULL -> Impairment.NO_COPIES;
+      case FULL, FSYNC_HANGS, IO_HANGS -> Impairment.NO_WRITES;
+    };
+  }
+
+  /// Whether a hanging disk holds up the replicas on the other disks too. Fetchers and the task
+  /// that acts on the metadata serve all disks, and may be stuck in a call of that one.
+  private boolean isStuck() {
+    List<DirectoryState> states = directories.all().stream().map(LogDirectory::state).toList();
+    long inForce = metadata.inForce().offset();
+    boolean mayBeStuck =
+        states.stream().anyMatch(DirectoryState::hangs)
+            && inForce == offsetInForce
+            && inForce < metadata.committed().offset();
+    offsetInForce = inForce;
+    stuckAt = mayBeStuck ? stuckAt.earlier(clock.deadlineIn(STUCK_LIMIT)) : Deadline.NEVER;
+    return states.contains(DirectoryState.IO_HANGS) || clock.isPast(stuckAt) || hasStaleMetadata();
+  }
+
+  /// Whether this node learns of no change of the metadata, because the disk of its copy hangs.
+  public boolean hasStaleMetadata() {
+    QuorumConfig.Membership membership = config.quorum().membership();
+    return (membership == QuorumConfig.Membership.VOTER
+            || membership == QuorumConfig.Membership.CANDIDATE)
+        && directories.metadata().state().hangs();
+  }
+}

@@ -1,0 +1,68 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.text.Table;
+import io.millrace.protocol.OwnField;
+import io.millrace.protocol.message.DescribeLogDirsResponse;
+import io.millrace.protocol.message.ErrorCode;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The log directories that cannot take records, and the records that followers have cut off and
+/// kept.
+final class DirectoryTable {
+  /// Files are named up to this many, and counted beyond.
+  private static final int MAX_NAMED = 10;
+
+  private final List<List<String>> impaired = new ArrayList<>();
+  private final List<List<String>> truncated = new ArrayList<>();
+  private final Set<Integer> impairedNodes = new TreeSet<>();
+
+  /// Takes in the answer of a broker.
+  void add(int node, DescribeLogDirsResponse response) {
+    String id = Integer.toString(node);
+    for (DescribeLogDirsResponse.DescribeLogDirsResult directory : response.results()) {
+      String problem =
+          directory.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
+              ? "has failed, and is offline until the node restarts"
+              : OwnField.IMPAIRMENT.textIn(directory.unknownTaggedFields());
+      if (!problem.isEmpty()) {
+        impaired.add(List.of(id, directory.logDir(), problem));
+        impairedNodes.add(node);
+      }
+      OwnField.TRUNCATED
+          .textIn(directory.unknownTaggedFields())
+          .lines()
+          .forEach(path -> truncated.add(List.of(id, path)));
+    }
+  }
+
+  boolean isImpaired(int node) {
+    return impairedNodes.contains(node);
+  }
+
+  /// Prints nothing if all is well.
+  void print(PrintWriter out) {
+    if (!impaired.isEmpty()) {
+      out.printf("%nlog directories that cannot take records: %d%n", impaired.size());
+      print(out, List.of("node", "directory", "problem"), impaired);
+    }
+    if (!truncated.isEmpty()) {
+      out.printf(
+          "%nrecords that followers cut off after a change of leader, and kept: %d%n",
+          truncated.size());
+      print(out, List.of("node", "kept in"), truncated.stream().limit(MAX_NAMED).toList());
+      if (truncated.size() > MAX_NAMED) {
+        out.printf("and %d more%n", truncated.size() - MAX_NAMED);
+      }
+    }
+  }
+
+  private static void print(PrintWriter out, List<String> titles, List<List<String>> rows) {
+    List<List<String>> all = new ArrayList<>(List.of(titles));
+    all.addAll(rows);
+    Table.print(out, all);
+  }
+}

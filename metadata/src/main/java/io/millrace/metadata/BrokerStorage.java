@@ -1,0 +1,66 @@
+package io.millrace.metadata;
+
+import io.millrace.protocol.OwnField;
+import io.millrace.protocol.RawTaggedField;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// What the cluster knows of a broker's storage beyond Kafka's registration. It is kept in tagged
+/// fields of the broker's records, which older versions skip.
+///
+/// @param maxPartitions `max.partitions.per.broker` of the broker
+/// @param directories its log directories, including offline ones that hold replicas
+public record BrokerStorage(int maxPartitions, List<DirectoryStatus> directories) {
+  /// Of a broker of a version that reports nothing.
+  public static final BrokerStorage UNKNOWN = new BrokerStorage(Integer.MAX_VALUE, List.of());
+
+  public Optional<DirectoryStatus> find(Uuid directory) {
+    for (DirectoryStatus each : directories) {
+      if (each.id().equals(directory)) {
+        return Optional.of(each);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The recorded stamp of a directory.
+  public long stamp(Uuid directory) {
+    return find(directory).map(DirectoryStatus::stamp).orElse(DirectoryStatus.NO_STAMP);
+  }
+
+  public Impairment impairment(Uuid directory) {
+    return find(directory).map(DirectoryStatus::impairment).orElse(Impairment.NONE);
+  }
+
+  /// Whether any directory has another impairment in `reports`.
+  public boolean differsInImpairment(List<DirectoryStatus> reports) {
+    return reports.stream().anyMatch(each -> each.impairment() != impairment(each.id()));
+  }
+
+  /// This storage, with `reports` in place of what was known of the same directories.
+  public BrokerStorage with(List<DirectoryStatus> reports) {
+    TreeMap<Uuid, DirectoryStatus> all = new TreeMap<>();
+    directories.forEach(each -> all.put(each.id(), each));
+    reports.forEach(each -> all.put(each.id(), each));
+    return new BrokerStorage(maxPartitions, List.copyOf(all.values()));
+  }
+
+  /// Reads the tagged fields of a registration or of its record.
+  public static BrokerStorage in(List<RawTaggedField> fields) {
+    long max = OwnField.MAX_PARTITIONS.in(fields);
+    return new BrokerStorage(
+        max == OwnField.ABSENT ? Integer.MAX_VALUE : Math.clamp(max, 0, Integer.MAX_VALUE),
+        DirectoryStatus.in(fields));
+  }
+
+  public List<RawTaggedField> toFields() {
+    List<RawTaggedField> fields = new ArrayList<>(DirectoryStatus.toFields(directories));
+    fields.addAll(
+        OwnField.MAX_PARTITIONS.of(
+            maxPartitions == Integer.MAX_VALUE ? OwnField.ABSENT : maxPartitions));
+    return fields;
+  }
+}

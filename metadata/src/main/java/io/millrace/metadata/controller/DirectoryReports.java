@@ -1,0 +1,85 @@
+package io.millrace.metadata.controller;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.DirectoryStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings what heartbeats say of log directories into the metadata ([ReportDirectories]).
+///
+/// A new impairment is recorded at once, and so is the stamp of a broker that is about to be
+/// unfenced. The stamps of serving brokers change all the time, and are recorded together: every
+/// node reads every record, so the pause between two rounds grows with the cluster.
+final class DirectoryReports {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryReports.class);
+  private static final Duration PAUSE_PER_BROKER = Duration.ofMillis(50);
+
+  private final Clock clock;
+  private final ControllerRuntime controller;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final TreeMap<Integer, ReportDirectories.Report> waiting = new TreeMap<>();
+
+  @GuardedBy("lock")
+  private Deadline nextRound;
+
+  DirectoryReports(Clock clock, ControllerRuntime controller) {
+    this.clock = clock;
+    this.controller = controller;
+    this.nextRound = clock.deadlineIn(Duration.ZERO);
+  }
+
+  /// Takes the report of a heartbeat. Waits for no commit: whatever is decided later is committed
+  /// after it, and a report that gets lost comes again with the next heartbeat.
+  void take(ReportDirectories.Report report) throws CommandFailedException {
+    ClusterImage image = controller.image();
+    List<DirectoryStatus> news = report.news(image);
+    boolean isImpairmentNew = image.nodes().storageOf(report.brokerId()).differsInImpairment(news);
+    boolean isFenced = image.broker(report.brokerId()).filter(Broker::fenced).isPresent();
+    lock.lock();
+    try {
+      if (news.isEmpty()) {
+        waiting.remove(report.brokerId());
+      } else {
+        waiting.put(report.brokerId(), report);
+      }
+      if (isImpairmentNew || isFenced || clock.isPast(nextRound)) {
+        propose();
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (isImpairmentNew) {
+      LOG.info(
+          "Broker {} reports a change of its log directories, and leaders are chosen again: {}",
+          report.brokerId(),
+          news.stream().map(each -> each.id() + " " + each.impairment()).toList());
+    }
+  }
+
+  /// Proposes the reports that wait. A registration is checked against them.
+  void propose() throws CommandFailedException {
+    lock.lock();
+    try {
+      if (!waiting.isEmpty()) {
+        ReportDirectories command = new ReportDirectories(List.copyOf(waiting.values()));
+        waiting.clear();
+        nextRound =
+            clock.deadlineIn(PAUSE_PER_BROKER.multipliedBy(controller.image().brokers().size()));
+        var _ = controller.propose(command);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

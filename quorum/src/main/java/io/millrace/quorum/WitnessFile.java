@@ -1,0 +1,73 @@
+package io.millrace.quorum;
+
+import io.millrace.host.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The file `witness` of a voter, for [Witnesses]: magic, version, whether this voter is behind,
+/// then node id, term and committed index of each other voter, CRC32C. A voter without a readable
+/// file knows nothing, which is also how it begins.
+final class WitnessFile {
+  static final String NAME = "witness";
+
+  private static final int MAGIC = 0x4d525749;
+  private static final int VERSION = 1;
+  private static final int HEADER_BYTES = 4 + 4 + 1;
+  private static final int VOTER_BYTES = 4 + 8 + 8;
+
+  record Content(boolean isBehind, SortedMap<Integer, Witnesses.Progress> known) {}
+
+  private final Disk disk;
+  private final Path directory;
+  private volatile Content content;
+
+  private WitnessFile(Disk disk, Path directory, Content content) {
+    this.disk = disk;
+    this.directory = directory;
+    this.content = content;
+  }
+
+  static WitnessFile open(Disk disk, Path directory) throws IOException {
+    Path path = directory.resolve(NAME);
+    ByteBuffer bytes = disk.exists(path) ? CheckedFile.read(disk, path) : null;
+    TreeMap<Integer, Witnesses.Progress> known = new TreeMap<>();
+    boolean isBehind = false;
+    if (bytes != null
+        && bytes.remaining() >= HEADER_BYTES
+        && bytes.getInt() == MAGIC
+        && bytes.getInt() == VERSION) {
+      isBehind = bytes.get() != 0;
+      while (bytes.remaining() >= VOTER_BYTES) {
+        known.put(bytes.getInt(), new Witnesses.Progress(bytes.getLong(), bytes.getLong()));
+      }
+    }
+    return new WitnessFile(disk, directory, new Content(isBehind, known));
+  }
+
+  Path path() {
+    return directory.resolve(NAME);
+  }
+
+  /// What the file holds.
+  Content content() {
+    return content;
+  }
+
+  /// Replaces the file, durably, unless it holds the same. Called by one task at a time.
+  void write(Content next) throws IOException {
+    if (next.equals(content)) {
+      return;
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + next.known().size() * VOTER_BYTES);
+    bytes.putInt(MAGIC).putInt(VERSION).put((byte) (next.isBehind() ? 1 : 0));
+    next.known()
+        .forEach(
+            (node, progress) ->
+                bytes.putInt(node).putLong(progress.term()).putLong(progress.committedIndex()));
+    CheckedFile.write(disk, directory, NAME, bytes.flip());
+    content = next;
+  }
+}

@@ -1,0 +1,40 @@
+package io.millrace.quorum;
+
+import io.millrace.metadata.log.Quorum.Voter;
+import java.io.IOException;
+import java.util.List;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
+
+/// Tells [Witnesses] where the engine of this node stands.
+record WitnessedEngine(Voter self, VoteShadow shadow, Source source) implements Witnesses.Engine {
+  /// Throws `IOException` while the engine does not run.
+  interface Source {
+    RaftServer.Division division() throws IOException;
+  }
+
+  @Override
+  public Witnesses.Progress progress() {
+    return shadow.progress();
+  }
+
+  /// As the engine states it in a request for a vote.
+  @Override
+  public TermIndex logEnd() throws IOException {
+    RaftServer.Division division = source.division();
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    if (last != null) {
+      return last;
+    }
+    SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+    return snapshot == null ? TermIndex.valueOf(0, 0) : snapshot.getTermIndex();
+  }
+
+  @Override
+  public List<Voter> peers() throws IOException {
+    return Peers.voters(source.division().getRaftConf().getCurrentPeers()).stream()
+        .filter(voter -> voter.nodeId() != self.nodeId())
+        .toList();
+  }
+}

@@ -1,0 +1,129 @@
+package io.millrace.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.host.jdk.JdkHost;
+import io.millrace.metadata.log.Quorum;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Voters that come back from a backup.
+@Timeout(300)
+class WitnessesTest {
+  private static final List<Quorum.Voter> ALL = TestQuorum.voters(1, 2, 3);
+
+  @TempDir Path directory;
+
+  private void copy(String from, String to) throws IOException {
+    Path source = directory.resolve(from);
+    Path target = directory.resolve(to);
+    if (Files.exists(target)) {
+      QuorumDirectory.delete(new JdkHost((_, _) -> {}).disk(), target);
+    }
+    try (Stream<Path> files = Files.walk(source)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, target.resolve(source.relativize(file)));
+      }
+    }
+  }
+
+  /// Leaves a backup of each voter, and all of them running with one more record.
+  private void backUpAndGoOn(TestQuorum quorum) throws Exception {
+    quorum.startAll(1, 2, 3);
+    quorum.awaitEverywhere(quorum.commit("yesterday"));
+    long lastInBackups = -1;
+    for (int id = 1; id <= 3; id++) {
+      quorum.stop(id);
+      lastInBackups =
+          Math.max(
+              lastInBackups,
+              QuorumDirectory.open(quorum.host, quorum.settings(id, ALL)).committedIndex());
+      copy("node" + id, "backup" + id);
+    }
+    quorum.startAll(1, 2, 3);
+    quorum.awaitEverywhere(quorum.commit("today"));
+    long index = lastInBackups + 1;
+    quorum.await(
+        "voter 1 to have seen the others",
+        () -> hasSeen(quorum, 2, index) && hasSeen(quorum, 3, index));
+  }
+
+  private static boolean hasSeen(TestQuorum quorum, int voter, long index) {
+    try {
+      Path own = quorum.settings(1, ALL).directory();
+      WitnessFile.Content content = WitnessFile.open(quorum.host.disk(), own).content();
+      return content.known().getOrDefault(voter, Witnesses.Progress.NONE).committedIndex() >= index;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void aRestoredVoterMakesNoMajorityWithOneThatWasDown() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      backUpAndGoOn(quorum);
+      quorum.kill(1);
+      quorum.commit("without 1");
+      quorum.kill(2);
+      quorum.kill(3);
+      copy("backup2", "node2");
+
+      quorum.electAfter(Duration.ofMillis(100));
+      quorum.startAll(new int[] {1, 2}, ALL);
+      quorum.await("voter 2 to know", () -> quorum.node(2).log().isBehind());
+      // Many election timeouts. However long this is, there may be no leader.
+      quorum.host.clock().sleep(Duration.ofSeconds(1));
+      assertThat(quorum.leaderNow()).isEmpty();
+
+      quorum.electAfter(Duration.ofMillis(600));
+      quorum.start(3, ALL);
+      quorum.awaitEverywhere(quorum.commit("all"));
+      assertThat(quorum.node(2).recorder().names())
+          .containsExactly("yesterday", "today", "without 1", "all");
+
+      // It has caught up, and votes again.
+      quorum.await("voter 2 to catch up", () -> !quorum.node(2).log().isBehind());
+      quorum.kill(3);
+      quorum.commit("without 3");
+    }
+  }
+
+  @Test
+  void aRestoredMajorityElectsTheLongestLogOnceAllAreThere() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      backUpAndGoOn(quorum);
+      for (int id = 1; id <= 3; id++) {
+        quorum.kill(id);
+      }
+      copy("backup2", "node2");
+      copy("backup3", "node3");
+
+      quorum.startAll(new int[] {1, 2}, ALL);
+      quorum.await("voter 2 to know", () -> quorum.node(2).log().isBehind());
+      quorum.start(3, ALL);
+      quorum.awaitEverywhere(quorum.commit("all"));
+      assertThat(quorum.node(3).recorder().names()).containsExactly("yesterday", "today", "all");
+    }
+  }
+
+  @Test
+  void aRestoredVoterCatchesUpWithALeaderThatStayed() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      backUpAndGoOn(quorum);
+      int restored = quorum.leader().id() == 2 ? 3 : 2;
+      quorum.kill(restored);
+      copy("backup" + restored, "node" + restored);
+      quorum.start(restored, ALL);
+      quorum.awaitEverywhere(quorum.commit("next"));
+      quorum.assertAllEqual();
+    }
+  }
+}
