@@ -4,19 +4,13 @@ import io.millrace.host.Host;
 import io.millrace.security.sasl.Credentials;
 import io.millrace.security.sasl.JaasLine;
 import io.millrace.security.sasl.Scram;
-import io.millrace.security.tls.StoreSource;
 import io.millrace.security.tls.Tls;
 import io.millrace.security.tls.TlsSettings;
-import io.millrace.security.tls.TlsSettings.ClientCertificates;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// How a client protects its connections.
 ///
@@ -34,10 +28,10 @@ public record ClientSecurity(Optional<TlsSettings> tls, Optional<Credentials> cr
         settings.getOrDefault("security.protocol", "PLAINTEXT").strip().toUpperCase(Locale.ROOT);
     return switch (protocol) {
       case "PLAINTEXT" -> NONE;
-      case "SSL" -> new ClientSecurity(Optional.of(tls(settings)), Optional.empty());
+      case "SSL" -> new ClientSecurity(Optional.of(TlsSettings.of(settings)), Optional.empty());
       case "SASL_PLAINTEXT" -> new ClientSecurity(Optional.empty(), Optional.of(login(settings)));
       case "SASL_SSL" ->
-          new ClientSecurity(Optional.of(tls(settings)), Optional.of(login(settings)));
+          new ClientSecurity(Optional.of(TlsSettings.of(settings)), Optional.of(login(settings)));
       default ->
           throw new IllegalArgumentException(
               "security.protocol: '"
@@ -63,8 +57,13 @@ public record ClientSecurity(Optional<TlsSettings> tls, Optional<Credentials> cr
           "sasl.mechanism: '%s' must be SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN"
               .formatted(mechanism));
     }
-    return JaasLine.parse(settings.getOrDefault("sasl.jaas.config", ""))
-        .credentials(mechanism)
+    String text = settings.getOrDefault("sasl.jaas.config", "");
+    Optional<JaasLine> line = text.isBlank() ? Optional.empty() : Optional.of(parse(text));
+    if (mechanism.equals("PLAIN") && line.filter(JaasLine::isDelegationToken).isPresent()) {
+      throw new IllegalArgumentException(
+          "sasl.jaas.config: tokenauth needs sasl.mechanism SCRAM-SHA-512 or SCRAM-SHA-256");
+    }
+    return line.flatMap(given -> given.credentials(mechanism))
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
@@ -72,43 +71,11 @@ public record ClientSecurity(Optional<TlsSettings> tls, Optional<Credentials> cr
                         + " username=\"alice\" password=\"...\";"));
   }
 
-  private static TlsSettings tls(Map<String, String> settings) {
-    return new TlsSettings(
-        source(
-            settings,
-            "ssl.keystore",
-            Optional.ofNullable(settings.get("ssl.keystore.key"))
-                .map(
-                    key ->
-                        key + "\n" + settings.getOrDefault("ssl.keystore.certificate.chain", ""))),
-        source(
-            settings,
-            "ssl.truststore",
-            Optional.ofNullable(settings.get("ssl.truststore.certificates"))),
-        ClientCertificates.NONE,
-        list(settings.get("ssl.enabled.protocols")),
-        list(settings.get("ssl.cipher.suites")),
-        !settings.getOrDefault("ssl.endpoint.identification.algorithm", "https").isBlank());
-  }
-
-  private static List<String> list(@Nullable String text) {
-    return text == null || text.isBlank()
-        ? List.of()
-        : Arrays.stream(text.split(",", -1)).map(String::strip).toList();
-  }
-
-  private static Optional<StoreSource> source(
-      Map<String, String> settings, String prefix, Optional<String> text) {
-    Optional<String> file =
-        Optional.ofNullable(settings.get(prefix + ".location")).filter(path -> !path.isBlank());
-    return file.isEmpty() && text.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new StoreSource(
-                settings.getOrDefault(prefix + ".type", "JKS").strip(),
-                file.map(String::strip).map(Path::of),
-                text,
-                Optional.ofNullable(settings.get(prefix + ".password")),
-                Optional.ofNullable(settings.get("ssl.key.password"))));
+  private static JaasLine parse(String text) {
+    try {
+      return JaasLine.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("sasl.jaas.config: " + e.getMessage(), e);
+    }
   }
 }

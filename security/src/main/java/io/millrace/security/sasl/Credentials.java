@@ -27,6 +27,23 @@ public interface Credentials {
     };
   }
 
+  /// A delegation token (KIP-48), whose owner the program then is.
+  ///
+  /// @param hmac the secret of the token in Base64
+  static Credentials delegationToken(Scram scram, String id, String hmac) {
+    return new Credentials() {
+      @Override
+      public String mechanism() {
+        return scram.mechanism();
+      }
+
+      @Override
+      public ClientExchange begin(String nonce) {
+        return new ScramClient(scram, id, hmac, nonce, true);
+      }
+    };
+  }
+
   /// A token of somebody whom the nodes trust (OAUTHBEARER).
   ///
   /// @param token gives one that is valid now; it is asked for each login

@@ -4,39 +4,33 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.UnaryOperator;
 
-/// A value of `sasl.jaas.config`, as every guide to Kafka has it: `org...PlainLoginModule required
-/// username="a" password="b" user_alice="c";`.
+/// A login module with its options: the value of `sasl.jaas.config`, or an entry of a [JaasFile].
+/// For example `org...PlainLoginModule required username="a" password="b" user_alice="c";`.
 ///
-/// @param module the name of the login module without its package
-public record JaasLine(String module, SortedMap<String, String> options) {
-  private static final Pattern OPTION =
-      Pattern.compile(
-          "([\\w.\\-]+)\\s*=\\s*(?:\"((?:[^\"\\\\]|\\\\.)*)\"|'([^']*)'|([^\\s;\"']+))");
-
-  private static final String USER = "user_";
+/// @param className the login module as it was written
+public record JaasLine(String className, SortedMap<String, String> options) {
+  /// The start of the options that name a user of PLAIN.
+  public static final String USER_PREFIX = "user_";
 
   public JaasLine {
     options = Collections.unmodifiableSortedMap(options);
   }
 
+  /// Parses a value of `sasl.jaas.config`.
+  ///
+  /// @throws IllegalArgumentException with the position of the mistake, and none of the text
   public static JaasLine parse(String text) {
-    String module = text.strip().split("\\s", 2)[0];
-    TreeMap<String, String> options = new TreeMap<>();
-    Matcher option = OPTION.matcher(text);
-    while (option.find()) {
-      String value =
-          option.group(2) != null
-              ? option.group(2).replaceAll("\\\\(.)", "$1")
-              : Optional.ofNullable(option.group(3)).orElse(option.group(4));
-      options.put(option.group(1), value);
-    }
-    return new JaasLine(module.substring(module.lastIndexOf('.') + 1), options);
+    return new JaasParser(text, UnaryOperator.identity()).line();
   }
 
-  /// Who logs in with this line.
+  /// The name of the login module without its package.
+  public String module() {
+    return className.substring(className.lastIndexOf('.') + 1);
+  }
+
+  /// The user that authenticates with this line, or the id of a delegation token.
   public Optional<String> username() {
     return Optional.ofNullable(options.get("username"));
   }
@@ -45,34 +39,49 @@ public record JaasLine(String module, SortedMap<String, String> options) {
     return options.getOrDefault("password", "");
   }
 
-  /// What proves to a node who this is, by a mechanism such as `SCRAM-SHA-512`. Empty if the line
-  /// names no user.
+  /// Whether the name and the password are those of a delegation token (KIP-48).
+  public boolean isDelegationToken() {
+    return Boolean.parseBoolean(options.get("tokenauth"));
+  }
+
+  /// The credentials for a mechanism such as `SCRAM-SHA-512`. Empty if the line names no user.
   public Optional<Credentials> credentials(String mechanism) {
     return username()
         .map(
             user ->
                 Scram.forMechanism(mechanism)
-                    .map(scram -> Credentials.scram(scram, user, password()))
+                    .map(
+                        scram ->
+                            isDelegationToken()
+                                ? Credentials.delegationToken(scram, user, password())
+                                : Credentials.scram(scram, user, password()))
                     .orElseGet(() -> Credentials.plain(user, password())));
   }
 
-  /// Who is let in by this line, with passwords. Who logs in with it belongs to them: another node
-  /// has the same line.
-  public SortedMap<String, String> users() {
+  /// The passwords of the options `user_NAME`, by name.
+  public SortedMap<String, String> listedUsers() {
     TreeMap<String, String> users = new TreeMap<>();
-    username().ifPresent(name -> users.put(name, password()));
     options.forEach(
         (name, value) -> {
-          if (name.startsWith(USER)) {
-            users.put(name.substring(USER.length()), value);
+          if (name.startsWith(USER_PREFIX)) {
+            users.put(name.substring(USER_PREFIX.length()), value);
           }
         });
+    return users;
+  }
+
+  /// The [#listedUsers], and the user that authenticates with this line.
+  public SortedMap<String, String> users() {
+    SortedMap<String, String> users = listedUsers();
+    if (!isDelegationToken()) {
+      username().ifPresent(name -> users.putIfAbsent(name, password()));
+    }
     return users;
   }
 
   /// Names no secret.
   @Override
   public String toString() {
-    return module;
+    return module();
   }
 }

@@ -18,10 +18,16 @@ public final class ScramClient implements ClientExchange {
 
   /// @param nonce random text of printable characters other than commas
   public ScramClient(Scram scram, String user, String password, String nonce) {
+    this(scram, user, password, nonce, false);
+  }
+
+  /// @param isToken whether `user` is the id of a delegation token
+  ScramClient(Scram scram, String user, String password, String nonce, boolean isToken) {
     this.scram = scram;
     this.password = password;
     this.nonce = nonce;
-    this.firstBare = "n=" + ScramMessage.escape(user) + ",r=" + nonce;
+    this.firstBare =
+        "n=" + ScramMessage.escape(user) + ",r=" + nonce + (isToken ? ",tokenauth=true" : "");
   }
 
   @Override

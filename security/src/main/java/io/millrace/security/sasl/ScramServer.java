@@ -2,15 +2,17 @@ package io.millrace.security.sasl;
 
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Lets a client log in with SCRAM. For a user that does not exist it goes on as for one that does,
 /// and refuses at the end: a client cannot find out which accounts exist.
 public final class ScramServer implements ServerExchange {
   private final Scram scram;
   private final ScramAccount.Directory accounts;
-  private final byte[] secret;
+  private final Function<String, ScramSalt> madeUp;
   private final String nonce;
 
   private String name = "";
@@ -31,9 +33,18 @@ public final class ScramServer implements ServerExchange {
   /// @param secret makes the salts of users that do not exist; always the same on all servers
   /// @param nonce random text of printable characters other than commas
   public ScramServer(Scram scram, ScramAccount.Directory accounts, byte[] secret, String nonce) {
+    this(scram, accounts, name -> ScramSalt.madeUp(scram, secret, name, List.of()), nonce);
+  }
+
+  /// @param madeUp gives the salt for a name without an account
+  public ScramServer(
+      Scram scram,
+      ScramAccount.Directory accounts,
+      Function<String, ScramSalt> madeUp,
+      String nonce) {
     this.scram = scram;
     this.accounts = accounts;
-    this.secret = secret;
+    this.madeUp = madeUp;
     this.nonce = nonce;
   }
 
@@ -78,11 +89,13 @@ public final class ScramServer implements ServerExchange {
       throw new LoginException("user " + name + " asks to act as another one");
     }
     fullNonce = ScramMessage.get(attributes, "r") + nonce;
-    isByToken = attributes.getOrDefault("tokenauth", "").equals("true");
+    isByToken = Boolean.parseBoolean(attributes.get("tokenauth"));
     account = accounts.find(name, isByToken);
     Optional<ScramCredential> credential = account.map(ScramAccount::credential);
-    byte[] salt = credential.map(ScramCredential::salt).orElseGet(() -> scram.hmac(secret, name));
-    int iterations = credential.map(ScramCredential::iterations).orElse(Scram.MIN_ITERATIONS);
+    // Also for a user that exists, or the answer would come sooner.
+    ScramSalt decoy = madeUp.apply(name);
+    byte[] salt = credential.map(ScramCredential::salt).orElseGet(decoy::bytes);
+    int iterations = credential.map(ScramCredential::iterations).orElse(decoy.iterations());
     String answer =
         "r=%s,s=%s,i=%d".formatted(fullNonce, Base64.getEncoder().encodeToString(salt), iterations);
     said = bare + "," + answer;
@@ -105,7 +118,7 @@ public final class ScramServer implements ServerExchange {
             && ScramMessage.text(ScramClient.decode(ScramMessage.get(attributes, "c")))
                 .equals(gs2Header);
     if (!isSameLogin) {
-      throw new LoginException("a proof for another login ");
+      throw new LoginException("a proof for another login");
     }
     if (account.isEmpty()) {
       throw new LoginException("there is no user " + name + " for " + scram.mechanism());

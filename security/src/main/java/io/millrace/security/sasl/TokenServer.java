@@ -1,6 +1,7 @@
 package io.millrace.security.sasl;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,9 +10,8 @@ import java.util.regex.Pattern;
 public final class TokenServer implements ServerExchange {
   public static final String MECHANISM = "OAUTHBEARER";
 
-  private static final Pattern FIRST =
-      Pattern.compile(
-          "(?s)n,(?:a=([^,]*))?,\u0001(?:[A-Za-z]+=[^\u0001]*\u0001)*?auth=Bearer +([^\u0001]+)\u0001.*");
+  private static final Pattern HEADER = Pattern.compile("n,(?:a=([^,]*))?,");
+  private static final Pattern TOKEN = Pattern.compile("(?s)auth=(?i:Bearer) +(.+)");
 
   private final Verifier verifier;
   private Optional<Verified> verified = Optional.empty();
@@ -32,12 +32,20 @@ public final class TokenServer implements ServerExchange {
 
   @Override
   public byte[] answer(byte[] message) throws LoginException {
-    Matcher first = FIRST.matcher(new String(message, StandardCharsets.UTF_8));
-    if (!first.matches()) {
+    // The header, then pairs of names and values, each ended by the separator.
+    List<String> parts = List.of(new String(message, StandardCharsets.UTF_8).split("\u0001", -1));
+    Matcher header = HEADER.matcher(parts.getFirst());
+    Optional<String> token =
+        parts.subList(0, parts.size() - 1).stream()
+            .map(TOKEN::matcher)
+            .filter(Matcher::matches)
+            .map(pair -> pair.group(1))
+            .findFirst();
+    if (!header.matches() || token.isEmpty()) {
       throw new LoginException("a malformed OAUTHBEARER message");
     }
-    Verified found = verifier.verify(first.group(2));
-    String other = first.group(1);
+    Verified found = verifier.verify(token.get());
+    String other = header.group(1);
     if (other != null && !other.isEmpty() && !other.equals(found.user())) {
       throw new LoginException("user " + found.user() + " asks to act as another one");
     }

@@ -1,6 +1,11 @@
 package io.millrace.security.tls;
 
+import static io.millrace.security.tls.Der.OBJECT_ID;
+import static io.millrace.security.tls.Der.OCTETS;
+import static io.millrace.security.tls.Der.SEQUENCE;
+
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -8,10 +13,6 @@ import java.util.Optional;
 /// Wraps private keys in the forms that `openssl` wrote before PKCS #8, which is all that the JDK
 /// reads (RFC 5208, 5915, 8017).
 final class OlderKeys {
-  private static final int SEQUENCE = 0x30;
-  private static final int OCTETS = 0x04;
-  private static final int OBJECT_ID = 0x06;
-
   /// The field of an EC key that names its curve.
   private static final int PARAMETERS = 0xa0;
 
@@ -31,24 +32,16 @@ final class OlderKeys {
 
   /// Empty if the key does not name its curve.
   static Optional<byte[]> ec(byte[] key) {
-    int at = 0;
-    while (at + 1 < key.length) {
-      int tag = key[at] & 0xff;
-      int sizeOfLength = (key[at + 1] & 0x80) == 0 ? 0 : key[at + 1] & 0x7f;
-      int content = at + 2 + sizeOfLength;
-      int length = sizeOfLength == 0 ? key[at + 1] : 0;
-      for (int i = 0; i < sizeOfLength && at + 2 + i < key.length; i++) {
-        length = (length << 8) | (key[at + 2 + i] & 0xff);
-      }
-      if (tag == PARAMETERS && length > 0 && key[content] == OBJECT_ID) {
-        byte[] curve = Arrays.copyOfRange(key, content, content + length);
-        return Optional.of(
-            element(SEQUENCE, VERSION, element(SEQUENCE, EC, curve), element(OCTETS, key)));
-      }
-      // The outermost element is entered, the others are skipped.
-      at = at == 0 ? content : content + length;
+    try {
+      Der fields = new Der(key).sequence();
+      fields.integer(); // the version
+      fields.content(OCTETS); // the secret
+      byte[] curve = element(OBJECT_ID, new Der(fields.content(PARAMETERS)).content(OBJECT_ID));
+      return Optional.of(
+          element(SEQUENCE, VERSION, element(SEQUENCE, EC, curve), element(OCTETS, key)));
+    } catch (IOException e) {
+      return Optional.empty();
     }
-    return Optional.empty();
   }
 
   private static byte[] element(int tag, byte[]... parts) {

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -15,10 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /// The content of a PEM text: certificates, and at most one private key. Text between the blocks is
 /// ignored, as `openssl` writes descriptions there.
@@ -29,6 +26,11 @@ record PemText(List<X509Certificate> certificates, Optional<PrivateKey> key) {
   /// single hyphens, in the headers of keys that are encrypted in an old form.
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*(?:-(?!----)[^-]*)*)-----END \\1-----");
+
+  /// The headers of a key that is encrypted in the traditional form.
+  private static final Pattern ENCRYPTION =
+      Pattern.compile(
+          "\\s*Proc-Type:\\s*4,ENCRYPTED\\s+DEK-Info:\\s*([\\w-]+),((?:\\p{XDigit}{16}){1,2})\\s");
 
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
 
@@ -41,22 +43,22 @@ record PemText(List<X509Certificate> certificates, Optional<PrivateKey> key) {
     while (block.find()) {
       String label = block.group(1);
       if (label.endsWith("CERTIFICATE")) {
-        certificates.add(certificate(name, bytes(name, block)));
+        certificates.add(certificate(name, bytes(name, label, block.group(2))));
       } else if (label.endsWith("PRIVATE KEY")) {
         if (key.isPresent()) {
           throw new TlsException(name + " has two private keys");
         }
-        key = Optional.of(key(name, label, block, password));
+        key = Optional.of(key(name, label, block.group(2), password));
       }
     }
     return new PemText(certificates, key);
   }
 
-  private static byte[] bytes(String name, Matcher block) throws TlsException {
+  private static byte[] bytes(String name, String label, String content) throws TlsException {
     try {
-      return Base64.getMimeDecoder().decode(block.group(2));
+      return Base64.getMimeDecoder().decode(content);
     } catch (IllegalArgumentException e) {
-      throw new TlsException(name + " has a damaged block " + block.group(1), e);
+      throw new TlsException(name + " has a damaged block " + label, e);
     }
   }
 
@@ -70,51 +72,49 @@ record PemText(List<X509Certificate> certificates, Optional<PrivateKey> key) {
     }
   }
 
-  private static PrivateKey key(String name, String label, Matcher block, Optional<String> password)
-      throws TlsException {
-    if (block.group(2).contains("Proc-Type")) {
-      throw new TlsException(
-          name
-              + " has a private key in an old encrypted form; convert it with openssl pkcs8 -topk8");
+  private static PrivateKey key(
+      String name, String label, String content, Optional<String> password) throws TlsException {
+    Matcher headers = ENCRYPTION.matcher(content);
+    boolean isTraditional = headers.lookingAt();
+    byte[] bytes = bytes(name, label, isTraditional ? content.substring(headers.end()) : content);
+    if (!isTraditional && !label.equals("ENCRYPTED PRIVATE KEY")) {
+      return key(name, label, bytes);
     }
-    byte[] bytes = bytes(name, block);
-    return switch (label) {
-      case "PRIVATE KEY" -> key(name, new PKCS8EncodedKeySpec(bytes));
-      case "RSA PRIVATE KEY" -> key(name, new PKCS8EncodedKeySpec(OlderKeys.rsa(bytes)));
-      case "EC PRIVATE KEY" ->
-          key(
-              name,
-              new PKCS8EncodedKeySpec(
-                  OlderKeys.ec(bytes)
-                      .orElseThrow(
-                          () -> new TlsException(name + " has a private key of no named curve"))));
-      case "ENCRYPTED PRIVATE KEY" -> key(name, decrypt(name, bytes, password));
-      default -> throw new TlsException(name + " has a private key of unknown kind: " + label);
-    };
-  }
-
-  private static PKCS8EncodedKeySpec decrypt(String name, byte[] bytes, Optional<String> password)
-      throws TlsException {
     if (password.isEmpty()) {
       throw new TlsException(
           name + " has an encrypted private key, whose password (ssl.key.password) is missing");
     }
     try {
-      EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(bytes);
-      String algorithm =
-          info.getAlgName().equals("PBES2")
-              ? info.getAlgParameters().toString() // names both of its parts
-              : info.getAlgName();
-      Cipher cipher = Cipher.getInstance(algorithm);
-      cipher.init(
-          Cipher.DECRYPT_MODE,
-          SecretKeyFactory.getInstance(algorithm)
-              .generateSecret(new PBEKeySpec(password.get().toCharArray())),
-          info.getAlgParameters());
-      return info.getKeySpec(cipher);
-    } catch (IOException | GeneralSecurityException e) {
+      return isTraditional
+          ? key(
+              name,
+              label,
+              EncryptedKeys.traditional(headers.group(1), headers.group(2), bytes, password.get()))
+          : key(name, "PRIVATE KEY", EncryptedKeys.pkcs8(bytes, password.get()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new TlsException(
+          name
+              + " has a private key with an unsupported encryption; convert it with openssl pkcs8"
+              + " -topk8 -v2 aes-256-cbc",
+          e);
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      // A wrong password may also decrypt to bytes that are no key.
       throw new TlsException(name + " has a private key that the given password does not open", e);
     }
+  }
+
+  private static PrivateKey key(String name, String label, byte[] bytes) throws TlsException {
+    byte[] pkcs8 =
+        switch (label) {
+          case "PRIVATE KEY" -> bytes;
+          case "RSA PRIVATE KEY" -> OlderKeys.rsa(bytes);
+          case "EC PRIVATE KEY" ->
+              OlderKeys.ec(bytes)
+                  .orElseThrow(
+                      () -> new TlsException(name + " has a private key of no named curve"));
+          default -> throw new TlsException(name + " has a private key of unknown kind: " + label);
+        };
+    return key(name, new PKCS8EncodedKeySpec(pkcs8));
   }
 
   private static PrivateKey key(String name, PKCS8EncodedKeySpec spec) throws TlsException {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.Principal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -32,8 +33,8 @@ public final class Tls {
 
   private final Disk disk;
   private final Clock clock;
-  private final TlsSettings settings;
   private final Consumer<String> warnings;
+  private final NameCheck names;
   private final ScratchBuffers buffers = new ScratchBuffers();
 
   /// Held by the one task that looks at the files. It also guards the next three fields.
@@ -43,7 +44,19 @@ public final class Tls {
   private Deadline nextNotice;
   private Material seen;
 
+  /// Only the stores in it ever change.
+  private volatile TlsSettings settings;
+
   private volatile TlsContext current;
+
+  /// Decides whether a trusted certificate is let in, by its name.
+  @FunctionalInterface
+  public interface NameCheck {
+    NameCheck ANY = name -> {};
+
+    /// Throws with a line for people if it is not.
+    void check(Principal name) throws TlsException;
+  }
 
   /// The bytes of both sources, as far as there are any.
   private record Material(Optional<ByteBuffer> own, Optional<ByteBuffer> trusted) {
@@ -54,12 +67,20 @@ public final class Tls {
   /// @throws IOException with a line for people if the keys or certificates cannot be used
   public Tls(Disk disk, Clock clock, TlsSettings settings, Consumer<String> warnings)
       throws IOException {
+    this(disk, clock, settings, warnings, NameCheck.ANY);
+  }
+
+  /// @param names is asked by [TlsConnection#certifiedName] on the server's end
+  public Tls(
+      Disk disk, Clock clock, TlsSettings settings, Consumer<String> warnings, NameCheck names)
+      throws IOException {
+    this.names = names;
     this.disk = disk;
     this.clock = clock;
     this.settings = settings;
     this.warnings = warnings;
-    this.seen = read();
-    this.current = contextOf(seen);
+    this.seen = read(settings);
+    this.current = contextOf(settings, seen);
     this.nextLook = clock.deadlineIn(LOOK_INTERVAL);
     this.nextNotice = clock.deadlineIn(Duration.ZERO);
     ensureKnown();
@@ -89,7 +110,7 @@ public final class Tls {
       case REQUIRED -> parameters.setNeedClientAuth(true);
     }
     engine.setSSLParameters(parameters);
-    return new TlsConnection(plain, engine, buffers);
+    return new TlsConnection(plain, engine, buffers, names);
   }
 
   /// The client's end of a connection. The handshake takes place with the first write.
@@ -102,7 +123,7 @@ public final class Tls {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
     }
     engine.setSSLParameters(parameters);
-    return new TlsConnection(plain, engine, buffers);
+    return new TlsConnection(plain, engine, buffers, NameCheck.ANY);
   }
 
   /// A network whose connections all speak TLS.
@@ -113,6 +134,29 @@ public final class Tls {
   /// When the own certificate ceases to be valid.
   public Optional<Instant> end() {
     return context().end();
+  }
+
+  /// Checks whether the stores of `next` could replace those in use, and changes nothing.
+  ///
+  /// @throws IOException with a line for people if they could not
+  public void checkStores(TlsSettings next, Replacement rules) throws IOException {
+    Material found = read(next);
+    rules.check(current, TlsContext.of(next, found.own(), found.trusted()));
+  }
+
+  /// Reads the stores of `next` now, and uses them for new connections.
+  ///
+  /// @throws IOException with a line for people if they cannot be used; those in use then stay
+  public void useStores(TlsSettings next) throws IOException {
+    looking.lock();
+    try {
+      Material found = read(next);
+      current = contextOf(next, found);
+      settings = settings.withStoresOf(next);
+      seen = found;
+    } finally {
+      looking.unlock();
+    }
   }
 
   private SSLParameters parameters(SSLEngine engine) {
@@ -144,7 +188,7 @@ public final class Tls {
     noticeEnd();
     Material found;
     try {
-      found = read();
+      found = read(settings);
     } catch (IOException e) {
       if (!seen.equals(Material.NONE)) {
         complain(e);
@@ -157,7 +201,7 @@ public final class Tls {
     }
     seen = found; // first: what cannot be used is complained about once
     try {
-      current = contextOf(found);
+      current = contextOf(settings, found);
       noticeEnd();
     } catch (TlsException e) {
       complain(e);
@@ -169,11 +213,11 @@ public final class Tls {
         reason.getMessage() + ". New connections go on with the keys and certificates from before");
   }
 
-  private TlsContext contextOf(Material found) throws TlsException {
-    TlsContext context = TlsContext.of(settings, found.own(), found.trusted());
+  private TlsContext contextOf(TlsSettings sources, Material found) throws TlsException {
+    TlsContext context = TlsContext.of(sources, found.own(), found.trusted());
     if (context.trustsNobody()) {
       warnings.accept(
-          settings.trusted().orElseThrow()
+          sources.trusted().orElseThrow()
               + " has no certificate of an authority, so no other side is trusted. Java does not see"
               + " those that openssl wrote to a PKCS12 file: take a PEM file");
     }
@@ -196,8 +240,8 @@ public final class Tls {
     }
   }
 
-  private Material read() throws IOException {
-    return new Material(read(settings.own()), read(settings.trusted()));
+  private Material read(TlsSettings sources) throws IOException {
+    return new Material(read(sources.own()), read(sources.trusted()));
   }
 
   private Optional<ByteBuffer> read(Optional<StoreSource> source) throws IOException {

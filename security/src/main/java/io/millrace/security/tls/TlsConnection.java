@@ -29,6 +29,7 @@ public final class TlsConnection implements Net.Connection {
 
   private final Net.Connection plain;
   private final SSLEngine engine;
+  private final Tls.NameCheck names;
   private final ScratchBuffers buffers;
 
   /// Held during the handshake.
@@ -45,7 +46,9 @@ public final class TlsConnection implements Net.Connection {
 
   private volatile boolean isReady;
 
-  TlsConnection(Net.Connection plain, SSLEngine engine, ScratchBuffers buffers) {
+  TlsConnection(
+      Net.Connection plain, SSLEngine engine, ScratchBuffers buffers, Tls.NameCheck names) {
+    this.names = names;
     this.plain = plain;
     this.engine = engine;
     this.buffers = buffers;
@@ -92,12 +95,15 @@ public final class TlsConnection implements Net.Connection {
     return String.valueOf(cause.getMessage());
   }
 
-  /// The name in the certificate of the other side; empty if it showed none.
+  /// The name in the certificate of the other side; empty if it showed none. Throws a
+  /// [TlsException] if the name is not let in.
   @Override
   public Optional<Principal> certifiedName() throws IOException {
     open();
     try {
-      return Optional.of(engine.getSession().getPeerPrincipal());
+      Principal name = engine.getSession().getPeerPrincipal();
+      names.check(name);
+      return Optional.of(name);
     } catch (SSLPeerUnverifiedException e) {
       return Optional.empty();
     }

@@ -1,7 +1,10 @@
 package io.millrace.security.tls;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// How one side of connections speaks TLS.
 ///
@@ -30,6 +33,55 @@ public record TlsSettings(
   public static TlsSettings client() {
     return new TlsSettings(
         Optional.empty(), Optional.empty(), ClientCertificates.NONE, List.of(), List.of(), true);
+  }
+
+  /// Reads the `ssl.*` settings that Kafka's clients have. Others are ignored.
+  ///
+  /// @throws IllegalArgumentException with a line for people
+  public static TlsSettings of(Map<String, String> settings) {
+    return new TlsSettings(
+        source(
+            settings,
+            "ssl.keystore",
+            find(settings, "ssl.keystore.key")
+                .map(
+                    key ->
+                        key + "\n" + settings.getOrDefault("ssl.keystore.certificate.chain", ""))),
+        source(settings, "ssl.truststore", find(settings, "ssl.truststore.certificates")),
+        ClientCertificates.NONE,
+        list(settings, "ssl.enabled.protocols"),
+        list(settings, "ssl.cipher.suites"),
+        !settings.getOrDefault("ssl.endpoint.identification.algorithm", "https").isBlank());
+  }
+
+  private static Optional<String> find(Map<String, String> settings, String name) {
+    return Optional.ofNullable(settings.get(name)).filter(value -> !value.isBlank());
+  }
+
+  private static List<String> list(Map<String, String> settings, String name) {
+    return find(settings, name).stream()
+        .flatMap(text -> Stream.of(text.split(",", -1)))
+        .map(String::strip)
+        .toList();
+  }
+
+  private static Optional<StoreSource> source(
+      Map<String, String> settings, String prefix, Optional<String> text) {
+    Optional<String> file = find(settings, prefix + ".location");
+    return file.isEmpty() && text.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new StoreSource(
+                settings.getOrDefault(prefix + ".type", "JKS").strip(),
+                file.map(String::strip).map(Path::of),
+                text,
+                Optional.ofNullable(settings.get(prefix + ".password")),
+                Optional.ofNullable(settings.get("ssl.key.password"))));
+  }
+
+  /// These settings with the key store and the trust store of `other`.
+  public TlsSettings withStoresOf(TlsSettings other) {
+    return new TlsSettings(other.own, other.trusted, clients, protocols, ciphers, checksHost);
   }
 
   public TlsSettings withOwn(StoreSource source) {

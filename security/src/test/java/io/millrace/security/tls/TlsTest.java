@@ -417,7 +417,7 @@ class TlsTest {
         -----END RSA PRIVATE KEY-----
         """
             + server.substring(end));
-    assertComplaint(StoreSource.pem(old), "convert it with openssl pkcs8 -topk8");
+    assertComplaint(StoreSource.pem(old), "ssl.key.password");
     assertComplaint(
         new StoreSource(
             "PKCS12",

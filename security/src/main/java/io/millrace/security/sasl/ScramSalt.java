@@ -1,0 +1,79 @@
+package io.millrace.security.sasl;
+
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/// A salt and an iteration count: what a SCRAM server tells any client that names a user. For a
+/// user that does not exist the server makes them up, so that they look like those of real users.
+public final class ScramSalt {
+  private final byte[] bytes;
+  private final int iterations;
+
+  /// What the salts of one tool have in common.
+  ///
+  /// @param isText whether they are a number in base 36, as those of Kafka's tools
+  public record Form(int length, boolean isText, int iterations) {
+    /// The form of the salts that Millrace's tools make.
+    public static final Form DEFAULT = new Form(16, false, Scram.MIN_ITERATIONS);
+
+    public static Form of(ScramCredential credential) {
+      String salt = new String(credential.salt(), StandardCharsets.ISO_8859_1);
+      return new Form(salt.length(), salt.matches("[0-9a-z]+"), credential.iterations());
+    }
+  }
+
+  private ScramSalt(byte[] bytes, int iterations) {
+    this.bytes = bytes;
+    this.iterations = iterations;
+  }
+
+  /// Makes up the salt of a name. The same arguments give the same salt, and a further form changes
+  /// only the salts that then have it.
+  ///
+  /// @param secret is the same on all servers, and unknown to clients that have not authenticated
+  /// @param forms those of the real users
+  public static ScramSalt madeUp(Scram scram, byte[] secret, String name, List<Form> forms) {
+    byte[] seed = scram.hmac(secret, name);
+    Form form =
+        forms.stream()
+            .max(Comparator.comparing(each -> scram.hmac(seed, key(each)), Arrays::compare))
+            .orElse(Form.DEFAULT);
+    ByteBuffer salt = ByteBuffer.allocate(form.length());
+    for (int block = 0; salt.hasRemaining(); block++) {
+      byte[] random = scram.hmac(seed, key(form) + " " + block);
+      byte[] piece = form.isText() ? text(random, form.length()) : random;
+      salt.put(piece, 0, Math.min(piece.length, salt.remaining()));
+    }
+    return new ScramSalt(salt.array(), form.iterations());
+  }
+
+  private static String key(Form form) {
+    return form.length() + " " + form.isText() + " " + form.iterations();
+  }
+
+  /// Kafka's salts are numbers of 130 bits: none begins with 0, and those of 26 digits begin with
+  /// 1.
+  private static byte[] text(byte[] random, int length) {
+    String digits = new BigInteger(1, random).toString(Character.MAX_RADIX).substring(2);
+    boolean beginsWithOne = length == 26 || digits.charAt(0) == '0';
+    return (beginsWithOne ? "1" + digits.substring(1) : digits).getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /// Makes the credential of a password with this salt. Takes some milliseconds on purpose.
+  public ScramCredential credential(Scram scram, String password) {
+    return ScramCredential.of(
+        scram, scram.saltedPassword(password, bytes, iterations), bytes(), iterations);
+  }
+
+  public byte[] bytes() {
+    return bytes.clone();
+  }
+
+  public int iterations() {
+    return iterations;
+  }
+}
