@@ -1,10 +1,13 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.ApiVersionsHandler;
+import io.millrace.broker.api.CheckedSettings;
+import io.millrace.broker.api.ForwardedToController;
+import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.LoginHandlers;
+import io.millrace.broker.api.NodeSecurityChecks;
+import io.millrace.broker.api.NodeUserCheck;
 import io.millrace.broker.listeners.Listeners;
-import io.millrace.broker.login.ListenerLogins;
-import io.millrace.broker.login.TokenSecrets;
 import io.millrace.broker.metrics.Exposition;
 import io.millrace.broker.metrics.Labels;
 import io.millrace.broker.metrics.MetricSource;
@@ -19,6 +22,7 @@ import io.millrace.broker.quota.Metering;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.settings.ConnectionSettings;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.security.tls.Tls;
@@ -26,8 +30,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -41,6 +47,8 @@ final class ConnectionsPart implements Part {
   private final ConnectionSettings settings;
   private final ClientQuotas quotas;
   private final ConnectionRate rate;
+  private final Map<String, ConnectionRate> listenerRates = new TreeMap<>();
+  private final Authentication authentication;
   private final Observer observer;
   private final SocketServer server;
 
@@ -57,6 +65,12 @@ final class ConnectionsPart implements Part {
                     .effective(controller.metadata().committed())
                     .get(BrokerKeys.MAX_CONNECTION_CREATION_RATE),
             node.host().clock());
+    for (Listeners.Bound listener : listeners.all()) {
+      listenerRates.put(
+          listener.name(),
+          new ConnectionRate(() -> settings.creationRate(listener.name()), node.host().clock()));
+    }
+    this.authentication = new Authentication(node, controller.metadata(), listeners);
     this.observer =
         new Observer(
             new Traffic(controller.metadata()),
@@ -70,14 +84,15 @@ final class ConnectionsPart implements Part {
             this::pauseFor);
   }
 
-  /// Connections of other nodes do not count, if clients have another listener.
+  /// Connections of other nodes do not count for the limit of the whole node, if clients have
+  /// another listener.
   private Duration pauseFor(String listener, String address) {
-    Duration byAddress = quotas.chargeConnection(address);
-    if (settings.limits().admission().exempt().contains(listener)) {
-      return byAddress;
-    }
-    Duration byAll = rate.charge();
-    return byAll.compareTo(byAddress) > 0 ? byAll : byAddress;
+    boolean isExempt = settings.limits().admission().exempt().contains(listener);
+    return Collections.max(
+        List.of(
+            quotas.chargeConnection(address),
+            Objects.requireNonNull(listenerRates.get(listener)).charge(),
+            isExempt ? Duration.ZERO : rate.charge()));
   }
 
   @Override
@@ -108,10 +123,11 @@ final class ConnectionsPart implements Part {
 
   /// Lets other voters in, because an election needs a majority of them.
   @Override
-  public void start() {
+  public void start() throws IOException {
+    authentication.start();
     List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
     controller.controllerHandlers().forEach(handler -> handlers.add(observer.over(handler)));
-    serve(listeners.controllers(), handlers, UnaryOperator.identity());
+    serve(listeners.controllers(), checked(handlers, true), UnaryOperator.identity());
   }
 
   /// Lets clients and other brokers in.
@@ -122,7 +138,28 @@ final class ConnectionsPart implements Part {
       part.handlers().forEach(handler -> handlers.add(gate.apply(observer.over(handler))));
     }
     Metering metering = new Metering(quotas, controller.metadata(), node.host().clock());
-    serve(listeners.clients(), handlers.stream().<ApiHandler<?>>map(metering::over).toList(), gate);
+    handlers.replaceAll(metering::over);
+    serve(listeners.clients(), checked(handlers, false), gate);
+  }
+
+  /// The handlers behind what this node does before the controller or its metadata are asked.
+  private List<ApiHandler<?>> checked(List<ApiHandler<?>> handlers, boolean isForController) {
+    NodeSecurityChecks checks =
+        new NodeSecurityChecks(
+            node.config(), controller.metadata(), listeners.stores(), isForController);
+    Map<String, String> passwords = authentication.nodePasswords();
+    LatestMetadata latest =
+        new LatestMetadata(
+            new ForwardedToController.Route(
+                controller.runtime()::isLeading,
+                controller.channel(),
+                controller.metadata(),
+                node.host().clock()));
+    List<ApiHandler<?>> all = new ArrayList<>(handlers);
+    all.replaceAll(handler -> CheckedSettings.over(handler, checks));
+    all.replaceAll(handler -> NodeUserCheck.over(handler, passwords));
+    all.replaceAll(latest::before);
+    return all;
   }
 
   private void serve(
@@ -136,26 +173,23 @@ final class ConnectionsPart implements Part {
                 all, node.clusterId(), node.id(), controller.metadata())));
     ApiRegistry apis = new ApiRegistry(all);
     for (Listeners.Bound listener : bound) {
-      server.serve(
-          listener.name(),
-          listener.socket(),
-          new ListenerLogins(
-              node.host(),
-              listener.settings().security(),
-              controller.metadata(),
-              TokenSecrets.of(
-                  node.config().settings().find(BrokerKeys.DELEGATION_TOKEN_SECRET_KEY))),
-          apis);
+      server.serve(listener.name(), listener.socket(), authentication.at(listener.name()), apis);
     }
   }
 
   @Override
   public void onImage(ImageDelta delta) {
     settings.follow(delta, server);
+    authentication.onImage(delta);
+    ConfigResource self = ConfigResource.broker(node.id());
+    if (delta.changedConfigs().contains(self)) {
+      listeners.stores().follow(delta.before().config(self), delta.after().config(self));
+    }
   }
 
   @Override
   public void close() throws InterruptedException {
     server.stop();
+    authentication.stop();
   }
 }

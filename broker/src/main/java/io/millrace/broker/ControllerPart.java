@@ -197,6 +197,7 @@ final class ControllerPart implements Part {
   @Override
   public void onImage(ImageDelta delta) {
     unusable.onImage(delta);
+    authorizer.ifPresent(rules -> rules.warnOfIdleRules(delta));
     metrics.onImage(delta);
   }
 

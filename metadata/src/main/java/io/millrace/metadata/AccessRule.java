@@ -2,13 +2,14 @@ package io.millrace.metadata;
 
 import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.protocol.Uuid;
+import java.util.Optional;
 
 /// A rule about who may do what (an ACL). The numbers are those of the protocol.
 ///
 /// @param resourceType what it is about: topics, groups, the cluster and so on
 /// @param patternType whether `resourceName` is a name or the beginning of names
 /// @param principal who it is about, as `User:alice`; `User:*` is everybody
-/// @param host the address that it holds for; `*` is all
+/// @param host the address or subnet that it holds for; `*` is all
 /// @param permission whether it allows or denies
 public record AccessRule(
     byte resourceType,
@@ -28,6 +29,27 @@ public record AccessRule(
         record.host(),
         record.operation(),
         record.permissionType());
+  }
+
+  /// Why no client can ever match this ACL; empty if one can.
+  public Optional<String> obstacle() {
+    if (!principal.matches("(?s)User:.+")) {
+      return Optional.of("'" + principal + "' must be a principal as User:alice");
+    }
+    return host.equals("*") || HostPattern.parse(host).isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "host '%s' must be *, an IP address, or a subnet as 10.0.0.0/8 or 2001:db8::/32"
+                .formatted(host));
+  }
+
+  /// A line for people about an ACL with an [#obstacle].
+  public Optional<String> warning() {
+    return obstacle()
+        .map(
+            why ->
+                "An ACL of %s for '%s' matches no client: %s"
+                    .formatted(principal, resourceName, why));
   }
 
   /// The record that adds this rule under an id.

@@ -34,6 +34,17 @@ public final class StoredSettings {
     };
   }
 
+  /// Whether the value of a setting is kept out of what is printed: it is a secret, or nothing is
+  /// known of it.
+  public static boolean mayBeSecret(ConfigResource.Type type, String name) {
+    return switch (type) {
+      case BROKER, BROKER_LOGGER -> BrokerConfigs.mayBeSecret(name);
+      case TOPIC -> TopicConfigs.table().find(name).isEmpty();
+      case GROUP -> OtherConfigs.group().find(name).isEmpty();
+      case CLIENT_METRICS -> OtherConfigs.clientMetrics().find(name).isEmpty();
+    };
+  }
+
   private static SortedMap<String, String> complaints(
       ConfigTable table, SortedMap<String, String> settings) {
     TreeMap<String, String> complaints = new TreeMap<>();

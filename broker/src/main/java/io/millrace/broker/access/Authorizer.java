@@ -7,16 +7,22 @@ import io.millrace.host.Clock;
 import io.millrace.metadata.AccessRules;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Decides who may do what: by the rules in the metadata, for which `super.users` and
 /// `allow.everyone.if.no.acl.found` make exceptions.
 public final class Authorizer {
+  private static final Logger LOG = LoggerFactory.getLogger(Authorizer.class);
+  private static final int MOST_WARNINGS = 20;
+
   private final CommittedMetadata metadata;
   private final Set<String> superUsers;
   private final boolean isOpenWithoutRules;
@@ -42,7 +48,7 @@ public final class Authorizer {
     this.metadata = metadata;
     this.superUsers = superUsers;
     this.isOpenWithoutRules = isOpenWithoutRules;
-    this.refusals = new Notices(clock);
+    this.refusals = new Notices(clock, LOG);
     this.audit = audit;
     this.clock = clock;
   }
@@ -95,10 +101,16 @@ public final class Authorizer {
 
   boolean allowsSomewhere(
       Principal principal, String host, Operation operation, ResourceType type) {
-    return principal.isNode()
-        || superUsers.contains(principal.toString())
-        || isOpenWithoutRules
+    // Only rules for all resources are about the empty name.
+    return allows(principal, host, operation, type, "")
         || index().isAllowedSomewhere(principal.toString(), host, operation, type);
+  }
+
+  void noteAllowed(
+      Principal principal, String host, Operation operation, ResourceType type, String name) {
+    if (LOG.isDebugEnabled()) {
+      LOG.debug("Allowed: {} from {} may {} {}", principal, host, operation, type.describe(name));
+    }
   }
 
   void note(Principal principal, String host, Operation operation, ResourceType type, String name) {
@@ -115,6 +127,19 @@ public final class Authorizer {
     refusals.log(refusal, "Refused: " + refusal);
     audit.accept(
         new Refusal(clock.wallMs(), principal.toString(), host, operation, type, name, isDenied));
+  }
+
+  /// Warns of stored ACLs that no client can match, when they appear and after a start.
+  @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
+  public void warnOfIdleRules(ImageDelta delta) {
+    AccessRules before = delta.before().accessRules();
+    if (before != delta.after().accessRules()) {
+      delta.after().accessRules().byId().entrySet().stream()
+          .filter(rule -> !before.byId().containsKey(rule.getKey()))
+          .flatMap(rule -> rule.getValue().warning().stream())
+          .limit(MOST_WARNINGS)
+          .forEach(LOG::warn);
+    }
   }
 
   @SuppressWarnings("ReferenceEquality") // to compare the rules would take longer than a question

@@ -9,7 +9,9 @@ public record Rights(Authorizer authorizer, Principal principal, String host) {
   /// Whether it may do something. A refusal is logged.
   public boolean may(Operation operation, ResourceType type, String name) {
     boolean isAllowed = could(operation, type, name);
-    if (!isAllowed) {
+    if (isAllowed) {
+      authorizer.noteAllowed(principal, host, operation, type, name);
+    } else {
       authorizer.note(principal, host, operation, type, name);
     }
     return isAllowed;
@@ -31,6 +33,13 @@ public record Rights(Authorizer authorizer, Principal principal, String host) {
   /// Whether it may do something with at least one resource of a type.
   public boolean couldSomewhere(Operation operation, ResourceType type) {
     return authorizer.allowsSomewhere(principal, host, operation, type);
+  }
+
+  /// As [#among] for the cluster, of which a client without DESCRIBE learns nothing.
+  public int amongOfCluster(int operations) {
+    return operations < 0 || couldWithCluster(Operation.DESCRIBE)
+        ? among(operations, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
+        : 0;
   }
 
   /// Leaves those operations in a set of bits that it may do (KIP-430).

@@ -1,6 +1,7 @@
 package io.millrace.broker.access;
 
 import io.millrace.metadata.AccessRule;
+import io.millrace.metadata.HostPattern;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -27,10 +28,13 @@ public final class RuleIndex {
   /// The rules for one type of resource: by their names, or the beginnings of names, and for each
   /// of these by principal.
   private static final class OfType {
-    final Map<String, Map<String, List<AccessRule>>> literal = new HashMap<>();
-    final Map<String, Map<String, List<AccessRule>>> prefixed = new HashMap<>();
+    final Map<String, Map<String, List<Entry>>> literal = new HashMap<>();
+    final Map<String, Map<String, List<Entry>>> prefixed = new HashMap<>();
     final Set<Integer> prefixLengths = new TreeSet<>();
   }
+
+  /// A rule with its host parsed, unless that is `*` or no address.
+  private record Entry(AccessRule rule, Optional<HostPattern> hosts) {}
 
   /// The result of looking up an operation in the rules.
   ///
@@ -56,7 +60,7 @@ public final class RuleIndex {
       (isLiteral ? ofType.literal : ofType.prefixed)
           .computeIfAbsent(rule.resourceName(), _ -> new HashMap<>())
           .computeIfAbsent(rule.principal(), _ -> new ArrayList<>())
-          .add(rule);
+          .add(new Entry(rule, HostPattern.parse(rule.host())));
     }
   }
 
@@ -100,6 +104,10 @@ public final class RuleIndex {
     private final String host;
     private final Operation operation;
     private final Set<Operation> included;
+
+    /// The host, parsed when the first rule needs it.
+    private @Nullable HostPattern address;
+
     private boolean hasRules;
     private @Nullable AccessRule allowing;
     private @Nullable AccessRule denying;
@@ -111,7 +119,7 @@ public final class RuleIndex {
       this.included = operation.includedIn();
     }
 
-    void look(@Nullable Map<String, List<AccessRule>> rules) {
+    void look(@Nullable Map<String, List<Entry>> rules) {
       if (rules == null || denying != null) {
         return;
       }
@@ -120,12 +128,13 @@ public final class RuleIndex {
       look(rules.get(EVERYBODY));
     }
 
-    private void look(@Nullable List<AccessRule> rules) {
+    private void look(@Nullable List<Entry> rules) {
       if (rules == null) {
         return;
       }
-      for (AccessRule rule : rules) {
-        if (!rule.host().equals(EVERYWHERE) && !rule.host().equals(host)) {
+      for (Entry entry : rules) {
+        AccessRule rule = entry.rule();
+        if (!isForHost(entry)) {
           continue;
         }
         boolean isAbout =
@@ -136,6 +145,16 @@ public final class RuleIndex {
           allowing = rule;
         }
       }
+    }
+
+    private boolean isForHost(Entry entry) {
+      if (entry.rule().host().equals(EVERYWHERE) || entry.rule().host().equals(host)) {
+        return true;
+      }
+      if (address == null && entry.hosts().isPresent()) {
+        address = HostPattern.parse(host).orElse(null);
+      }
+      return address != null && entry.hosts().isPresent() && entry.hosts().get().contains(address);
     }
 
     private boolean includes(AccessRule rule) {

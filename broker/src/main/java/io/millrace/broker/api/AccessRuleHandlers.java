@@ -165,9 +165,7 @@ public final class AccessRuleHandlers {
       if (rule.permissionType() != DENY && rule.permissionType() != ALLOW) {
         return refused("a rule denies (2) or allows (3)");
       }
-      return rule.principal().matches("[^:]+:.+")
-          ? Outcome.DONE
-          : refused("'" + rule.principal() + "' must be a principal as User:alice");
+      return rule(rule).obstacle().map(Create::refused).orElse(Outcome.DONE);
     }
 
     private static Outcome refused(String why) {
@@ -237,11 +235,13 @@ public final class AccessRuleHandlers {
 
     private static DeleteAclsResponse.DeleteAclsFilterResult result(List<AccessRule> removed) {
       return DeleteAclsResponse.DeleteAclsFilterResult.builder()
+          .errorMessage(null)
           .matchingAcls(
               removed.stream()
                   .map(
                       rule ->
                           DeleteAclsResponse.DeleteAclsMatchingAcl.builder()
+                              .errorMessage(null)
                               .resourceType(rule.resourceType())
                               .resourceName(rule.resourceName())
                               .patternType(rule.patternType())

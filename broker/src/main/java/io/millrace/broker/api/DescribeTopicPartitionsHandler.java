@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the partitions of topics in pages (KIP-966). A page begins with the partition in the
@@ -47,21 +48,27 @@ public final class DescribeTopicPartitionsHandler
       return new Reply.Close("its cursor names partition " + request.cursor().partitionIndex());
     }
     int room = Math.clamp(request.responsePartitionLimit(), 1, maxPartitions);
-    return new Reply.Now(new Page(metadata.committed(), context.listener(), request, room).fill());
+    return new Reply.Now(new Page(metadata.committed(), context, request, room).fill());
   }
 
   /// A page, as it is filled.
   private static final class Page {
     private final ClusterImage image;
     private final String listener;
+    private final Predicate<String> sees;
     private final DescribeTopicPartitionsRequest request;
     private final List<DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic>
         topics = new ArrayList<>();
     private int room;
 
-    Page(ClusterImage image, String listener, DescribeTopicPartitionsRequest request, int room) {
+    Page(
+        ClusterImage image,
+        RequestContext context,
+        DescribeTopicPartitionsRequest request,
+        int room) {
       this.image = image;
-      this.listener = listener;
+      this.listener = context.listener();
+      this.sees = context.sees();
       this.request = request;
       this.room = room;
     }
@@ -70,7 +77,8 @@ public final class DescribeTopicPartitionsHandler
       String firstTopic = request.cursor() == null ? "" : request.cursor().topicName();
       int firstIndex = request.cursor() == null ? 0 : request.cursor().partitionIndex();
       for (String name : names()) {
-        if (name.compareTo(firstTopic) < 0) {
+        // A hidden topic takes no room and is never the cursor: either would tell of it.
+        if (name.compareTo(firstTopic) < 0 || !sees.test(name)) {
           continue;
         }
         if (room == 0) {

@@ -57,8 +57,8 @@ public final class ForwardedHandlers {
   private List<ApiHandler<?>> all(ControllerHandlers here) {
     List<ApiHandler<?>> all = new ArrayList<>(always(here));
     if (here.hasAccessRules()) {
-      all.add(forwarded(here.createAccessRules()));
-      all.add(forwarded(here.deleteAccessRules()));
+      all.add(inForceOnReturn(here.createAccessRules()));
+      all.add(inForceOnReturn(here.deleteAccessRules()));
       all.add(new AccessRuleHandlers.Describe(route.metadata()));
     } else {
       all.addAll(NoAccessRules.all());
@@ -76,8 +76,8 @@ public final class ForwardedHandlers {
             here.createPartitions(),
             CreatePartitionsRequest::timeoutMs,
             ForwardedHandlers::isGrown),
-        forwarded(here.alterConfigs()),
-        here.withLogLevels(forwarded(here.incrementalAlterConfigs())),
+        inForceOnReturn(here.alterConfigs()),
+        here.withLogLevels(inForceOnReturn(here.incrementalAlterConfigs())),
         forwarded(here.electLeaders(), ElectLeadersRequest::timeoutMs, anything()),
         forwarded(
             here.alterPartitionReassignments(),
@@ -88,13 +88,18 @@ public final class ForwardedHandlers {
             ListPartitionReassignmentsRequest::timeoutMs,
             anything()),
         forwarded(here.updateFeatures(), UpdateFeaturesRequest::timeoutMs, anything()),
-        forwarded(here.alterUsers()),
-        forwarded(here.alterQuotas()),
+        inForceOnReturn(here.alterUsers()),
+        inForceOnReturn(here.alterQuotas()),
         forwarded(here.unregisterBroker()),
         forwarded(here.unregisterController()),
         forwarded(here.describeQuorum()),
         forwarded(here.addRaftVoter(), AddRaftVoterRequest::timeoutMs, anything()),
         forwarded(here.removeRaftVoter()));
+  }
+
+  /// For changes that a client expects this broker to enforce as soon as it has the response.
+  private <Q extends ApiMessage> ApiHandler<Q> inForceOnReturn(ApiHandler<Q> here) {
+    return forwarded(here, _ -> ControllerReply.DEFAULT_TIMEOUT_MS, Visibility.inLatest());
   }
 
   private <Q extends ApiMessage> ApiHandler<Q> forwarded(ApiHandler<Q> here) {

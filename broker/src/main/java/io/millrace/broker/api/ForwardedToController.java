@@ -41,6 +41,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
   private final Route route;
   private final ToIntFunction<Q> timeoutMs;
   private final Visibility<Q> visibility;
+  private final LatestMetadata latest;
 
   /// The way to the controller.
   ///
@@ -56,6 +57,26 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
   @FunctionalInterface
   public interface Visibility<Q> {
     boolean isShown(ClusterImage image, Q request, ApiMessage response);
+
+    /// Whether an image cannot tell, so that the controller is asked how far it is.
+    default boolean needsLatest() {
+      return false;
+    }
+
+    /// For changes that only the latest metadata are sure to show.
+    static <Q> Visibility<Q> inLatest() {
+      return new Visibility<>() {
+        @Override
+        public boolean isShown(ClusterImage image, Q request, ApiMessage response) {
+          return true;
+        }
+
+        @Override
+        public boolean needsLatest() {
+          return true;
+        }
+      };
+    }
   }
 
   ForwardedToController(
@@ -64,6 +85,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
     this.route = route;
     this.timeoutMs = timeoutMs;
     this.visibility = visibility;
+    this.latest = new LatestMetadata(route);
   }
 
   @Override
@@ -163,6 +185,9 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
         Optional<ApiMessage> response = isLeading ? Optional.of(answerHere()) : send();
         if (response.isPresent() && !ControllerAnswers.isNotController(response.get())) {
           if (isLeading) {
+            awaitInForce();
+          } else if (visibility.needsLatest()) {
+            latest.await();
             awaitInForce();
           } else {
             awaitImage(image -> visibility.isShown(image, request, response.get()));

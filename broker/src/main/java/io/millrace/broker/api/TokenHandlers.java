@@ -180,8 +180,8 @@ public final class TokenHandlers {
             .requester(requester)
             .renewers(request.renewers().stream().map(TokenHandlers::name).toList())
             .issueTimestamp(now)
-            .maxTimestamp(now + most)
-            .expirationTimestamp(now + Math.min(most, lifetimeMs))
+            .maxTimestamp(later(now, most))
+            .expirationTimestamp(later(now, Math.min(most, lifetimeMs)))
             .build();
     return write(
         token,
@@ -191,6 +191,11 @@ public final class TokenHandlers {
             error == ErrorCode.NONE
                 ? created(written, keys, context.version())
                 : notCreated(error));
+  }
+
+  /// A period of `Long.MAX_VALUE` means for ever, not a time in the past.
+  private static long later(long nowMs, long periodMs) {
+    return nowMs + Math.min(periodMs, Long.MAX_VALUE - nowMs);
   }
 
   private static String owner(CreateDelegationTokenRequest request, String requester) {
@@ -250,7 +255,7 @@ public final class TokenHandlers {
   }
 
   private DelegationTokenRecord until(DelegationTokenRecord token, long periodMs) {
-    long end = host.clock().wallMs() + periodMs;
+    long end = later(host.clock().wallMs(), periodMs);
     return token.toBuilder().expirationTimestamp(Math.min(token.maxTimestamp(), end)).build();
   }
 

@@ -25,6 +25,7 @@ public record BrokerConfig(
     AccessSettings.check(properties);
     NodeConfig node = NodeConfig.of(properties, machine);
     NetworkConfig network = NetworkConfig.of(properties, node, machine);
+    ListenerPrefixes.check(properties, node, network);
     return new BrokerConfig(
         node,
         network,

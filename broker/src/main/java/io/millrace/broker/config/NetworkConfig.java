@@ -95,7 +95,7 @@ public record NetworkConfig(
   private static ListenerSecurity ofOtherControllers(ServerProperties properties) {
     List<String> names = ListenerParser.controllerNames(properties);
     return new SecurityParser(properties)
-        .of(
+        .ofOthers(
             names.getFirst(),
             new ProtocolMap(properties, names)
                 .of(names.getFirst(), BrokerKeys.CONTROLLER_LISTENER_NAMES),

@@ -3,23 +3,21 @@ package io.millrace.broker.config;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.ConfigKey;
+import io.millrace.metadata.config.StoreKeys;
 import io.millrace.security.sasl.JaasLine;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.sasl.TokenServer;
-import io.millrace.security.tls.StoreSource;
 import io.millrace.security.tls.TlsSettings;
 import io.millrace.security.tls.TlsSettings.ClientCertificates;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Reads what belongs to the security of listeners: TLS and logins. A setting with the prefix
-/// `listener.name.<listener>.` counts for that listener, one without for all.
+/// `listener.name.<listener>.` counts for that listener, one without for all. Some may have the
+/// prefix of a mechanism after that ([io.millrace.metadata.config.SecurityScope]).
 final class SecurityParser {
   private static final String PLAIN = "PLAIN";
 
@@ -37,7 +35,15 @@ final class SecurityParser {
   ///
   /// @param ownMechanism the setting that says how this node logs in at the same listener of others
   ListenerSecurity ofOwn(String listener, Protocol protocol, ConfigKey<String> ownMechanism) {
-    ListenerSecurity security = of(listener, protocol, ownMechanism);
+    Config config = properties.ofListener(listener);
+    ListenerSecurity security =
+        of(
+            listener,
+            protocol,
+            clients(listener, protocol.hasLogins(), config),
+            protocol.hasLogins()
+                ? Optional.of(logins(listener, enabled(listener, config), ownMechanism, true))
+                : Optional.empty());
     if (protocol.isEncrypted() && security.tls().flatMap(TlsSettings::own).isEmpty()) {
       throw properties.complaint(
           BrokerKeys.LISTENERS,
@@ -47,41 +53,80 @@ final class SecurityParser {
     return security;
   }
 
-  /// The same for a listener that only other nodes may have.
-  ListenerSecurity of(String listener, Protocol protocol, ConfigKey<String> ownMechanism) {
+  /// The same for a listener that only other nodes have. This node needs only the mechanism that it
+  /// authenticates with there.
+  ListenerSecurity ofOthers(String listener, Protocol protocol, ConfigKey<String> ownMechanism) {
+    if (!protocol.hasLogins()) {
+      return of(listener, protocol, ClientCertificates.NONE, Optional.empty());
+    }
     Config config = properties.ofListener(listener);
-    return new ListenerSecurity(
+    List<String> mechanisms =
+        given(config, ownMechanism)
+            .filter(MECHANISMS::contains)
+            .map(List::of)
+            .orElseGet(() -> enabled(listener, config));
+    return of(
+        listener,
         protocol,
-        protocol.isEncrypted()
-            ? Optional.of(tls(config, clients(listener, protocol.hasLogins(), config)))
-            : Optional.empty(),
-        protocol.isEncrypted() ? names(config) : CertificateNames.DEFAULT,
-        protocol.hasLogins()
-            ? Optional.of(logins(listener, config, ownMechanism))
-            : Optional.empty());
+        ClientCertificates.NONE,
+        Optional.of(logins(listener, mechanisms, ownMechanism, false)));
   }
 
   /// The same for pages over HTTPS. Browsers and Prometheus seldom have a certificate, so one is
   /// required only if that is set for the pages themselves.
   ListenerSecurity ofPages(String listener) {
-    Config config = properties.ofListener(listener);
-    ClientCertificates clients = clients(listener, false, config);
+    ClientCertificates clients = clients(listener, false, properties.ofListener(listener));
     boolean isForKafka =
         clients == ClientCertificates.REQUIRED && !hasOwn(listener, BrokerKeys.SSL_CLIENT_AUTH);
-    return new ListenerSecurity(
+    return of(
+        listener,
         Protocol.SSL,
-        Optional.of(tls(config, isForKafka ? ClientCertificates.REQUESTED : clients)),
-        names(config),
+        isForKafka ? ClientCertificates.REQUESTED : clients,
         Optional.empty());
   }
 
-  private CertificateNames names(Config config) {
+  private ListenerSecurity of(
+      String listener,
+      Protocol protocol,
+      ClientCertificates clients,
+      Optional<LoginSettings> logins) {
+    if (!protocol.isEncrypted()) {
+      return new ListenerSecurity(
+          protocol, Optional.empty(), CertificateNames.DEFAULT, logins, Optional.empty());
+    }
+    Config config = properties.ofListener(listener);
+    ListenerStores stores =
+        new ListenerStores(
+                listener,
+                new TreeMap<>(),
+                config.get(BrokerKeys.SSL_ALLOW_DN_CHANGES),
+                config.get(BrokerKeys.SSL_ALLOW_SAN_CHANGES))
+            .with(StoreKeys.general(properties.config().given()))
+            .with(StoreKeys.ofListener(properties.ofListeners(), listener));
+    TlsSettings sources = stores.sources();
+    TlsSettings tls =
+        new TlsSettings(
+            sources.own(),
+            sources.trusted(),
+            clients,
+            config.get(BrokerKeys.SSL_ENABLED_PROTOCOLS),
+            config.get(BrokerKeys.SSL_CIPHER_SUITES),
+            !config.find(BrokerKeys.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM).orElse("").isBlank());
+    return new ListenerSecurity(
+        protocol, Optional.of(tls), names(listener, config), logins, Optional.of(stores));
+  }
+
+  private CertificateNames names(String listener, Config config) {
+    String setting = BrokerKeys.SSL_PRINCIPAL_MAPPING_RULES.name();
+    String rules = config.get(BrokerKeys.SSL_PRINCIPAL_MAPPING_RULES);
     try {
-      return CertificateNames.parse(config.get(BrokerKeys.SSL_PRINCIPAL_MAPPING_RULES));
+      return CertificateNames.parse(rules);
     } catch (IllegalArgumentException e) {
-      throw properties.complaint(
-          BrokerKeys.SSL_PRINCIPAL_MAPPING_RULES,
-          "must be rules as RULE:pattern/replacement/L or DEFAULT, separated by commas");
+      String name = properties.nameOfListener(listener, setting).orElse(setting);
+      throw properties.mistake(
+          name,
+          "%s: '%s' must be rules as RULE:pattern/replacement/L or DEFAULT, separated by commas"
+              .formatted(name, rules));
     }
   }
 
@@ -96,55 +141,10 @@ final class SecurityParser {
   }
 
   private boolean hasOwn(String listener, ConfigKey<?> setting) {
-    return properties.findOfListener(listener, setting.name()).isPresent();
+    return properties.nameOfListener(listener, setting.name()).isPresent();
   }
 
-  private static TlsSettings tls(Config config, ClientCertificates clients) {
-    return new TlsSettings(
-        source(
-            config,
-            BrokerKeys.SSL_KEYSTORE_TYPE,
-            BrokerKeys.SSL_KEYSTORE_LOCATION,
-            BrokerKeys.SSL_KEYSTORE_PASSWORD,
-            config
-                .find(BrokerKeys.SSL_KEYSTORE_KEY)
-                .map(
-                    key ->
-                        key
-                            + "\n"
-                            + config.find(BrokerKeys.SSL_KEYSTORE_CERTIFICATE_CHAIN).orElse(""))),
-        source(
-            config,
-            BrokerKeys.SSL_TRUSTSTORE_TYPE,
-            BrokerKeys.SSL_TRUSTSTORE_LOCATION,
-            BrokerKeys.SSL_TRUSTSTORE_PASSWORD,
-            config.find(BrokerKeys.SSL_TRUSTSTORE_CERTIFICATES)),
-        clients,
-        config.get(BrokerKeys.SSL_ENABLED_PROTOCOLS),
-        config.get(BrokerKeys.SSL_CIPHER_SUITES),
-        !config.find(BrokerKeys.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM).orElse("").isBlank());
-  }
-
-  private static Optional<StoreSource> source(
-      Config config,
-      ConfigKey<String> type,
-      ConfigKey<String> location,
-      ConfigKey<String> password,
-      Optional<String> text) {
-    Optional<String> file = config.find(location).filter(path -> !path.isBlank());
-    if (file.isEmpty() && text.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new StoreSource(
-            config.get(type),
-            file.map(Path::of),
-            text,
-            config.find(password),
-            config.find(BrokerKeys.SSL_KEY_PASSWORD)));
-  }
-
-  private LoginSettings logins(String listener, Config config, ConfigKey<String> ownMechanism) {
+  private List<String> enabled(String listener, Config config) {
     List<String> mechanisms =
         config.get(BrokerKeys.SASL_ENABLED_MECHANISMS).stream()
             .map(name -> name.toUpperCase(Locale.ROOT))
@@ -161,52 +161,46 @@ final class SecurityParser {
                     String.join(",", MECHANISMS)));
       }
     }
-    SortedMap<String, JaasLine> lines = lines(listener, config, mechanisms);
-    TreeMap<String, String> users = new TreeMap<>();
-    lines.values().forEach(line -> users.putAll(line.users()));
-    Optional<Map.Entry<String, JaasLine>> own = own(config, ownMechanism, lines);
+    return mechanisms;
+  }
+
+  /// @param isServed whether clients authenticate at this node
+  private LoginSettings logins(
+      String listener, List<String> mechanisms, ConfigKey<String> ownMechanism, boolean isServed) {
+    Config config = properties.ofListener(listener);
+    ListenerJaas jaas = new ListenerJaas(properties, listener, mechanisms);
+    if (isServed) {
+      jaas.warnOfIdleOptions();
+    }
+    Optional<ListenerJaas.Entry> own = jaas.own(given(config, ownMechanism));
+    TreeMap<String, Duration> maxSessions = new TreeMap<>();
+    for (String mechanism : mechanisms) {
+      long ms =
+          properties.ofMechanism(listener, mechanism).get(BrokerKeys.CONNECTIONS_MAX_REAUTH_MS);
+      maxSessions.put(mechanism, Duration.ofMillis(Math.clamp(ms, 0, Config.FOREVER.toMillis())));
+    }
     return new LoginSettings(
         mechanisms,
-        users,
-        own.flatMap(line -> line.getValue().credentials(line.getKey())),
-        own.flatMap(line -> line.getValue().username()),
-        mechanisms.contains(TokenServer.MECHANISM)
-            ? Optional.of(TokenSettings.of(listener, config))
+        jaas.users(),
+        own.flatMap(entry -> entry.line().credentials(entry.mechanism())),
+        own.map(ListenerJaas.Entry::line)
+            .filter(line -> !line.isDelegationToken())
+            .flatMap(JaasLine::username),
+        isServed && mechanisms.contains(TokenServer.MECHANISM)
+            ? Optional.of(
+                TokenSettings.of(
+                    listener,
+                    properties.ofMechanism(listener, TokenServer.MECHANISM),
+                    jaas.ofTokens()))
             : Optional.empty(),
-        Duration.ofMillis(Math.max(0, config.get(BrokerKeys.CONNECTIONS_MAX_REAUTH_MS))),
+        maxSessions,
         config.get(BrokerKeys.SASL_SERVER_MAX_RECEIVE_SIZE),
         config.get(BrokerKeys.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
   }
 
-  /// The lines of the mechanisms of a listener. One without a mechanism in its name is for that of
-  /// its login module.
-  private SortedMap<String, JaasLine> lines(
-      String listener, Config config, List<String> mechanisms) {
-    TreeMap<String, JaasLine> lines = new TreeMap<>();
-    String setting = BrokerKeys.SASL_JAAS_CONFIG.name();
-    for (String mechanism : mechanisms) {
-      Optional<String> special =
-          properties.findOfListener(listener, mechanism.toLowerCase(Locale.ROOT) + "." + setting);
-      Optional<JaasLine> general =
-          config
-              .find(BrokerKeys.SASL_JAAS_CONFIG)
-              .map(JaasLine::parse)
-              .filter(line -> line.module().startsWith("Plain") == mechanism.equals(PLAIN));
-      special.map(JaasLine::parse).or(() -> general).ifPresent(line -> lines.put(mechanism, line));
-    }
-    return lines;
-  }
-
-  /// The line by which this node logs in: that of the mechanism that was given, else the first.
-  private static Optional<Map.Entry<String, JaasLine>> own(
-      Config config, ConfigKey<String> ownMechanism, SortedMap<String, JaasLine> lines) {
-    Optional<String> given =
-        config.isGiven(ownMechanism)
-            ? Optional.of(config.get(ownMechanism).toUpperCase(Locale.ROOT))
-            : Optional.empty();
-    return lines.entrySet().stream()
-        .filter(line -> line.getValue().username().isPresent())
-        .filter(line -> given.orElse(line.getKey()).equals(line.getKey()))
-        .findFirst();
+  private static Optional<String> given(Config config, ConfigKey<String> mechanism) {
+    return config.isGiven(mechanism)
+        ? Optional.of(config.get(mechanism).toUpperCase(Locale.ROOT))
+        : Optional.empty();
   }
 }

@@ -2,10 +2,11 @@ package io.millrace.broker.config;
 
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
-import io.millrace.metadata.config.ConfigDefinition;
 import io.millrace.metadata.config.ConfigKey;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.metadata.config.Protection;
+import io.millrace.metadata.config.SettingName;
+import io.millrace.security.sasl.JaasFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// The settings a broker was started with: every one known, its value allowed, and where it was
@@ -33,13 +35,27 @@ public final class ServerProperties {
   private final SortedMap<String, Given> given = new TreeMap<>();
   private final List<String> ignored = new ArrayList<>();
   private final Config config;
+  private final Surroundings surroundings;
 
-  private ServerProperties(SortedMap<String, Given> all) {
+  private ServerProperties(SortedMap<String, Given> all, Surroundings surroundings) {
+    this.surroundings = surroundings;
+    TreeMap<String, Given> ofClients = new TreeMap<>();
     for (Map.Entry<String, Given> each : all.entrySet()) {
-      add(each.getKey(), each.getValue());
+      if (ClientLines.contains(each.getKey())) {
+        ofClients.put(each.getKey(), each.getValue());
+      } else {
+        add(each.getKey(), each.getValue());
+      }
     }
     // What is wrong with settings together has no single place.
     this.config = BrokerConfigs.read(values(given));
+    for (Map.Entry<String, Given> each : ofClients.entrySet()) {
+      if (ClientLines.isFulfilled(each.getKey(), each.getValue().value(), config, ofListeners())) {
+        ignored.add(each.getKey());
+      } else {
+        add(each.getKey(), each.getValue());
+      }
+    }
   }
 
   private record Given(String value, String origin) {}
@@ -57,7 +73,8 @@ public final class ServerProperties {
         ignored.add(ForeignSettings.describe(name));
         return;
       }
-      if (!mayBeSecret(name)) {
+      checkOnce(name, each.value());
+      if (!BrokerConfigs.mayBeSecret(name)) {
         checkForm(name, each.value().strip());
       }
       // One at a time, so that the complaint belongs to this one.
@@ -76,11 +93,15 @@ public final class ServerProperties {
     }
   }
 
-  /// Whether a value is kept out of messages: it is a secret, or nothing is known of it, as of
-  /// those of plug-ins.
-  static boolean mayBeSecret(String name) {
-    Optional<ConfigDefinition> key = BrokerConfigs.find(name);
-    return key.isEmpty() || key.get().isSensitive();
+  /// Prefixes may be written in any case, so two names can be one setting.
+  private void checkOnce(String name, String value) {
+    Optional<String> other =
+        find(SettingName.of(name)::equals).filter(earlier -> !value(earlier).equals(value));
+    if (other.isPresent()) {
+      throw new InvalidConfigException(
+          "%s and %s are the same setting, with two values: remove one"
+              .formatted(other.get(), name));
+    }
   }
 
   /// Refuses what other formats allow and a properties file takes as part of the value: a directory
@@ -131,7 +152,7 @@ public final class ServerProperties {
   public List<String> namesWithoutEffect() {
     return given.keySet().stream()
         .filter(name -> !name.startsWith("config.providers."))
-        .filter(name -> BrokerConfigs.find(name).filter(ConfigDefinition::hasEffect).isEmpty())
+        .filter(name -> !BrokerConfigs.hasEffect(name))
         .toList();
   }
 
@@ -148,32 +169,52 @@ public final class ServerProperties {
 
   /// The settings as they are for one listener: what is given with its prefix comes first.
   Config ofListener(String listener) {
-    TreeMap<String, String> settings = new TreeMap<>(config.given());
-    String prefix = prefix(listener);
-    for (Map.Entry<String, Given> each : given.entrySet()) {
-      String name = each.getKey();
-      String rest = name.substring(Math.min(name.length(), prefix.length()));
-      if (isPrefixed(name, prefix) && BrokerConfigs.table().find(rest).isPresent()) {
-        settings.put(rest, each.getValue().value());
-      }
-    }
+    return over(config, name -> name.isOfListener(listener));
+  }
+
+  /// The same for one mechanism of a listener, whose prefix comes before the listener's.
+  Config ofMechanism(String listener, String mechanism) {
+    return over(ofListener(listener), name -> name.isOfMechanism(listener, mechanism));
+  }
+
+  private Config over(Config below, Predicate<SettingName> wanted) {
+    TreeMap<String, String> settings = new TreeMap<>(below.given());
+    ofListeners()
+        .forEach(
+            (name, value) -> {
+              SettingName split = SettingName.of(name);
+              if (wanted.test(split)) {
+                settings.put(split.setting(), value);
+              }
+            });
     return Config.of(BrokerConfigs.table(), settings);
   }
 
-  /// What is given for one listener under a name that is in no table, such as that of a mechanism.
-  Optional<String> findOfListener(String listener, String name) {
-    return given.entrySet().stream()
-        .filter(entry -> entry.getKey().equalsIgnoreCase(prefix(listener) + name))
-        .map(entry -> entry.getValue().value())
+  /// The name under which a setting is given for one listener, if it is.
+  Optional<String> nameOfListener(String listener, String setting) {
+    return find(name -> name.isOfListener(listener) && name.setting().equals(setting));
+  }
+
+  /// The name under which a setting is given for one mechanism of a listener, if it is.
+  Optional<String> nameOfMechanism(String listener, String mechanism, String setting) {
+    return find(name -> name.isOfMechanism(listener, mechanism) && name.setting().equals(setting));
+  }
+
+  private Optional<String> find(Predicate<SettingName> wanted) {
+    return ofListeners().keySet().stream()
+        .filter(name -> wanted.test(SettingName.of(name)))
         .findFirst();
   }
 
-  private static String prefix(String listener) {
-    return "listener.name." + listener + ".";
+  /// The value that is given under a name; empty text if there is none.
+  String value(String name) {
+    Given each = given.get(name);
+    return each == null ? "" : each.value();
   }
 
-  private static boolean isPrefixed(String name, String prefix) {
-    return name.regionMatches(true, 0, prefix, 0, prefix.length());
+  /// Reads the JAAS file that is named to the JVM, if one is.
+  Optional<JaasFile> jaasFile() {
+    return JaasFiles.read(surroundings);
   }
 
   /// The names given that no broker knows, in order, as people are told of them.
@@ -183,10 +224,14 @@ public final class ServerProperties {
 
   /// A complaint about the value that the setting has. Not for secrets: it shows the value.
   InvalidConfigException complaint(ConfigKey<?> key, String complaint) {
-    String name = key.name();
+    return mistake(
+        key.name(), key + ": '" + config.findText(key.name()).orElse("") + "' " + complaint);
+  }
+
+  /// A message with the place where a name was given.
+  InvalidConfigException mistake(String name, String message) {
     Given each = given.get(name);
-    String message = name + ": '" + config.findText(name).orElse("") + "' " + complaint;
-    return each == null ? at("the default", message) : at(each.origin(), message);
+    return at(each == null ? "the default" : each.origin(), message);
   }
 
   /// Gathers settings; what is added later wins.
@@ -289,7 +334,8 @@ public final class ServerProperties {
         String name = each.getKey();
         resolved.put(name, resolve(providers, name, each.getValue()));
       }
-      return new ServerProperties(resolved);
+      JaasFiles.warnOfKafkaOptions(surroundings);
+      return new ServerProperties(resolved, surroundings);
     }
 
     private static Given resolve(ValueProviders providers, String name, Given each) {

@@ -15,6 +15,11 @@ public interface Surroundings {
         }
 
         @Override
+        public Optional<String> property(String name) {
+          return Optional.empty();
+        }
+
+        @Override
         public String text(Path file) throws IOException {
           throw new IOException("no files are read here");
         }
@@ -22,6 +27,11 @@ public interface Surroundings {
 
   /// An environment variable; empty if it is not set.
   Optional<String> variable(String name);
+
+  /// A system property of the JVM; empty if it is not set.
+  default Optional<String> property(String name) {
+    return Optional.ofNullable(System.getProperty(name));
+  }
 
   /// The content of a file.
   String text(Path file) throws IOException;

@@ -4,32 +4,35 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.ConfigKey;
 import io.millrace.metadata.config.InvalidConfigException;
+import io.millrace.metadata.config.Protection;
+import io.millrace.security.tls.TlsSettings;
 import java.net.URI;
-import java.time.Duration;
+import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Optional;
 
 /// Which tokens clients can log in with (OAUTHBEARER).
 ///
-/// @param keys where the keys of the issuer are: a `https`, `http` or `file` URL
+/// @param keys where the keys of the issuer are
 /// @param issuer who has to have issued a token; empty for anybody who has the keys
 /// @param audiences for whom a token has to be; empty for anybody
 /// @param userClaim which claim names the user
 /// @param skewSeconds how far the clock of the issuer may be off
-/// @param refresh after which time the keys are read again
 public record TokenSettings(
-    URI keys,
+    KeySource keys,
     Optional<String> issuer,
     List<String> audiences,
     String userClaim,
-    int skewSeconds,
-    Duration refresh) {
+    int skewSeconds) {
   private static final List<String> SCHEMES = List.of("https", "http", "file");
 
-  static TokenSettings of(String listener, Config config) {
+  /// @param config the settings of the listener's mechanism
+  /// @param module its login module, if it has one
+  static TokenSettings of(String listener, Config config, Optional<ListenerJaas.Entry> module) {
     String url = config.find(BrokerKeys.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL).orElse("");
     List<String> audiences = config.get(BrokerKeys.SASL_OAUTHBEARER_EXPECTED_AUDIENCE);
-    Optional<String> issuer = config.find(BrokerKeys.SASL_OAUTHBEARER_EXPECTED_ISSUER);
+    Optional<String> issuer =
+        config.find(BrokerKeys.SASL_OAUTHBEARER_EXPECTED_ISSUER).filter(name -> !name.isEmpty());
     if (url.isBlank()) {
       throw missing(listener, BrokerKeys.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL);
     }
@@ -40,12 +43,41 @@ public record TokenSettings(
       throw missing(listener, BrokerKeys.SASL_OAUTHBEARER_EXPECTED_ISSUER);
     }
     return new TokenSettings(
-        uri(url.strip()),
+        new KeySource(
+            uri(url),
+            module.map(TokenSettings::tls).orElse(TlsSettings.client()),
+            config.get(BrokerKeys.SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS),
+            config.get(BrokerKeys.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MS),
+            config.get(BrokerKeys.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MAX_MS)),
         issuer,
         audiences,
         config.get(BrokerKeys.SASL_OAUTHBEARER_SUB_CLAIM_NAME),
-        Math.max(0, config.get(BrokerKeys.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS)),
-        config.get(BrokerKeys.SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS));
+        Math.max(0, config.get(BrokerKeys.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS)));
+  }
+
+  /// How the issuer is reached. As in Kafka, the listener's own `ssl.*` settings have no say.
+  private static TlsSettings tls(ListenerJaas.Entry module) {
+    module.line().options().forEach((name, value) -> check(module.origin(), name, value));
+    try {
+      return TlsSettings.of(module.line().options());
+    } catch (InvalidPathException e) {
+      throw new InvalidConfigException(module.origin() + ": '" + e.getInput() + "' is not a path");
+    }
+  }
+
+  /// Refuses the options by which other validators restrict tokens: Kafka's for unsigned ones, and
+  /// Strimzi's.
+  private static void check(String origin, String option, String value) {
+    if (option.startsWith("unsecuredValidator") || option.startsWith("oauth.")) {
+      throw new InvalidConfigException(
+          "%s: option %s is for a validator that this version does not have. Tokens are checked by the settings sasl.oauthbearer.*"
+              .formatted(origin, option));
+    }
+    Optional<String> complaint =
+        option.startsWith("ssl.") ? Protection.complaint(option, value) : Optional.empty();
+    if (complaint.isPresent()) {
+      throw new InvalidConfigException(origin + ": option " + complaint.get());
+    }
   }
 
   private static InvalidConfigException missing(String listener, ConfigKey<?> key) {
@@ -56,7 +88,8 @@ public record TokenSettings(
   private static URI uri(String text) {
     try {
       URI uri = URI.create(text);
-      if (uri.getScheme() != null && SCHEMES.contains(uri.getScheme())) {
+      String place = "file".equals(uri.getScheme()) ? uri.getPath() : uri.getHost();
+      if (uri.getScheme() != null && SCHEMES.contains(uri.getScheme()) && place != null) {
         return uri;
       }
     } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.millrace.broker.config;
 
+import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
 import java.io.IOException;
@@ -53,7 +54,7 @@ final class ValueProviders {
         found = look(variable.group(1));
       } catch (InvalidConfigException e) {
         // Without a provider it may be a part of a password.
-        boolean isShown = variable.group().contains(":") || !ServerProperties.mayBeSecret(name);
+        boolean isShown = variable.group().contains(":") || !BrokerConfigs.mayBeSecret(name);
         throw new InvalidConfigException(
             name + ": '" + (isShown ? variable.group() : "${...}") + "' " + e.getMessage());
       }
@@ -160,7 +161,7 @@ final class ValueProviders {
     }
   }
 
-  private static InvalidConfigException unreadable(Path file, IOException e) {
+  static InvalidConfigException unreadable(Path file, IOException e) {
     String reason =
         switch (e) {
           case NoSuchFileException _ -> "there is no such file";

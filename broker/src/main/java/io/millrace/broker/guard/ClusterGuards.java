@@ -1,8 +1,5 @@
 package io.millrace.broker.guard;
 
-import static io.millrace.broker.access.ResourceType.CLUSTER;
-import static io.millrace.broker.access.ResourceType.CLUSTER_NAME;
-
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.request.Reply;
 import io.millrace.protocol.ApiMessage;
@@ -68,9 +65,7 @@ final class ClusterGuards {
               DescribeClusterResponse cluster = (DescribeClusterResponse) response;
               return cluster.toBuilder()
                   .clusterAuthorizedOperations(
-                      asked
-                          .rights()
-                          .among(cluster.clusterAuthorizedOperations(), CLUSTER, CLUSTER_NAME))
+                      asked.rights().amongOfCluster(cluster.clusterAuthorizedOperations()))
                   .build();
             });
   }

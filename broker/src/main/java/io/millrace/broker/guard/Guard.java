@@ -43,8 +43,13 @@ interface Guard<Q extends ApiMessage> {
     /// Has the request answered by a handler that chooses topics: of those that the sender may
     /// know.
     Reply passWithKnownTopics() throws IOException, InterruptedException {
+      return passWithKnownTopics(request);
+    }
+
+    /// The same for a part of the request.
+    Reply passWithKnownTopics(Q allowed) throws IOException, InterruptedException {
       return handler.handle(
-          request,
+          allowed,
           context.seeing(topic -> rights.could(Operation.DESCRIBE, ResourceType.TOPIC, topic)));
     }
 

@@ -1,7 +1,5 @@
 package io.millrace.broker.guard;
 
-import static io.millrace.broker.access.ResourceType.CLUSTER;
-import static io.millrace.broker.access.ResourceType.CLUSTER_NAME;
 import static io.millrace.broker.access.ResourceType.TOPIC;
 
 import io.millrace.broker.access.Operation;
@@ -16,7 +14,9 @@ import io.millrace.protocol.message.CreateTopicsRequest;
 import io.millrace.protocol.message.CreateTopicsResponse;
 import io.millrace.protocol.message.CreateTopicsResponse.CreatableTopicResult;
 import io.millrace.protocol.message.DeleteTopicsRequest;
+import io.millrace.protocol.message.DeleteTopicsRequest.DeleteTopicState;
 import io.millrace.protocol.message.DeleteTopicsResponse;
+import io.millrace.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
 import io.millrace.protocol.message.DescribeTopicPartitionsRequest;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
@@ -26,7 +26,9 @@ import io.millrace.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Guards topics as such. A client that may not describe a topic does not learn whether it exists.
@@ -71,7 +73,8 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
 
   /// @param mayCreate whether the topic is created if it is not there
   private boolean mayAskFor(MetadataRequestTopic topic, boolean mayCreate, Rights rights) {
-    @Nullable String name = ids.name(topic.name(), topic.topicId());
+    @Nullable String name =
+        topic.topicId().isZero() ? topic.name() : ids.name(null, topic.topicId());
     if (name == null) {
       return true;
     }
@@ -102,8 +105,7 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
                             || rights.could(Operation.DESCRIBE, TOPIC, topic.name()))
                 .map(topic -> withRights(topic, rights))
                 .toList())
-        .clusterAuthorizedOperations(
-            rights.among(response.clusterAuthorizedOperations(), CLUSTER, CLUSTER_NAME))
+        .clusterAuthorizedOperations(rights.amongOfCluster(response.clusterAuthorizedOperations()))
         .build();
   }
 
@@ -135,24 +137,17 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
       return new Reply.Now(DescribeTopicPartitionsResponse.builder().topics(refused).build());
     }
     return asked
-        .pass(request.toBuilder().topics(topics.allowed()).build())
+        .passWithKnownTopics(request.toBuilder().topics(topics.allowed()).build())
         .map(
             response -> {
               DescribeTopicPartitionsResponse page = (DescribeTopicPartitionsResponse) response;
               return page.toBuilder()
                   .topics(
                       Split.joined(
-                          page.topics().stream()
-                              .filter(topic -> isKnown(topic, rights))
-                              .map(topic -> withRights(topic, rights))
-                              .toList(),
+                          page.topics().stream().map(topic -> withRights(topic, rights)).toList(),
                           refused))
                   .build();
             });
-  }
-
-  private static boolean isKnown(DescribeTopicPartitionsResponseTopic topic, Rights rights) {
-    return topic.name() != null && rights.could(Operation.DESCRIBE, TOPIC, topic.name());
   }
 
   private static DescribeTopicPartitionsResponseTopic withRights(
@@ -200,23 +195,24 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
         .build();
   }
 
+  /// DELETE on the cluster allows it for all topics.
   Reply delete(Guard.Asked<DeleteTopicsRequest> asked) throws IOException, InterruptedException {
     DeleteTopicsRequest request = asked.request();
     Rights rights = asked.rights();
-    Split<DeleteTopicsRequest.DeleteTopicState> topics =
-        Split.of(
-            request.topics(), topic -> mayDelete(rights, ids.name(topic.name(), topic.topicId())));
-    Split<String> names = Split.of(request.topicNames(), name -> mayDelete(rights, name));
-    List<DeleteTopicsResponse.DeletableTopicResult> refused =
-        Split.joined(
-            topics.refused().stream()
-                .map(topic -> Refusals.ofDeletion(topic.name(), topic.topicId(), ERROR))
-                .toList(),
-            names.refused().stream()
-                .map(name -> Refusals.ofDeletion(name, Uuid.ZERO, ERROR))
-                .toList());
+    if (rights.couldWithCluster(Operation.DELETE)) {
+      return asked.pass();
+    }
+    List<DeletableTopicResult> refused = new ArrayList<>();
+    List<DeleteTopicState> topics = new ArrayList<>();
+    for (DeleteTopicState topic : request.topics()) {
+      deletionRefusal(topic, rights).ifPresentOrElse(refused::add, () -> topics.add(topic));
+    }
+    List<String> names = new ArrayList<>();
+    for (String name : request.topicNames()) {
+      deletionRefusal(name, rights).ifPresentOrElse(refused::add, () -> names.add(name));
+    }
     return asked
-        .pass(request.toBuilder().topics(topics.allowed()).topicNames(names.allowed()).build())
+        .pass(request.toBuilder().topics(topics).topicNames(names).build())
         .map(
             response -> {
               DeleteTopicsResponse deleted = (DeleteTopicsResponse) response;
@@ -226,8 +222,38 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
             });
   }
 
-  private static boolean mayDelete(Rights rights, @Nullable String topic) {
-    return topic == null || rights.may(Operation.DELETE, TOPIC, topic);
+  private Optional<DeletableTopicResult> deletionRefusal(DeleteTopicState topic, Rights rights) {
+    @Nullable String given = topic.name();
+    Uuid id = topic.topicId();
+    if ((given == null) == id.isZero()) {
+      return Optional.empty(); // neither or both, which the handler refuses
+    }
+    if (given != null) {
+      return deletionRefusal(given, rights);
+    }
+    @Nullable String name = ids.name(null, id);
+    if (name == null) {
+      // The controller may know the id already, and would delete the topic unchecked.
+      return Optional.of(Refusals.ofDeletion(null, id, ErrorCode.UNKNOWN_TOPIC_ID));
+    }
+    @Nullable String shown = rights.could(Operation.DESCRIBE, TOPIC, name) ? name : null;
+    return rights.may(Operation.DELETE, TOPIC, name)
+        ? Optional.empty()
+        : Optional.of(Refusals.ofDeletion(shown, id, ERROR));
+  }
+
+  /// A client that may describe a topic is told that it is missing.
+  private Optional<DeletableTopicResult> deletionRefusal(String name, Rights rights) {
+    boolean isMissing = ids.metadata().committed().topic(name).isEmpty();
+    if (isMissing
+        && !rights.could(Operation.DELETE, TOPIC, name)
+        && rights.could(Operation.DESCRIBE, TOPIC, name)) {
+      return Optional.of(
+          Refusals.ofDeletion(name, Uuid.ZERO, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+    }
+    return rights.may(Operation.DELETE, TOPIC, name) && rights.may(Operation.DESCRIBE, TOPIC, name)
+        ? Optional.empty()
+        : Optional.of(Refusals.ofDeletion(name, Uuid.ZERO, ERROR));
   }
 
   Reply createPartitions(Guard.Asked<CreatePartitionsRequest> asked)

@@ -3,11 +3,13 @@ package io.millrace.broker.listeners;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
 import io.millrace.host.Net;
+import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.security.tls.Tls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -16,6 +18,7 @@ import java.util.stream.Stream;
 public final class Listeners implements Closeable {
   private final List<Bound> clients = new ArrayList<>();
   private final List<Bound> controllers = new ArrayList<>();
+  private final StoreChanges stores;
 
   /// A listener with its socket.
   public record Bound(Listener settings, Net.Listener socket, Optional<Tls> tls) {
@@ -26,6 +29,10 @@ public final class Listeners implements Closeable {
 
   /// Throws `IOException` with one line for people if an address cannot be used.
   public Listeners(SecureNet net, BrokerConfig config) throws IOException {
+    String ofControllers = config.settings().get(BrokerKeys.CONTROLLER_LISTENER_NAMES).getFirst();
+    this.stores =
+        new StoreChanges(
+            net, List.of(config.network().interBroker(), ofControllers.toUpperCase(Locale.ROOT)));
     try {
       if (config.node().isBroker()) {
         for (Listener listener : config.network().listeners()) {
@@ -58,6 +65,11 @@ public final class Listeners implements Closeable {
   /// The listener of the controller, if this node has one for other nodes.
   public List<Bound> controllers() {
     return controllers;
+  }
+
+  /// Replaces the keys and certificates of the listeners.
+  public StoreChanges stores() {
+    return stores;
   }
 
   /// All listeners.

@@ -1,53 +1,79 @@
 package io.millrace.broker.login;
 
+import io.millrace.broker.config.ConfiguredUsers;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.LoginSettings;
 import io.millrace.host.Clock;
 import io.millrace.host.Entropy;
 import io.millrace.host.Host;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.security.sasl.PlainServer;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.sasl.ScramServer;
 import io.millrace.security.sasl.ServerExchange;
 import io.millrace.security.sasl.TokenServer;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// How the clients of a listener say who they are.
+/// Authenticates the clients of a listener.
 public final class ListenerLogins {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerLogins.class);
+
   private final ListenerSecurity security;
   private final Clock clock;
   private final Entropy entropy;
+  private final Users.Configured configured;
   private final Users users;
-  private final byte[] secret;
+  private final Grants grants;
   private final Optional<Tokens> tokens;
 
-  /// @param metadata has the users of the cluster
-  /// @param secrets of delegation tokens, if there are any
+  /// Who connects to a listener.
+  public enum Role {
+    CLIENTS,
+    /// Other nodes would, but this node is alone.
+    FUTURE_NODES,
+    /// Other nodes, and perhaps clients.
+    NODES
+  }
+
+  /// For a listener of clients, on a node that shares nothing with others.
   public ListenerLogins(
       Host host,
       ListenerSecurity security,
       CommittedMetadata metadata,
       Optional<TokenSecrets> secrets) {
+    this(host, security, Role.CLIENTS, metadata, secrets, random(host.entropy()));
+  }
+
+  /// @param metadata has the users of the cluster
+  /// @param secrets of delegation tokens, if there are any
+  /// @param saltSecret is the same on all nodes, and unknown to clients that have not authenticated
+  public ListenerLogins(
+      Host host,
+      ListenerSecurity security,
+      Role role,
+      CommittedMetadata metadata,
+      Optional<TokenSecrets> secrets,
+      byte[] saltSecret) {
     this.security = security;
     this.clock = host.clock();
     this.entropy = host.entropy();
-    this.secret = random(entropy);
-    this.tokens =
-        security
-            .logins()
-            .flatMap(LoginSettings::tokens)
-            .map(settings -> new Tokens(host, settings));
-    this.users =
-        new Users(
-            security.logins().map(LoginSettings::users).orElse(Collections.emptySortedMap()),
-            metadata,
-            random(entropy),
-            secrets,
-            host.clock());
+    Optional<LoginSettings> settings = security.logins();
+    this.tokens = settings.flatMap(LoginSettings::tokens).map(given -> new Tokens(host, given));
+    this.configured =
+        new Users.Configured(
+            settings
+                .map(LoginSettings::users)
+                .orElse(ConfiguredUsers.NONE)
+                .passwords(role != Role.CLIENTS),
+            settings.flatMap(LoginSettings::ownUser).filter(_ -> role == Role.NODES));
+    this.users = new Users(configured, metadata, saltSecret, secrets, clock);
+    this.grants = new Grants(metadata, clock);
   }
 
   static byte[] random(Entropy entropy) {
@@ -55,6 +81,41 @@ public final class ListenerLogins {
         .putLong(entropy.nextLong())
         .putLong(entropy.nextLong())
         .array();
+  }
+
+  /// Begins to read the keys for tokens. Throws `IOException` with a line for people.
+  public void start() throws IOException {
+    if (tokens.isPresent()) {
+      tokens.get().keys().start();
+    }
+  }
+
+  public void stop() throws InterruptedException {
+    if (tokens.isPresent()) {
+      tokens.get().keys().stop();
+    }
+  }
+
+  /// Ends the sessions of deleted credentials, and logs which of two passwords of a user counts.
+  @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
+  public void onImage(String listener, ImageDelta delta) {
+    if (delta.before().passwords() == delta.after().passwords()
+        && delta.before().tokens() == delta.after().tokens()) {
+      return;
+    }
+    grants.update(delta.after());
+    for (String user : configured.passwords().keySet()) {
+      if (delta.before().passwords().of(user).isEmpty()
+          && !delta.after().passwords().of(user).isEmpty()) {
+        LOG.info(
+            "User {} is stored and in the JAAS configuration of listener {}. There only {}",
+            user,
+            listener,
+            configured.nodeUser().filter(user::equals).isPresent()
+                ? "the password in the configuration counts, since the nodes authenticate with it"
+                : "the stored password counts");
+      }
+    }
   }
 
   /// The login of a new connection.
@@ -83,8 +144,8 @@ public final class ListenerLogins {
     if (!settings().map(LoginSettings::mechanisms).orElse(List.of()).contains(mechanism)) {
       return Optional.empty();
     }
-    if (tokens.isPresent() && mechanism.equals(TokenServer.MECHANISM)) {
-      return Optional.of(new TokenServer(tokens.get()::verify));
+    if (mechanism.equals(TokenServer.MECHANISM)) {
+      return tokens.map(verifier -> new TokenServer(verifier::verify));
     }
     Optional<Scram> scram = Scram.forMechanism(mechanism);
     return Optional.of(
@@ -93,7 +154,18 @@ public final class ListenerLogins {
             : new ScramServer(
                 scram.get(),
                 (name, isToken) -> users.account(scram.get(), name, isToken),
-                secret,
+                name -> users.salt(scram.get(), name),
                 Long.toHexString(entropy.nextLong()) + Long.toHexString(entropy.nextLong())));
+  }
+
+  /// The credential in the metadata that a finished login rests on, if it does.
+  Optional<Grants.Grant> grant(String mechanism, ServerExchange finished) {
+    if (finished.tokenId().isPresent()) {
+      return finished.tokenId().map(grants::ofToken);
+    }
+    String user = finished.user().orElseThrow();
+    return mechanism.equals(TokenServer.MECHANISM) || users.configuredPassword(user).isPresent()
+        ? Optional.empty()
+        : Optional.of(grants.ofUser(user, Scram.forMechanism(mechanism)));
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.broker.login;
 import io.millrace.broker.config.LoginSettings;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.metadata.config.Config;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.security.sasl.LoginException;
@@ -13,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The authentication state of a connection: its principal, and the login in progress. Used by the
-/// reading task of the connection; others may ask [#isOpen].
+/// reading task of the connection; others may ask [#isOpen] and [#isRevoked].
 public final class LoginSession {
   private static final LoginSession NODE = new LoginSession(null, Principal.NODE);
 
@@ -31,6 +32,9 @@ public final class LoginSession {
   private Deadline end = Deadline.NEVER;
   private boolean isByToken;
   private volatile boolean isOpen;
+
+  /// The credential in the metadata that the client has authenticated with, if it has.
+  private volatile Grants.@Nullable Grant grant;
 
   private LoginSession(@Nullable ListenerLogins logins, Principal principal) {
     this.logins = logins;
@@ -54,7 +58,8 @@ public final class LoginSession {
 
   /// Notes that the connection is set up, with the certificate that the client has shown.
   public void identify(Optional<java.security.Principal> certificate) {
-    if (logins != null && certificate.isPresent()) {
+    // With SASL the certificate only admits the connection, and names no user.
+    if (logins != null && certificate.isPresent() && settings().isEmpty()) {
       principal = Principal.user(logins.user(certificate.get()));
     }
     isOpen = settings().isEmpty();
@@ -63,6 +68,12 @@ public final class LoginSession {
   /// Whether requests of all kinds are answered.
   public boolean isOpen() {
     return isOpen;
+  }
+
+  /// Whether the user or the delegation token of the client was deleted.
+  public boolean isRevoked() {
+    Grants.Grant current = grant;
+    return current != null && !current.holds();
   }
 
   public Principal principal() {
@@ -78,7 +89,11 @@ public final class LoginSession {
   public boolean allows(ApiKey api) {
     return switch (api) {
       case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> true;
-      default -> isOpen && exchange == null && (logins == null || !logins.clock().isPast(end));
+      default ->
+          isOpen
+              && exchange == null
+              && !isRevoked()
+              && (logins == null || !logins.clock().isPast(end));
     };
   }
 
@@ -130,6 +145,7 @@ public final class LoginSession {
       }
       principal = user;
       isByToken = current.isByToken();
+      grant = logins.grant(mechanism, current).orElse(null);
       exchange = null;
       lifetime = lifetime(current, logins.clock());
       end = lifetime.isZero() ? Deadline.NEVER : logins.clock().deadlineIn(lifetime);
@@ -139,11 +155,14 @@ public final class LoginSession {
   }
 
   private Duration lifetime(ServerExchange finished, Clock clock) {
-    Duration longest = settings().orElseThrow().maxSession();
+    Duration longest =
+        settings().orElseThrow().maxSessions().getOrDefault(mechanism, Duration.ZERO);
     if (finished.endMs().isEmpty()) {
       return longest;
     }
-    Duration left = Duration.ofMillis(Math.max(1, finished.endMs().get() - clock.wallMs()));
+    Duration left =
+        Duration.ofMillis(
+            Math.clamp(finished.endMs().get() - clock.wallMs(), 1, Config.FOREVER.toMillis()));
     return longest.isZero() || left.compareTo(longest) < 0 ? left : longest;
   }
 

@@ -2,17 +2,12 @@ package io.millrace.broker.login;
 
 import io.millrace.broker.config.TokenSettings;
 import io.millrace.host.Clock;
-import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.security.sasl.LoginException;
 import io.millrace.security.sasl.TokenServer;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwk.JsonWebKey;
-import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
@@ -20,17 +15,9 @@ import org.jose4j.jwt.NumericDate;
 import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
-import org.jose4j.lang.JoseException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Checks the tokens of clients with the keys of who issues them (KIP-768).
 final class Tokens {
-  private static final Logger LOG = LoggerFactory.getLogger(Tokens.class);
-
-  /// How soon the keys are read again for a token whose key is not among them, or after a failure.
-  private static final Duration LEAST_PAUSE = Duration.ofSeconds(10);
-
   /// Keys that others know, such as those of HMAC, would let anybody make tokens.
   private static final AlgorithmConstraints ALGORITHMS =
       new AlgorithmConstraints(
@@ -45,50 +32,34 @@ final class Tokens {
           AlgorithmIdentifiers.ECDSA_USING_P384_CURVE_AND_SHA384,
           AlgorithmIdentifiers.ECDSA_USING_P521_CURVE_AND_SHA512);
 
-  private final Host host;
   private final Clock clock;
   private final TokenSettings settings;
-  private final WebFile file;
-
-  /// Held while the keys are read. Only logins that cannot do without newer ones wait for it: the
-  /// issuer may not answer.
-  private final ReentrantLock reading = new ReentrantLock();
-
-  private volatile List<JsonWebKey> keys = List.of();
-
-  /// When the keys are to be read again.
-  private volatile Deadline old;
-
-  /// Written by whoever has read.
-  private volatile Deadline mayAskAgain;
+  private final IssuerKeys keys;
 
   Tokens(Host host, TokenSettings settings) {
-    this.host = host;
     this.clock = host.clock();
     this.settings = settings;
-    this.file = new WebFile(host, settings.keys());
-    this.old = clock.deadlineIn(Duration.ZERO);
-    this.mayAskAgain = old;
+    this.keys = new IssuerKeys(host, settings.keys());
+  }
+
+  IssuerKeys keys() {
+    return keys;
   }
 
   /// Whom a token names. Throws [LoginException] if it is not good.
   TokenServer.Verified verify(String token) throws LoginException {
-    List<JsonWebKey> known = keys;
+    List<JsonWebKey> known = keys.current();
     try {
-      TokenServer.Verified verified = verify(token, known);
-      refresh(known);
-      return verified;
+      return verify(token, known);
     } catch (InvalidJwtException e) {
       return verifyWithNewer(token, known, e); // its key may be a new one
     }
   }
 
-  /// Waits until the keys were read again, if it is time for that.
   @SuppressWarnings("ReferenceEquality") // whether there are newer ones
   private TokenServer.Verified verifyWithNewer(
       String token, List<JsonWebKey> known, InvalidJwtException failure) throws LoginException {
-    readAfter(known);
-    List<JsonWebKey> newer = keys;
+    List<JsonWebKey> newer = keys.afterMiss(known);
     if (newer.isEmpty()) {
       throw new LoginException("the keys for tokens are not known");
     }
@@ -100,7 +71,9 @@ final class Tokens {
         reason = again;
       }
     }
-    throw new LoginException("a token that is not valid: " + reason.getErrorDetails());
+    // The library quotes the token, which may be valid elsewhere.
+    String details = reason.getErrorDetails().toString();
+    throw new LoginException("a token that is not valid: " + details.replace(token, "[token]"));
   }
 
   private TokenServer.Verified verify(String token, List<JsonWebKey> known)
@@ -124,41 +97,9 @@ final class Tokens {
       if (user == null || user.isBlank()) {
         throw new LoginException("a token without the claim " + settings.userClaim());
       }
-      return new TokenServer.Verified(user, claims.getExpirationTime().getValueInMillis());
+      return new TokenServer.Verified(user.trim(), claims.getExpirationTime().getValueInMillis());
     } catch (MalformedClaimException e) {
       throw new LoginException("a token with a malformed claim: " + e.getMessage());
-    }
-  }
-
-  /// Reads keys again that have become old. Nobody waits for that.
-  private void refresh(List<JsonWebKey> known) {
-    if (clock.isPast(old) && clock.isPast(mayAskAgain) && !reading.isLocked()) {
-      var _ = host.tasks().start("keys for tokens", () -> readAfter(known));
-    }
-  }
-
-  /// Reads the keys, unless somebody has done so since they were `known`, or has just tried.
-  @SuppressWarnings("ReferenceEquality")
-  private void readAfter(List<JsonWebKey> known) {
-    reading.lock();
-    try {
-      if (keys == known && clock.isPast(mayAskAgain)) {
-        read();
-      }
-    } finally {
-      reading.unlock();
-    }
-  }
-
-  private void read() {
-    try {
-      keys = new JsonWebKeySet(file.read()).getJsonWebKeys();
-      old = clock.deadlineIn(settings.refresh());
-    } catch (IOException | JoseException | RuntimeException e) {
-      // Whatever is behind the address: the node goes on.
-      LOG.warn("The keys for tokens cannot be read from {}: {}", settings.keys(), e.getMessage());
-    } finally {
-      mayAskAgain = clock.deadlineIn(LEAST_PAUSE); // after the wait, which may have been long
     }
   }
 }

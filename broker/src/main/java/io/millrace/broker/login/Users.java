@@ -3,57 +3,84 @@ package io.millrace.broker.login;
 import io.millrace.host.Clock;
 import io.millrace.host.Host;
 import io.millrace.metadata.CommittedMetadata;
-import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.sasl.ScramAccount;
 import io.millrace.security.sasl.ScramCredential;
-import java.nio.ByteBuffer;
+import io.millrace.security.sasl.ScramSalt;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
-/// The users of a listener: those in its settings, and those of the cluster.
+/// The users of a listener: those that are stored in the metadata, and those in its JAAS
+/// configuration. A stored credential replaces the password in the configuration, for all
+/// mechanisms.
 public final class Users {
-  private final Map<String, String> passwords;
+  private final Configured configured;
   private final CommittedMetadata metadata;
-  private final byte[] salt;
+  private final MadeUpSalts salts;
   private final Optional<TokenSecrets> tokens;
   private final Clock clock;
 
-  /// Of the users in the settings. To make one takes some milliseconds on purpose.
+  /// Of the configured users. To make one takes some milliseconds on purpose.
   private final Map<Known, ScramCredential> made = new ConcurrentHashMap<>();
 
   private record Known(Scram scram, String user) {}
 
-  /// @param passwords from the settings, by user
+  /// The users in the JAAS configuration.
+  ///
+  /// @param passwords by user
+  /// @param nodeUser keeps its password whatever is stored, because other nodes authenticate with
+  ///   it
+  record Configured(Map<String, String> passwords, Optional<String> nodeUser) {
+    /// Names no secret.
+    @Override
+    public String toString() {
+      return passwords.size() + " users";
+    }
+  }
+
+  /// @param secret see [MadeUpSalts]
   /// @param tokens the secrets of delegation tokens, if there are any
   Users(
-      Map<String, String> passwords,
+      Configured configured,
       CommittedMetadata metadata,
-      byte[] salt,
+      byte[] secret,
       Optional<TokenSecrets> tokens,
       Clock clock) {
-    this.passwords = passwords;
+    this.configured = configured;
     this.metadata = metadata;
-    this.salt = salt;
+    this.salts = new MadeUpSalts(metadata, secret);
     this.tokens = tokens;
     this.clock = clock;
   }
 
-  /// The users of the cluster alone.
+  /// The stored users alone.
   public static Users ofCluster(CommittedMetadata metadata, Host host) {
     return new Users(
-        Map.of(), metadata, ListenerLogins.random(host.entropy()), Optional.empty(), host.clock());
+        new Configured(Map.of(), Optional.empty()),
+        metadata,
+        ListenerLogins.random(host.entropy()),
+        Optional.empty(),
+        host.clock());
   }
 
-  /// What a client can log in to: as a user, or with a delegation token.
+  /// The salt of a name without a stored credential.
+  ScramSalt salt(Scram scram, String name) {
+    return salts.of(scram, name);
+  }
+
+  /// What a client can authenticate as: a user, or the owner of a delegation token.
   Optional<ScramAccount> account(Scram scram, String name, boolean isToken) {
-    return isToken
-        ? tokens.flatMap(secrets -> token(scram, name, secrets))
-        : find(scram, name).map(credential -> new ScramAccount(name, credential, Optional.empty()));
+    if (isToken) {
+      return tokens.flatMap(secrets -> token(scram, name, secrets));
+    }
+    return configuredPassword(name)
+        .map(password -> credential(scram, name, password))
+        .or(() -> stored(scram, name))
+        .map(credential -> new ScramAccount(name, credential, Optional.empty()));
   }
 
   /// The secret of the token is the password of its owner for a while.
@@ -67,65 +94,55 @@ public final class Users {
             token ->
                 new ScramAccount(
                     Principal.nameOf(token.owner()),
-                    ScramCredential.of(
-                        scram,
-                        scram.saltedPassword(secrets.password(id), salt, Scram.MIN_ITERATIONS),
-                        salt,
-                        Scram.MIN_ITERATIONS),
+                    salt(scram, id).credential(scram, secrets.password(id)),
                     Optional.of(token.expirationTimestamp())));
   }
 
-  /// What is kept of the password of a user.
-  Optional<ScramCredential> find(Scram scram, String user) {
-    @Nullable String password = passwords.get(user);
-    if (password != null) {
-      return Optional.of(
-          made.computeIfAbsent(
-              new Known(scram, user),
-              _ ->
-                  ScramCredential.of(
-                      scram,
-                      scram.saltedPassword(password, salt, Scram.MIN_ITERATIONS),
-                      salt,
-                      Scram.MIN_ITERATIONS)));
+  /// The password of a user in the configuration, unless a stored credential replaces it.
+  Optional<String> configuredPassword(String user) {
+    boolean counts =
+        configured.nodeUser().filter(user::equals).isPresent()
+            || metadata.committed().passwords().of(user).isEmpty();
+    return counts ? Optional.ofNullable(configured.passwords().get(user)) : Optional.empty();
+  }
+
+  private ScramCredential credential(Scram scram, String user, String password) {
+    ScramSalt salt = salt(scram, user);
+    Known key = new Known(scram, user);
+    ScramCredential credential = made.get(key);
+    if (credential == null || !Arrays.equals(credential.salt(), salt.bytes())) {
+      credential = salt.credential(scram, password);
+      made.put(key, credential);
     }
-    return metadata.committed().passwords().find(user, scram.id()).map(Users::credential);
+    return credential;
   }
 
-  private static ScramCredential credential(UserScramCredentialRecord record) {
-    return new ScramCredential(
-        bytes(record.salt()),
-        bytes(record.storedKey()),
-        bytes(record.serverKey()),
-        record.iterations());
+  private Optional<ScramCredential> stored(Scram scram, String user) {
+    return metadata.committed().passwords().find(user, scram.id()).map(StoredCredentials::of);
   }
 
-  private static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return bytes;
-  }
-
-  /// Whether a user has this password.
+  /// Whether a user has this password. A refusal takes as long whether or not the user exists.
   public boolean isRight(String user, String given) {
-    @Nullable String password = passwords.get(user);
-    if (password != null) {
-      return MessageDigest.isEqual(
-          password.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
+    Optional<String> password = configuredPassword(user);
+    if (password.isPresent() && MessageDigest.isEqual(bytes(given), bytes(password.get()))) {
+      return true;
     }
     // A user may have a password for each mechanism, and tools change them one by one.
-    boolean isKnown = false;
     for (Scram scram : Scram.values()) {
-      Optional<ScramCredential> known = find(scram, user);
-      if (known.isPresent() && known.get().isOf(scram, given)) {
+      if (password.isEmpty()
+          && stored(scram, user).filter(known -> known.isOf(scram, given)).isPresent()) {
         return true;
       }
-      isKnown |= known.isPresent();
     }
-    if (!isKnown) {
-      // As much work as for a user that there is: the time tells nobody who has an account.
-      Scram.SHA_512.saltedPassword(given, salt, Scram.MIN_ITERATIONS);
+    for (Scram scram : Scram.values()) {
+      if (password.isPresent() || stored(scram, user).isEmpty()) {
+        var _ = salt(scram, user).credential(scram, given);
+      }
     }
     return false;
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

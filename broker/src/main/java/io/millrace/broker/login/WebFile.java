@@ -3,6 +3,8 @@ package io.millrace.broker.login;
 import io.millrace.broker.web.WebCall;
 import io.millrace.host.Disk;
 import io.millrace.host.Host;
+import io.millrace.security.tls.Tls;
+import io.millrace.security.tls.TlsSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -13,14 +15,36 @@ import java.util.Map;
 /// A small file behind a `https`, `http` or `file` URL.
 ///
 /// @param uri where it is
-record WebFile(Host host, URI uri) {
+/// @param tls for `https`
+record WebFile(Host host, URI uri, TlsSettings tls) {
   private static final int MAX_BYTES = 1 << 20;
+
+  boolean isLocal() {
+    return uri.getScheme().equals("file");
+  }
+
+  /// Throws `IOException` with a line for people if the stores for TLS cannot be used.
+  void checkStores() throws IOException {
+    if (!isLocal() && !tls.equals(TlsSettings.client())) {
+      try {
+        var _ = new Tls(host.disk(), host.clock(), tls, _ -> {});
+      } catch (IOException e) {
+        throw new IOException("the ssl options for " + this + ": " + e.getMessage(), e);
+      }
+    }
+  }
 
   /// Reads it. Throws `IOException` with a line for people.
   String read() throws IOException {
-    return uri.getScheme().equals("file")
+    return isLocal()
         ? readFile()
-        : new WebCall(host, uri).get(Map.of("Accept", "application/json"));
+        : new WebCall(host, uri, tls).get(Map.of("Accept", "application/json"));
+  }
+
+  /// The URL without a user and a query, which may be secrets.
+  @Override
+  public String toString() {
+    return uri.toString().replaceFirst("//[^/@]*@", "//").replaceFirst("\\?.*", "");
   }
 
   private String readFile() throws IOException {

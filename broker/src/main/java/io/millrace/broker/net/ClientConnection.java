@@ -38,6 +38,7 @@ public final class ClientConnection {
   private final Burst burst;
   private final RequestDispatcher dispatcher;
   private final BareLogin bareLogin;
+  private final RequestLog requestLog;
   private final RequestFailures failures;
   private final Notices notices;
   private final LoginSession login;
@@ -55,6 +56,9 @@ public final class ClientConnection {
 
   /// What the client has said of itself. Used by the reading task alone.
   private Caller.Software software = Caller.Software.UNKNOWN;
+
+  /// Whether the last inspection found the credential deleted. Used by the inspecting task alone.
+  private boolean wasRevoked;
 
   /// When the last complete request arrived.
   private volatile long lastRequestNanos;
@@ -96,6 +100,7 @@ public final class ClientConnection {
     this.dispatcher =
         new RequestDispatcher(apis, caller, responses, burst, shared.large(), failures, notices);
     this.bareLogin = new BareLogin(apis, caller);
+    this.requestLog = new RequestLog(apis, caller);
     this.closed = new StopSignal(host.clock());
     this.openedNanos = host.clock().nanos();
     this.lastRequestNanos = openedNanos;
@@ -208,6 +213,7 @@ public final class ClientConnection {
     if (login.awaitsBareMessage()) {
       return answerBare(frame);
     }
+    requestLog.note(frame);
     short apiId = frame.getShort(0);
     boolean goOn = dispatcher.dispatch(frame);
     if (goOn && burst.takesNext(apiId)) {
@@ -288,6 +294,11 @@ public final class ClientConnection {
     if (!login.isOpen() && now - openedNanos > stallNanos) {
       return Optional.of("it did not log in");
     }
+    // Not at first sight: a user that deletes itself gets the response. Requests end at once.
+    if (wasRevoked && login.isRevoked()) {
+      return Optional.of("its user or delegation token was deleted");
+    }
+    wasRevoked = login.isRevoked();
     boolean isIdle = Math.min(now - lastRequestNanos, responses.restNanos(now)) > maxIdleNanos;
     return isIdle ? Optional.of("it was idle") : Optional.empty();
   }

@@ -20,12 +20,19 @@ public final class Notices {
   private static final int MAX_KINDS = 1000;
 
   private final Clock clock;
+  private final Logger logger;
   private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
 
   private record Kind(Deadline next, AtomicInteger more) {}
 
   public Notices(Clock clock) {
+    this(clock, LOG);
+  }
+
+  /// Notices under another logger, which has a level of its own.
+  public Notices(Clock clock, Logger logger) {
     this.clock = clock;
+    this.logger = logger;
   }
 
   /// Logs a line, unless one of its kind was logged a moment ago.
@@ -43,7 +50,7 @@ public final class Notices {
     if (kinds.size() < MAX_KINDS || before != null) {
       kinds.put(kind, new Kind(clock.deadlineIn(REST), new AtomicInteger()));
       int more = before == null ? 0 : before.more().get();
-      LOG.info("{}{}", line, more == 0 ? "" : " (and " + more + " times before)");
+      logger.info("{}{}", line, more == 0 ? "" : " (and " + more + " times before)");
     }
   }
 }

@@ -40,9 +40,13 @@ public final class ConnectionSettings {
   private final NetworkConfig network;
   private final BrokerSettings settings;
 
+  /// The settings of single listeners that are in force; the last one counts.
+  private volatile List<SortedMap<String, String>> ofListeners;
+
   public ConnectionSettings(NetworkConfig network, BrokerSettings settings) {
     this.network = network;
     this.settings = settings;
+    this.ofListeners = List.of(network.connections().ofListeners());
   }
 
   /// The limits at the start.
@@ -65,8 +69,20 @@ public final class ConnectionSettings {
         delta.changedConfigs().stream()
             .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER);
     if (isConcerned) {
-      server.limitConnections(at(delta.after()));
+      ClusterImage image = delta.after();
+      ofListeners =
+          List.of(
+              network.connections().ofListeners(),
+              usable(image, ConfigResource.ALL_BROKERS),
+              usable(image, ConfigResource.broker(settings.nodeId())));
+      server.limitConnections(at(image));
     }
+  }
+
+  /// `max.connection.creation.rate` with the prefix of a listener; the largest number without one.
+  public int creationRate(String listener) {
+    return find(ofListeners, listener, BrokerKeys.MAX_CONNECTION_CREATION_RATE)
+        .orElse(Integer.MAX_VALUE);
   }
 
   private AdmissionLimits started() {
@@ -74,13 +90,7 @@ public final class ConnectionSettings {
   }
 
   private AdmissionLimits at(ClusterImage image) {
-    AdmissionLimits limits =
-        limits(
-            settings.effective(image),
-            List.of(
-                network.connections().ofListeners(),
-                usable(image, ConfigResource.ALL_BROKERS),
-                usable(image, ConfigResource.broker(settings.nodeId()))));
+    AdmissionLimits limits = limits(settings.effective(image), ofListeners);
     AdmissionLimits first = started();
     int least = FOR_TOOL + FOR_BROKER * Math.max(0, image.brokers().size() - 1);
     TreeMap<String, Integer> byListener = new TreeMap<>();
@@ -113,13 +123,11 @@ public final class ConnectionSettings {
     return limit == 0 || limit == started ? limit : Math.max(limit, least);
   }
 
-  /// @param ofListeners settings of single listeners; the last one counts
-  private AdmissionLimits limits(Config now, List<SortedMap<String, String>> ofListeners) {
+  /// @param given settings of single listeners; the last one counts
+  private AdmissionLimits limits(Config now, List<SortedMap<String, String>> given) {
     TreeMap<String, Integer> maxByListener = new TreeMap<>();
     for (Listener listener : network.listeners()) {
-      for (Map<String, String> given : ofListeners) {
-        max(given, listener.name()).ifPresent(max -> maxByListener.put(listener.name(), max));
-      }
+      find(given, listener.name(), MAX).ifPresent(max -> maxByListener.put(listener.name(), max));
     }
     return new AdmissionLimits(
         now.get(MAX),
@@ -129,13 +137,14 @@ public final class ConnectionSettings {
         forOtherNodes());
   }
 
-  private static Optional<Integer> max(Map<String, String> given, String listener) {
-    return given.entrySet().stream()
-        .filter(
-            entry ->
-                entry.getKey().equalsIgnoreCase("listener.name." + listener + "." + MAX.name()))
+  private static Optional<Integer> find(
+      List<SortedMap<String, String>> given, String listener, ConfigKey<Integer> key) {
+    String name = "listener.name." + listener + "." + key.name();
+    return given.reversed().stream()
+        .flatMap(settings -> settings.entrySet().stream())
+        .filter(entry -> entry.getKey().equalsIgnoreCase(name))
         .map(Map.Entry::getValue)
-        .filter(value -> BrokerConfigs.table().get(MAX.name()).allows(value))
+        .filter(value -> BrokerConfigs.table().get(key.name()).allows(value))
         .map(value -> Integer.parseInt(value.strip()))
         .findFirst();
   }

@@ -21,7 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends a request to an external server at a `https` or `http` URL.
-public record WebCall(Host host, URI uri) {
+///
+/// @param tls for `https`
+public record WebCall(Host host, URI uri, TlsSettings tls) {
   private static final Logger LOG = LoggerFactory.getLogger(WebCall.class);
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int MAX_BYTES = 1 << 20;
@@ -29,24 +31,62 @@ public record WebCall(Host host, URI uri) {
   private static final String END_OF_HEADERS = LINE_END + LINE_END;
   private static final Pattern CHUNKED = Pattern.compile("(?im)^transfer-encoding:.*chunked\\s*$");
   private static final Pattern CHUNK_SIZE = Pattern.compile("0*([0-9a-fA-F]{1,6})[^\r\n]*\r\n");
+  private static final Pattern REDIRECT = Pattern.compile("HTTP/1\\.[01] 30[12378]\\b");
+  private static final Pattern LOCATION = Pattern.compile("(?im)^location:[ \t]*(\\S+)");
+  private static final int MAX_REDIRECTS = 5;
 
-  /// Returns the body of the answer. Throws `IOException` with a line for people.
+  /// A call that trusts the authorities of the JDK.
+  public WebCall(Host host, URI uri) {
+    this(host, uri, TlsSettings.client());
+  }
+
+  /// Returns the body of the answer, after redirects. Throws `IOException` with a line for people.
+  ///
+  /// @param headers go to every server on the way, so they must not be secrets
   public String get(Map<String, String> headers) throws IOException {
-    return send("GET", headers, new byte[0]);
+    WebCall call = this;
+    for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+      String response = call.send("GET", headers, new byte[0]);
+      Matcher location = LOCATION.matcher(response.split(END_OF_HEADERS, 2)[0]);
+      if (!REDIRECT.matcher(response).lookingAt() || !location.find()) {
+        return body(response);
+      }
+      call = new WebCall(host, call.target(location.group(1)), tls);
+    }
+    throw new IOException("the server redirects more than " + MAX_REDIRECTS + " times");
+  }
+
+  /// Where a redirect leads. Never from `https` to `http`, where the answer could be forged.
+  private URI target(String location) throws IOException {
+    URI target;
+    try {
+      target = uri.resolve(location);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the server redirects to '" + location + "', which is no URL", e);
+    }
+    boolean isSafe =
+        "https".equals(target.getScheme()) || uri.getScheme().equals(target.getScheme());
+    if (!isSafe || target.getHost() == null) {
+      throw new IOException(
+          "the server redirects from %s to '%s', which is not followed"
+              .formatted(uri.getScheme(), location));
+    }
+    return target;
   }
 
   /// Returns the body of the answer. Throws `IOException` with a line for people.
   public String post(Map<String, String> headers, byte[] body) throws IOException {
-    return send("POST", headers, body);
+    return body(send("POST", headers, body));
   }
 
-  /// Asks once on a connection. Some proxies refuse HTTP 1.0, in which there are no chunks.
+  /// Asks once on a connection, and returns the whole answer. Some proxies refuse HTTP 1.0, in
+  /// which there are no chunks.
   private String send(String method, Map<String, String> headers, byte[] body) throws IOException {
     boolean isEncrypted = uri.getScheme().equals("https");
     int port = uri.getPort() >= 0 ? uri.getPort() : isEncrypted ? 443 : 80;
     Net net =
         isEncrypted
-            ? new Tls(host.disk(), host.clock(), TlsSettings.client(), LOG::warn).over(host.net())
+            ? new Tls(host.disk(), host.clock(), tls, LOG::warn).over(host.net())
             : host.net();
     Deadline deadline = host.clock().deadlineIn(LIMIT);
     StopSignal done = new StopSignal(host.clock());
@@ -64,7 +104,7 @@ public record WebCall(Host host, URI uri) {
       if (body.length > 0) {
         connection.write(ByteBuffer.wrap(body));
       }
-      return body(readAll(connection));
+      return readAll(connection);
     } catch (ClosedChannelException e) {
       throw new SocketTimeoutException(
           "there was no answer within " + LIMIT.toSeconds() + " seconds");

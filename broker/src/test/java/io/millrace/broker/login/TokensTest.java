@@ -2,9 +2,11 @@ package io.millrace.broker.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.config.KeySource;
 import io.millrace.broker.config.TokenSettings;
 import io.millrace.broker.web.FakeWebServer;
 import io.millrace.host.Deadline;
+import io.millrace.security.tls.TlsSettings;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.io.IOException;
@@ -56,12 +58,16 @@ class TokensTest {
           new Tokens(
               host,
               new TokenSettings(
-                  URI.create("http://site:8080/keys"),
+                  new KeySource(
+                      URI.create("http://site:8080/keys"),
+                      TlsSettings.client(),
+                      Duration.ofHours(1),
+                      Duration.ofMillis(100),
+                      Duration.ofSeconds(10)),
                   Optional.empty(),
                   List.of(),
                   "sub",
-                  30,
-                  Duration.ofHours(1)));
+                  30));
       simulation.run(host, "logins", () -> logins.run(host, tokens, new FakeWebServer(site)));
     }
   }

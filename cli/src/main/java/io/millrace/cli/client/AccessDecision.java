@@ -28,7 +28,8 @@ public record AccessDecision(boolean isAllowed, String text) {
 
   private static AccessDecision decide(
       AccessRule question, RuleIndex index, List<Setting> settings) {
-    List<String> superUsers = Arrays.asList(value(settings, "super.users").split(";", -1));
+    List<String> superUsers =
+        Arrays.stream(value(settings, "super.users").split(";", -1)).map(String::strip).toList();
     RuleIndex.Found found =
         index.find(
             question.principal(),

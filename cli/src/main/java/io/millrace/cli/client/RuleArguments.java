@@ -27,7 +27,7 @@ final class RuleArguments {
   @Option(
       names = "--host",
       paramLabel = "ADDRESS",
-      description = "Only for clients at this address.")
+      description = "Only for clients at this IP address, or in this subnet, as 10.0.0.0/8.")
   private String host = "*";
 
   /// Throws `IllegalArgumentException` with a line for people.

@@ -2,6 +2,7 @@ package io.millrace.cli.log;
 
 import io.millrace.broker.settings.LogLevels;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -10,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /// All loggers, and the levels that were given to them and to packages. A logger goes by the level
-/// of the longest name that it begins with. Safe for use by several tasks: a change reaches one
-/// logger after the other.
+/// of the longest name that it begins with. A name of [KafkaLoggers] stands for the loggers that it
+/// is mapped to. Safe for use by several tasks: a change reaches one logger after the other.
 final class LineLoggers implements ILoggerFactory, LogLevels {
   private final PrintStream target;
   private final ConcurrentSkipListMap<String, LineLogger> loggers = new ConcurrentSkipListMap<>();
@@ -25,6 +26,10 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
       // node is away; what matters of it is said by our own code.
       given.put("org.apache.ratis", Level.ERROR);
     }
+    // At DEBUG these have a line for each request, which has to be asked for by name, as in Kafka.
+    Level quiet = threshold.toInt() > Level.INFO.toInt() ? threshold : Level.INFO;
+    given.put("io.millrace.broker.net.RequestLog", quiet);
+    given.put("io.millrace.broker.access", quiet);
   }
 
   @Override
@@ -55,6 +60,7 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
     TreeMap<String, String> levels = new TreeMap<>();
     loggers.keySet().forEach(name -> levels.put(name, levelOf(name).name()));
     given.forEach((name, level) -> levels.put(name, level.name()));
+    KafkaLoggers.ALL.forEach((name, ours) -> levels.put(name, levelOf(ours.getFirst()).name()));
     levels.remove(Logger.ROOT_LOGGER_NAME);
     levels.put(ROOT, levelOf(ROOT).name());
     return levels;
@@ -62,7 +68,9 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
 
   @Override
   public boolean exists(String logger) {
-    if (given.containsKey(logger) || loggers.containsKey(logger)) {
+    if (given.containsKey(logger)
+        || loggers.containsKey(logger)
+        || KafkaLoggers.ALL.containsKey(logger)) {
       return true;
     }
     String next = loggers.ceilingKey(logger + ".");
@@ -71,13 +79,17 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
 
   @Override
   public void set(String logger, String level) {
-    given.put(logger, level.equals("FATAL") ? Level.ERROR : Level.valueOf(level));
+    for (String name : KafkaLoggers.ALL.getOrDefault(logger, List.of(logger))) {
+      given.put(name, level.equals("FATAL") ? Level.ERROR : Level.valueOf(level));
+    }
     update();
   }
 
   @Override
   public void unset(String logger) {
-    given.remove(logger);
+    for (String name : KafkaLoggers.ALL.getOrDefault(logger, List.of(logger))) {
+      given.remove(name);
+    }
     update();
   }
 

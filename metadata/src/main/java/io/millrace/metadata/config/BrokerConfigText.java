@@ -150,7 +150,7 @@ final class BrokerConfigText {
       kafka.metrics.reporters | LIST | "" | unique |  | Known for compatibility with Kafka.
       leader.imbalance.check.interval.seconds | LONG | 300 | >= 1 | used | Time after which partitions go back to their preferred leaders, if auto.leader.rebalance.enable is true.
       leader.replication.throttled.rate | LONG | 9223372036854775807 | >= 0 | used dynamic-only cluster-wide | Bytes per second that this broker sends to throttled replicas that are not in sync.
-      listener.security.protocol.map | STRING | SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT | any | used per-broker local-only | Protocol of each listener, as NAME:PROTOCOL; this version has only PLAINTEXT.
+      listener.security.protocol.map | STRING | SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT | any | used per-broker local-only | Protocol of each listener, as NAME:PROTOCOL.
       listeners | LIST | PLAINTEXT://127.0.0.1:9092 | unique, not empty | used per-broker local-only | Addresses to listen on, as name://host:port. Without a host: on all interfaces.
       log.cleaner.backoff.ms | LONG | 15000 | >= 0 | used cluster-wide | Time between two looks for logs that need compaction.
       log.cleaner.dedupe.buffer.size | LONG | 134217728 | any | used cluster-wide | Most memory in bytes for the keys of the log that is being compacted, 15 for each; a log with more keys is compacted in several rounds.
@@ -297,7 +297,7 @@ final class BrokerConfigText {
       replication.quota.window.size.seconds | INT | 1 | >= 1 |  | Known for compatibility with Kafka.
       request.timeout.ms | INT | 30000 | any |  | Known for compatibility with Kafka.
       sasl.client.callback.handler.class | CLASS | - | any |  | Known for compatibility with Kafka.
-      sasl.enabled.mechanisms | LIST | GSSAPI | unique | used per-broker local-only | Ways to log in: SCRAM-SHA-512, SCRAM-SHA-256, PLAIN.
+      sasl.enabled.mechanisms | LIST | GSSAPI | unique | used per-broker local-only | SASL mechanisms of a listener: SCRAM-SHA-512, SCRAM-SHA-256, PLAIN, OAUTHBEARER.
       sasl.jaas.config | PASSWORD | - | any | used per-broker local-only | Who a node is to others, and users of a listener; with the prefix listener.name.<listener>.<mechanism>.
       sasl.kerberos.kinit.cmd | STRING | /usr/bin/kinit | any | per-broker local-only | Known for compatibility with Kafka.
       sasl.kerberos.min.time.before.relogin | LONG | 60000 | any | per-broker | Known for compatibility with Kafka.
@@ -336,8 +336,8 @@ final class BrokerConfigText {
       sasl.oauthbearer.expected.audience | LIST | "" | unique | used | Audiences for which a token may be; needed for OAUTHBEARER.
       sasl.oauthbearer.expected.issuer | STRING | - | any | used | Who issues the tokens; needed for OAUTHBEARER.
       sasl.oauthbearer.jwks.endpoint.refresh.ms | LONG | 3600000 | any | used | Time after which the keys of the issuer are read again.
-      sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms | LONG | 10000 | any |  | Known for compatibility with Kafka.
-      sasl.oauthbearer.jwks.endpoint.retry.backoff.ms | LONG | 100 | any |  | Known for compatibility with Kafka.
+      sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms | LONG | 10000 | any | used | Longest pause after the keys of the issuer could not be read.
+      sasl.oauthbearer.jwks.endpoint.retry.backoff.ms | LONG | 100 | any | used | First pause after the keys of the issuer could not be read; it doubles with each failure.
       sasl.oauthbearer.jwks.endpoint.url | STRING | - | any | used | Where the keys of the issuer are: an https, http or file URL.
       sasl.oauthbearer.jwt.retriever.class | CLASS | org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever | any |  | Known for compatibility with Kafka.
       sasl.oauthbearer.jwt.validator.class | CLASS | org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator | any |  | Known for compatibility with Kafka.
@@ -370,29 +370,29 @@ final class BrokerConfigText {
       socket.receive.buffer.bytes | INT | 102400 | any |  | Known for compatibility with Kafka.
       socket.request.max.bytes | INT | 104857600 | >= 1 | used | Largest request in bytes that is read.
       socket.send.buffer.bytes | INT | 102400 | any |  | Known for compatibility with Kafka.
-      ssl.allow.dn.changes | BOOLEAN | false | any |  | Known for compatibility with Kafka.
-      ssl.allow.san.changes | BOOLEAN | false | any |  | Known for compatibility with Kafka.
+      ssl.allow.dn.changes | BOOLEAN | false | any | used | Whether a key store that is set while the broker runs may have a certificate of another name.
+      ssl.allow.san.changes | BOOLEAN | false | any | used | Whether a key store that is set while the broker runs may have a certificate with fewer alternative names.
       ssl.cipher.suites | LIST | "" | unique | used per-broker local-only | Cipher suites that are allowed; by default those of the JDK.
       ssl.client.auth | STRING | none | of required, requested, none | used per-broker local-only | Whether clients need a certificate: required, requested, none.
       ssl.enabled.protocols | LIST | TLSv1.2,TLSv1.3 | unique | used per-broker local-only | Versions of TLS that are allowed.
       ssl.endpoint.identification.algorithm | STRING | https | any | used per-broker local-only | Whether nodes check that the certificate of another is for its host; empty is no.
       ssl.engine.factory.class | CLASS | - | any | per-broker local-only | Known for compatibility with Kafka.
-      ssl.key.password | PASSWORD | - | any | used per-broker local-only | Password of the private key.
+      ssl.key.password | PASSWORD | - | any | used per-broker | Password of the private key.
       ssl.keymanager.algorithm | STRING | SunX509 | any | per-broker | Known for compatibility with Kafka.
-      ssl.keystore.certificate.chain | PASSWORD | - | any | used per-broker local-only | Certificate of this node as PEM text, with those of who issued it.
-      ssl.keystore.key | PASSWORD | - | any | used per-broker local-only | Private key as PEM text.
-      ssl.keystore.location | STRING | - | any | used per-broker local-only | File with the private key and its certificates. A renewed file is taken for new connections.
-      ssl.keystore.password | PASSWORD | - | any | used per-broker local-only | Password of the file with the private key.
-      ssl.keystore.type | STRING | JKS | any | used per-broker local-only | Form of the file with the private key: PEM, PKCS12, JKS. PEM is recognised.
-      ssl.principal.mapping.rules | STRING | DEFAULT | any | used | How the name in a certificate becomes that of a user.
+      ssl.keystore.certificate.chain | PASSWORD | - | any | used per-broker | Certificate of this node as PEM text, with those of who issued it.
+      ssl.keystore.key | PASSWORD | - | any | used per-broker | Private key as PEM text.
+      ssl.keystore.location | STRING | - | any | used per-broker | File with the private key and its certificates. A renewed file is taken for new connections.
+      ssl.keystore.password | PASSWORD | - | any | used per-broker | Password of the file with the private key.
+      ssl.keystore.type | STRING | JKS | any | used per-broker | Form of the file with the private key: PEM, PKCS12, JKS. PEM is recognised.
+      ssl.principal.mapping.rules | STRING | DEFAULT | any | used | How the name in a certificate becomes that of a user; a certificate that fits no rule is refused.
       ssl.protocol | STRING | TLSv1.3 | any | per-broker | Known for compatibility with Kafka.
       ssl.provider | STRING | - | any | per-broker local-only | Known for compatibility with Kafka.
       ssl.secure.random.implementation | STRING | - | any | per-broker local-only | Known for compatibility with Kafka.
       ssl.trustmanager.algorithm | STRING | PKIX | any | per-broker | Known for compatibility with Kafka.
-      ssl.truststore.certificates | PASSWORD | - | any | used per-broker local-only | Authorities that are trusted, as PEM text.
-      ssl.truststore.location | STRING | - | any | used per-broker local-only | File with the authorities that are trusted. A renewed file is taken for new connections.
-      ssl.truststore.password | PASSWORD | - | any | used per-broker local-only | Password of the file with the authorities.
-      ssl.truststore.type | STRING | JKS | any | used per-broker local-only | Form of the file with the authorities: PEM, PKCS12, JKS. PEM is recognised.
+      ssl.truststore.certificates | PASSWORD | - | any | used per-broker | Authorities that are trusted, as PEM text.
+      ssl.truststore.location | STRING | - | any | used per-broker | File with the authorities that are trusted. A renewed file is taken for new connections.
+      ssl.truststore.password | PASSWORD | - | any | used per-broker | Password of the file with the authorities.
+      ssl.truststore.type | STRING | JKS | any | used per-broker | Form of the file with the authorities: PEM, PKCS12, JKS. PEM is recognised.
       super.users | STRING | "" | any | used own | Who may do everything, as User:admin;User:other.
       telemetry.max.bytes | INT | 1048576 | >= 1 | used | Most bytes of the metrics that a client pushes at a time.
       transaction.abort.timed.out.transaction.cleanup.interval.ms | INT | 10000 | >= 1 |  | Known for compatibility with Kafka.

@@ -28,6 +28,9 @@ public final class BrokerConfigs {
   private static final List<String> PER_LISTENER_ONLY =
       List.of("sasl.server.callback.handler.class", "sasl.login.callback.handler.class");
 
+  private static final List<String> LIMITS_OF_LISTENERS =
+      List.of(BrokerKeys.MAX_CONNECTIONS.name(), BrokerKeys.MAX_CONNECTION_CREATION_RATE.name());
+
   private BrokerConfigs() {}
 
   public static ConfigTable table() {
@@ -64,16 +67,24 @@ public final class BrokerConfigs {
   /// The setting that a name refers to: the one with that name in the table, or the one behind the
   /// prefix of a listener (and a SASL mechanism).
   public static Optional<ConfigDefinition> find(String name) {
-    Optional<ConfigDefinition> key = TABLE.find(name);
-    Matcher prefixed = LISTENER_PREFIX.matcher(name);
-    if (key.isPresent() || !prefixed.matches()) {
-      return key;
+    return TABLE.find(SettingName.of(name).setting());
+  }
+
+  /// Whether a setting does anything under this name. Most have no effect with a prefix.
+  public static boolean hasEffect(String name) {
+    SettingName split = SettingName.of(name);
+    if (split.listener().isEmpty()) {
+      return find(name).filter(ConfigDefinition::hasEffect).isPresent();
     }
-    String rest = prefixed.group(1);
-    int dot = rest.indexOf('.');
-    return TABLE
-        .find(rest)
-        .or(() -> dot < 0 ? Optional.empty() : TABLE.find(rest.substring(dot + 1)));
+    return SecurityScope.of(split.setting())
+        .map(scope -> scope.complaint(split).isEmpty())
+        .orElse(split.mechanism().isEmpty() && LIMITS_OF_LISTENERS.contains(split.setting()));
+  }
+
+  /// Whether the value of a setting is kept out of messages: it is a secret, or nothing is known of
+  /// it, as of those of plug-ins.
+  public static boolean mayBeSecret(String name) {
+    return find(name).map(ConfigDefinition::isSensitive).orElse(true);
   }
 
   /// When the setting with that name, which has to exist, may change. A setting of one listener may

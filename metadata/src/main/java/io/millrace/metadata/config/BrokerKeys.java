@@ -200,6 +200,10 @@ public final class BrokerKeys {
       text("sasl.oauthbearer.expected.issuer");
   public static final ConfigKey<Duration> SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS =
       millis("sasl.oauthbearer.jwks.endpoint.refresh.ms");
+  public static final ConfigKey<Duration> SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MAX_MS =
+      millis("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms");
+  public static final ConfigKey<Duration> SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MS =
+      millis("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms");
   public static final ConfigKey<String> SASL_OAUTHBEARER_JWKS_ENDPOINT_URL =
       text("sasl.oauthbearer.jwks.endpoint.url");
   public static final ConfigKey<String> SASL_OAUTHBEARER_SUB_CLAIM_NAME =
@@ -212,6 +216,8 @@ public final class BrokerKeys {
       integer("socket.listen.backlog.size");
   public static final ConfigKey<Integer> SOCKET_REQUEST_MAX_BYTES =
       integer("socket.request.max.bytes");
+  public static final ConfigKey<Boolean> SSL_ALLOW_DN_CHANGES = bool("ssl.allow.dn.changes");
+  public static final ConfigKey<Boolean> SSL_ALLOW_SAN_CHANGES = bool("ssl.allow.san.changes");
   public static final ConfigKey<List<String>> SSL_CIPHER_SUITES = list("ssl.cipher.suites");
   public static final ConfigKey<String> SSL_CLIENT_AUTH = text("ssl.client.auth");
   public static final ConfigKey<List<String>> SSL_ENABLED_PROTOCOLS = list("ssl.enabled.protocols");

@@ -124,6 +124,10 @@ final class BrokerRules {
     if (BrokerConfigs.updateMode(name) == UpdateMode.READ_ONLY || key.get().isLocalOnly(value)) {
       return Optional.of(name + " is taken from server.properties only");
     }
+    if (StoreKeys.contains(name) && SettingName.of(name).listener().isEmpty()) {
+      return Optional.of(
+          name + " can change for one listener only: write listener.name.<listener>." + name);
+    }
     Optional<String> complaint = key.get().complaint(value);
     if (complaint.isPresent()) {
       String shown = key.get().isSensitive() ? "its value" : "'" + value + "'";

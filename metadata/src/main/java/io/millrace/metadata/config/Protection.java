@@ -1,16 +1,19 @@
 package io.millrace.metadata.config;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/// Finds settings that ask for protection in a way that this version does not have. If a broker
-/// ignored them, it would be open to everybody while its administrator believes it is protected.
+/// Finds settings that ask for protection and would have no effect. If a broker ignored them, it
+/// would be open while its administrator believes it is protected.
 ///
-/// Harmless settings pass: an empty value, an explicit default, also that of an older Kafka, and
-/// names that have an effect only with an authorizer, such as `super.users`.
+/// Each setting is judged by itself. One without effect passes if it protects nothing, or if its
+/// value asks for what the broker does anyway. An unknown name that begins with `ssl.` or `sasl.`
+/// cannot be judged, and is refused.
 public final class Protection {
+  private static final String KAFKA = "org.apache.kafka.common.security.";
+
   /// The protection that a setting asks for, by the name of the setting.
   private static final Map<String, String> ASKED =
       Map.of(
@@ -21,53 +24,155 @@ public final class Protection {
           "security.providers", "security providers",
           "security.protocol", "encryption or authentication");
 
-  /// Defaults of Kafka 1.0 to 3.x, which old settings files may contain.
-  private static final Map<String, List<String>> OLDER_DEFAULTS =
-      Map.of(
-          "ssl.protocol", List.of("TLS", "TLSv1.2"),
-          "ssl.enabled.protocols", List.of("TLSv1.2,TLSv1.1,TLSv1", "TLSv1.2"),
-          "ssl.secure.random.implementation", List.of("SHA1PRNG"),
-          "principal.builder.class",
-              List.of("org.apache.kafka.common.security.auth.DefaultPrincipalBuilder"),
-          "security.protocol", List.of("PLAINTEXT"));
+  /// Settings that protect nothing here, whatever their value.
+  private static final List<String> HARMLESS =
+      List.of(
+          // No listener can have GSSAPI.
+          "sasl.kerberos.kinit.cmd",
+          "sasl.kerberos.min.time.before.relogin",
+          "sasl.kerberos.principal.to.local.rules",
+          "sasl.kerberos.service.name",
+          "sasl.kerberos.ticket.renew.jitter",
+          "sasl.kerberos.ticket.renew.window.factor",
+          // How a node would obtain a token for itself, which it never does.
+          "sasl.login.connect.timeout.ms",
+          "sasl.login.read.timeout.ms",
+          "sasl.login.refresh.buffer.seconds",
+          "sasl.login.refresh.min.period.seconds",
+          "sasl.login.refresh.window.factor",
+          "sasl.login.refresh.window.jitter",
+          "sasl.login.retry.backoff.max.ms",
+          "sasl.login.retry.backoff.ms",
+          "sasl.oauthbearer.assertion.algorithm",
+          "sasl.oauthbearer.assertion.claim.aud",
+          "sasl.oauthbearer.assertion.claim.exp.seconds",
+          "sasl.oauthbearer.assertion.claim.iss",
+          "sasl.oauthbearer.assertion.claim.jti.include",
+          "sasl.oauthbearer.assertion.claim.nbf.seconds",
+          "sasl.oauthbearer.assertion.claim.sub",
+          "sasl.oauthbearer.assertion.file",
+          "sasl.oauthbearer.assertion.private.key.file",
+          "sasl.oauthbearer.assertion.private.key.passphrase",
+          "sasl.oauthbearer.assertion.template.file",
+          "sasl.oauthbearer.client.credentials.client.id",
+          "sasl.oauthbearer.client.credentials.client.secret",
+          "sasl.oauthbearer.header.urlencode",
+          "sasl.oauthbearer.jwt.retriever.class",
+          "sasl.oauthbearer.scope",
+          "sasl.oauthbearer.token.endpoint.url",
+          // Scopes decide nothing in Kafka's own authorizer either.
+          "sasl.oauthbearer.scope.claim.name",
+          // The start scripts of Kafka's and Confluent's images make the real settings of these.
+          "ssl.key.credentials",
+          "ssl.keystore.credentials",
+          "ssl.keystore.filename",
+          "ssl.truststore.credentials",
+          "ssl.truststore.filename");
+
+  /// Values, besides the default, that ask for no more than the broker does.
+  private static final Map<String, List<String>> FULFILLED =
+      Map.ofEntries(
+          Map.entry("principal.builder.class", classes("auth.DefaultPrincipalBuilder")),
+          Map.entry("security.protocol", List.of("PLAINTEXT")),
+          Map.entry(
+              "sasl.client.callback.handler.class",
+              classes(
+                  "authenticator.SaslClientCallbackHandler",
+                  "oauthbearer.internals.OAuthBearerSaslClientCallbackHandler")),
+          Map.entry(
+              "sasl.login.callback.handler.class",
+              classes(
+                  "oauthbearer.OAuthBearerLoginCallbackHandler",
+                  "oauthbearer.secured.OAuthBearerLoginCallbackHandler",
+                  "oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler")),
+          Map.entry(
+              "sasl.login.class",
+              classes(
+                  "authenticator.DefaultLogin",
+                  "oauthbearer.internals.OAuthBearerRefreshingLogin")),
+          Map.entry(
+              "sasl.oauthbearer.jwt.validator.class", classes("oauthbearer.BrokerJwtValidator")),
+          Map.entry(
+              "sasl.server.callback.handler.class",
+              classes(
+                  "oauthbearer.OAuthBearerValidatorCallbackHandler",
+                  "oauthbearer.secured.OAuthBearerValidatorCallbackHandler",
+                  "plain.internals.PlainServerCallbackHandler",
+                  "scram.internals.ScramServerCallbackHandler")),
+          Map.entry("ssl.engine.factory.class", classes("ssl.DefaultSslEngineFactory")),
+          Map.entry("ssl.keymanager.algorithm", List.of("PKIX", "NewSunX509")),
+          // It names a context of the JDK. The versions are up to ssl.enabled.protocols.
+          Map.entry("ssl.protocol", List.of("TLS", "TLSv1", "TLSv1.1", "TLSv1.2", "SSL")),
+          Map.entry("ssl.provider", List.of("SunJSSE")),
+          Map.entry(
+              "ssl.secure.random.implementation",
+              List.of(
+                  "SHA1PRNG", "DRBG", "NativePRNG", "NativePRNGBlocking", "NativePRNGNonBlocking")),
+          Map.entry("ssl.trustmanager.algorithm", List.of("SunPKIX", "SunX509", "X509", "X.509")));
 
   private Protection() {}
 
-  /// The complaint about a setting that asks for protection; empty if it does not. The name need
-  /// not be a broker setting: clients' settings are checked as well.
+  private static List<String> classes(String... names) {
+    return Stream.of(names).map(name -> KAFKA + name).toList();
+  }
+
+  /// The complaint about a setting that asks for protection in vain; empty if it does not. The name
+  /// need not be a broker setting: clients' settings are checked as well.
   public static Optional<String> complaint(String name, String value) {
+    SettingName split = SettingName.of(name);
+    Optional<SecurityScope> scope = SecurityScope.of(split.setting());
+    if (scope.isPresent()) {
+      return scope.get().complaint(split).map(why -> name + " " + why);
+    }
     Optional<ConfigDefinition> key = BrokerConfigs.find(name);
-    String base = key.isPresent() ? key.get().name() : name;
     String given = value.strip();
-    Optional<String> asked = asked(base);
-    boolean hasEffect = key.isPresent() && key.get().hasEffect();
-    if (asked.isEmpty() || hasEffect || isHarmless(base, key, given)) {
+    if (isHarmless(split.setting(), key, given)) {
       return Optional.empty();
     }
-    return Optional.of(
-        "%s: %sasks for %s in a way that this version does not have"
-            .formatted(name, mayBeSecret(base, key) ? "" : "'" + given + "' ", asked.get()));
+    Optional<String> misplaced = key.isPresent() ? Optional.empty() : misplaced(name);
+    if (misplaced.isPresent()) {
+      return Optional.of(
+          "%s has no effect: the prefixes of %s are listener.name.<listener>. and listener.name.<listener>.<mechanism>., with no dot in either name"
+              .formatted(name, misplaced.get()));
+    }
+    boolean mayBeSecret =
+        key.map(ConfigDefinition::isSensitive).orElse(!ASKED.containsKey(split.setting()));
+    return asked(split.setting())
+        .map(
+            asked ->
+                "%s: %sasks for %s in a way that this version does not have"
+                    .formatted(name, mayBeSecret ? "" : "'" + given + "' ", asked));
   }
 
-  private static boolean mayBeSecret(String name, Optional<ConfigDefinition> key) {
-    return key.map(ConfigDefinition::isSensitive).orElse(!ASKED.containsKey(name));
+  /// The security setting at the end of an unknown name that begins like one with a prefix. Other
+  /// beginnings belong to plug-ins, which have clients of their own.
+  private static Optional<String> misplaced(String name) {
+    if (!name.matches("(?i)(listeners?|plain|scram[-._]sha[-._]\\d+|oauthbearer)\\..*")) {
+      return Optional.empty();
+    }
+    for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+      if (SecurityScope.of(name.substring(dot + 1)).isPresent()) {
+        return Optional.of(name.substring(dot + 1));
+      }
+    }
+    return Optional.empty();
   }
 
-  private static Optional<String> asked(String name) {
-    if (name.startsWith("ssl.")) {
+  private static Optional<String> asked(String setting) {
+    if (setting.startsWith("ssl.")) {
       return Optional.of("encryption");
     }
-    if (name.startsWith("sasl.")) {
+    if (setting.startsWith("sasl.")) {
       return Optional.of("authentication");
     }
-    return Optional.ofNullable(ASKED.get(name));
+    return Optional.ofNullable(ASKED.get(setting));
   }
 
-  private static boolean isHarmless(String name, Optional<ConfigDefinition> key, String value) {
-    String given = value.replace(" ", "");
-    return given.isEmpty()
-        || given.toLowerCase(Locale.ROOT).equals("null")
-        || key.flatMap(ConfigDefinition::defaultText).filter(given::equalsIgnoreCase).isPresent()
-        || OLDER_DEFAULTS.getOrDefault(name, List.of()).contains(given);
+  private static boolean isHarmless(String setting, Optional<ConfigDefinition> key, String value) {
+    return value.isEmpty()
+        || value.equalsIgnoreCase("null")
+        || HARMLESS.contains(setting)
+        || key.flatMap(ConfigDefinition::defaultText).filter(value::equalsIgnoreCase).isPresent()
+        || FULFILLED.getOrDefault(setting, List.of()).stream().anyMatch(value::equalsIgnoreCase);
   }
 }

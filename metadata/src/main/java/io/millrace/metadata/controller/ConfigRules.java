@@ -12,9 +12,12 @@ import io.millrace.metadata.config.ConfigTable;
 import io.millrace.metadata.config.GroupConfigs;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.metadata.config.OtherConfigs;
+import io.millrace.metadata.config.SettingName;
+import io.millrace.metadata.config.StoreKeys;
 import io.millrace.metadata.config.TopicConfigs;
 import io.millrace.metadata.config.UpdateMode;
 import io.millrace.protocol.message.ErrorCode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -22,8 +25,12 @@ import java.util.TreeMap;
 
 /// Checks the settings that clients give to resources. Only known settings are allowed, and none
 /// that would make a broker load a class, open a file or run a program of the client's choice. Such
-/// settings have to be in `server.properties`.
+/// settings have to be in `server.properties`. The exception is the [StoreKeys] of a listener,
+/// which the broker itself has checked before.
 final class ConfigRules {
+  /// The ids of SSL and SASL_SSL.
+  private static final List<Short> TLS_PROTOCOLS = List.of((short) 1, (short) 3);
+
   private final Config started;
   private final Config brokers;
   private final ClusterImage image;
@@ -116,7 +123,7 @@ final class ConfigRules {
     return Outcome.DONE;
   }
 
-  private static Outcome checkBrokerSetting(ConfigResource resource, String name, String value) {
+  private Outcome checkBrokerSetting(ConfigResource resource, String name, String value) {
     boolean isForAll = resource.equals(ConfigResource.ALL_BROKERS);
     Optional<ConfigDefinition> key = BrokerConfigs.find(name);
     if (key.isEmpty()) {
@@ -138,12 +145,29 @@ final class ConfigRules {
       return invalidConfig(
           name + " is taken from server.properties only: set it there, and restart the broker");
     }
+    Optional<String> listener = SettingName.of(name).listener();
+    if (StoreKeys.contains(name) && listener.isPresent() && !mayHaveTls(resource, listener.get())) {
+      return invalidConfig(
+          "%s: %s has no listener %s with TLS".formatted(name, resource, listener.get()));
+    }
     key.get().parse(value);
     if (name.equals(BrokerKeys.LOG_RETENTION_MS.name()) && Long.parseLong(value.strip()) == 0) {
       return invalidConfig(
           "log.retention.ms: '0' would delete every record at once: set retention.ms for a topic");
     }
     return Outcome.DONE;
+  }
+
+  /// A broker registers neither its listener for HTTPS nor the one where it reaches the
+  /// controllers.
+  private boolean mayHaveTls(ConfigResource node, String listener) {
+    return listener.equals("HTTPS")
+        || started.get(BrokerKeys.CONTROLLER_LISTENER_NAMES).stream()
+            .anyMatch(listener::equalsIgnoreCase)
+        || image.broker(Integer.parseInt(node.name())).stream()
+            .flatMap(broker -> broker.endpoints().stream())
+            .filter(endpoint -> TLS_PROTOCOLS.contains(endpoint.securityProtocol()))
+            .anyMatch(endpoint -> endpoint.listener().equalsIgnoreCase(listener));
   }
 
   /// Whether a setting may be changed but not removed.

@@ -9,6 +9,7 @@ import io.millrace.metadata.StoredSettings;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.StoreKeys;
 import io.millrace.metadata.record.AbortTransactionRecord;
 import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.metadata.record.BeginTransactionRecord;
@@ -227,10 +228,15 @@ public final class KafkaMetadata implements MetadataLog.Follower {
                   (name, value) -> {
                     String why = complaints.get(name);
                     if (why != null) {
-                      lines.add("setting %s=%s of %s: %s".formatted(name, value, resource, why));
+                      String shown =
+                          StoredSettings.mayBeSecret(resource.type(), name)
+                              ? name
+                              : name + "=" + value;
+                      lines.add("setting %s of %s: %s".formatted(shown, resource, why));
                     }
                   });
             });
+    image.accessRules().byId().values().forEach(rule -> rule.warning().ifPresent(lines::add));
     return lines;
   }
 
@@ -246,7 +252,15 @@ public final class KafkaMetadata implements MetadataLog.Follower {
       return all;
     }
     Config defaults = BrokerConfigs.read(Map.of());
-    return StoredSettings.complaints(defaults, image, resource);
+    Map<String, String> complaints =
+        new TreeMap<>(StoredSettings.complaints(defaults, image, resource));
+    for (String name : image.config(resource).keySet()) {
+      // The files may be elsewhere here, and nobody has checked them.
+      if (resource.type() == ConfigResource.Type.BROKER && StoreKeys.contains(name)) {
+        complaints.put(name, "put it into server.properties, or set it again");
+      }
+    }
+    return complaints;
   }
 
   /// The first records of a cluster in which `broker` is alone and holds all partitions, in one log

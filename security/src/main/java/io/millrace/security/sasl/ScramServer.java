@@ -73,6 +73,11 @@ public final class ScramServer implements ServerExchange {
     return isByToken;
   }
 
+  @Override
+  public Optional<String> tokenId() {
+    return isByToken ? Optional.of(name) : Optional.empty();
+  }
+
   /// The message begins with a header about channel binding: `n,,` or `n,a=other name,`.
   private byte[] greet(String text) throws LoginException {
     int comma = text.indexOf(',');

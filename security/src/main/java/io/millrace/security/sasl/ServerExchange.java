@@ -15,6 +15,11 @@ public interface ServerExchange {
     return false;
   }
 
+  /// The id of that token.
+  default Optional<String> tokenId() {
+    return Optional.empty();
+  }
+
   /// Up to when that holds, in milliseconds since the Unix epoch, if it does not hold for ever.
   default Optional<Long> endMs() {
     return Optional.empty();

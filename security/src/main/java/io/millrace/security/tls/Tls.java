@@ -159,6 +159,16 @@ public final class Tls {
     }
   }
 
+  /// Reads the files now, not with the next connection after a second.
+  public void reload() {
+    looking.lock();
+    try {
+      look();
+    } finally {
+      looking.unlock();
+    }
+  }
+
   private SSLParameters parameters(SSLEngine engine) {
     SSLParameters parameters = engine.getSSLParameters();
     if (!settings.protocols().isEmpty()) {

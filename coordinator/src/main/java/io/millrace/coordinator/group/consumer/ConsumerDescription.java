@@ -10,6 +10,7 @@ import io.millrace.protocol.message.ConsumerGroupDescribeResponse.TopicPartition
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// A consumer group as ConsumerGroupDescribe shows it.
@@ -62,7 +63,8 @@ final class ConsumerDescription {
         .clientId(member.metadata().clientId())
         .clientHost(member.metadata().clientHost())
         .subscribedTopicNames(member.topicNames())
-        .subscribedTopicRegex(member.metadata().subscribedTopicRegex())
+        .subscribedTopicRegex(
+            Objects.requireNonNullElse(member.metadata().subscribedTopicRegex(), ""))
         .assignment(assignment(held(member), image))
         .targetAssignment(assignment(group.targetOf(member.id()), image))
         .memberType(member.usesClassicProtocol() ? CLASSIC_MEMBER : CONSUMER_MEMBER)

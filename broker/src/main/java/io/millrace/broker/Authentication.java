@@ -1,0 +1,103 @@
+package io.millrace.broker;
+
+import io.millrace.broker.config.ListenerSecurity;
+import io.millrace.broker.config.LoginSettings;
+import io.millrace.broker.config.NetworkConfig;
+import io.millrace.broker.listeners.Listeners;
+import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.login.TokenSecrets;
+import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.config.BrokerKeys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The authentication at all listeners of a node.
+final class Authentication {
+  private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
+
+  private final Node node;
+  private final NetworkConfig network;
+  private final Map<String, ListenerLogins> byListener = new TreeMap<>();
+
+  Authentication(Node node, CommittedMetadata metadata, Listeners listeners) {
+    this.node = node;
+    this.network = node.config().network();
+    Optional<TokenSecrets> secrets =
+        TokenSecrets.of(node.config().settings().find(BrokerKeys.DELEGATION_TOKEN_SECRET_KEY));
+    // The only random value that all nodes share and that no password can be guessed from.
+    byte[] saltSecret = node.clusterId().getBytes(StandardCharsets.UTF_8);
+    for (Listeners.Bound listener : listeners.all()) {
+      boolean isForNodes =
+          listener.name().equals(network.interBroker())
+              || listeners.controllers().contains(listener);
+      ListenerLogins.Role ofNodes =
+          node.isAlone() ? ListenerLogins.Role.FUTURE_NODES : ListenerLogins.Role.NODES;
+      byListener.put(
+          listener.name(),
+          new ListenerLogins(
+              node.host(),
+              listener.settings().security(),
+              isForNodes ? ofNodes : ListenerLogins.Role.CLIENTS,
+              metadata,
+              secrets,
+              saltSecret));
+    }
+  }
+
+  ListenerLogins at(String listener) {
+    return Objects.requireNonNull(byListener.get(listener));
+  }
+
+  /// The passwords that this node and the others authenticate to each other with, by user.
+  Map<String, String> nodePasswords() {
+    TreeMap<String, String> passwords = new TreeMap<>();
+    for (LoginSettings logins : betweenNodes()) {
+      logins
+          .ownUser()
+          .ifPresent(
+              user ->
+                  Optional.ofNullable(logins.users().passwords(true).get(user))
+                      .ifPresent(password -> passwords.put(user, password)));
+    }
+    return passwords;
+  }
+
+  private List<LoginSettings> betweenNodes() {
+    List<ListenerSecurity> both = List.of(network.nodes().brokers(), network.nodes().controllers());
+    return node.isAlone()
+        ? List.of()
+        : both.stream().flatMap(each -> each.logins().stream()).toList();
+  }
+
+  /// Throws `IOException` with a line for people.
+  void start() throws IOException {
+    if (betweenNodes().stream().anyMatch(logins -> logins.own().isEmpty())) {
+      LOG.warn(
+          "This node cannot authenticate to others: it needs a username and a password in the JAAS"
+              + " configuration of PLAIN or SCRAM, for the mechanisms that {} and {} name",
+          BrokerKeys.SASL_MECHANISM_INTER_BROKER_PROTOCOL,
+          BrokerKeys.SASL_MECHANISM_CONTROLLER_PROTOCOL);
+    }
+    for (ListenerLogins logins : byListener.values()) {
+      logins.start();
+    }
+  }
+
+  void onImage(ImageDelta delta) {
+    byListener.forEach((name, logins) -> logins.onImage(name, delta));
+  }
+
+  void stop() throws InterruptedException {
+    for (ListenerLogins logins : byListener.values()) {
+      logins.stop();
+    }
+  }
+}

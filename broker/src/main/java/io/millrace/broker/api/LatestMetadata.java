@@ -1,0 +1,93 @@
+package io.millrace.broker.api;
+
+import io.millrace.broker.peer.ControllerUnavailableException;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.HandlerDecorator;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.FollowMetadataRequest;
+import io.millrace.protocol.message.FollowMetadataResponse;
+import java.io.IOException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets this node catch up with what the controller has committed. Tools change a setting through
+/// one broker and read it from another, which learns of the change a moment later.
+///
+/// Without a controller the node answers from what it has, as Kafka always does.
+public final class LatestMetadata {
+  private static final Logger LOG = LoggerFactory.getLogger(LatestMetadata.class);
+
+  private static final Duration LIMIT = Duration.ofSeconds(1);
+
+  /// After a failure, requests do not wait for this long: tools are needed most during an outage.
+  private static final Duration REST = Duration.ofSeconds(5);
+
+  private static final short VERSION = 0;
+
+  /// Asks for records beyond the end, so the response has only the committed offset.
+  private static final FollowMetadataRequest QUESTION =
+      FollowMetadataRequest.builder().clusterId(null).offset(Long.MAX_VALUE).maxWaitMs(0).build();
+
+  private final ForwardedToController.Route route;
+  private volatile Deadline restEnd;
+
+  public LatestMetadata(ForwardedToController.Route route) {
+    this.route = route;
+    this.restEnd = route.clock().deadlineIn(Duration.ZERO);
+  }
+
+  /// A handler that describes settings, ACLs, users, tokens or quotas, behind a wait for the latest
+  /// metadata; any other handler as it is.
+  public <Q extends ApiMessage> ApiHandler<Q> before(ApiHandler<Q> handler) {
+    return switch (handler.api()) {
+      case DESCRIBE_CONFIGS,
+          LIST_CONFIG_RESOURCES,
+          DESCRIBE_ACLS,
+          DESCRIBE_USER_SCRAM_CREDENTIALS,
+          DESCRIBE_DELEGATION_TOKEN,
+          RENEW_DELEGATION_TOKEN,
+          EXPIRE_DELEGATION_TOKEN,
+          DESCRIBE_CLIENT_QUOTAS ->
+          new Waiting<>(handler, this);
+      default -> handler;
+    };
+  }
+
+  private record Waiting<Q extends ApiMessage>(ApiHandler<Q> handler, LatestMetadata latest)
+      implements HandlerDecorator<Q> {
+    @Override
+    public Reply handle(Q request, RequestContext context)
+        throws IOException, InterruptedException {
+      latest.await();
+      return handler.handle(request, context);
+    }
+  }
+
+  /// Waits a limited time until this node has everything that is committed now.
+  void await() throws InterruptedException {
+    if (route.isLeading().getAsBoolean() || !route.clock().isPast(restEnd)) {
+      return;
+    }
+    if (!catchUp(route.clock().deadlineIn(LIMIT))) {
+      restEnd = route.clock().deadlineIn(REST);
+    }
+  }
+
+  private boolean catchUp(Deadline deadline) throws InterruptedException {
+    try {
+      ApiMessage response =
+          route.channel().send(ApiKey.FOLLOW_METADATA, VERSION, QUESTION, deadline);
+      long offset = ((FollowMetadataResponse) response).committedOffset();
+      return route.metadata().committed().offset() >= offset
+          || route.metadata().awaitInForce(image -> image.offset() >= offset, deadline);
+    } catch (ControllerUnavailableException e) {
+      LOG.debug("Answers with metadata that may be old: {}", e.getMessage());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.millrace.broker.api;
+
+import io.millrace.broker.config.BrokerConfig;
+import io.millrace.broker.listeners.StoreChanges;
+import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.SecurityScope;
+import io.millrace.metadata.config.SettingName;
+import io.millrace.metadata.config.StoreKeys;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Checks changes of a node's security settings on that node, before the controller stores them:
+/// only the node has its files and knows what it was started with.
+///
+/// @param isForController whether the requests come in at the controller listener, where other
+///   nodes forward those that they have checked
+public record NodeSecurityChecks(
+    BrokerConfig config, CommittedMetadata metadata, StoreChanges stores, boolean isForController) {
+
+  /// A change of the settings of a resource.
+  ///
+  /// @param values those that are set
+  /// @param removed the names that are deleted; empty optional if all others are
+  record Change(
+      byte type,
+      String resource,
+      SortedMap<String, String> values,
+      Optional<SortedSet<String>> removed) {}
+
+  /// Why the change is refused; empty if it may go to the controller.
+  Optional<String> complaint(Change change, boolean validateOnly) {
+    if (change.type() != ConfigResource.Type.BROKER.id() || change.resource().isEmpty()) {
+      return Optional.empty();
+    }
+    if (!change.resource().equals(Integer.toString(config.node().id()))) {
+      return change.values().keySet().stream()
+          .filter(name -> !isForController && StoreKeys.contains(name))
+          .findFirst()
+          .map(
+              name ->
+                  "%s has to be sent to broker %s itself, which checks it"
+                      .formatted(name, change.resource()));
+    }
+    return change.values().entrySet().stream()
+        .flatMap(each -> fixed(each.getKey(), each.getValue()).stream())
+        .findFirst()
+        .or(() -> ofStores(change, validateOnly));
+  }
+
+  /// The controller accepts the default of a setting that cannot change, since tools send those. It
+  /// does not know whether this node was started with another value.
+  private Optional<String> fixed(String name, String value) {
+    SettingName split = SettingName.of(name);
+    boolean isDefault =
+        BrokerConfigs.find(name)
+            .flatMap(key -> key.defaultText())
+            .filter(value::equals)
+            .isPresent();
+    if (!isDefault || SecurityScope.of(split.setting()).isEmpty() || StoreKeys.contains(name)) {
+      return Optional.empty();
+    }
+    String started =
+        config.network().connections().ofListeners().entrySet().stream()
+            .filter(each -> SettingName.of(each.getKey()).equals(split))
+            .map(each -> each.getValue().strip())
+            .findFirst()
+            .or(() -> config.settings().findText(split.setting()))
+            .orElse("");
+    return started.equals(value)
+        ? Optional.empty()
+        : Optional.of(
+            name + " is taken from server.properties only: set it there, and restart the broker");
+  }
+
+  private Optional<String> ofStores(Change change, boolean validateOnly) {
+    Map<String, String> before =
+        metadata.committed().config(ConfigResource.broker(config.node().id()));
+    TreeMap<String, String> after = new TreeMap<>(before);
+    after.keySet().removeAll(change.removed().orElse(new TreeSet<>(before.keySet())));
+    after.putAll(change.values());
+    SortedSet<String> set = listeners(change.values());
+    for (String listener : listeners(before)) {
+      boolean isReverted =
+          !StoreKeys.ofListener(before, listener).equals(StoreKeys.ofListener(after, listener));
+      // What is left of a listener that is gone can be deleted.
+      if (isReverted && stores.has(listener)) {
+        set.add(listener);
+      }
+    }
+    Optional<String> complaint =
+        set.stream().flatMap(listener -> stores.complaint(listener, after).stream()).findFirst();
+    if (complaint.isEmpty() && !validateOnly && after.equals(before)) {
+      set.forEach(stores::reload);
+    }
+    return complaint;
+  }
+
+  /// The listeners whose stores the settings are about.
+  private static SortedSet<String> listeners(Map<String, String> settings) {
+    TreeSet<String> listeners = new TreeSet<>();
+    settings.keySet().stream()
+        .filter(StoreKeys::contains)
+        .forEach(name -> SettingName.of(name).listener().ifPresent(listeners::add));
+    return listeners;
+  }
+}

@@ -1,0 +1,30 @@
+package io.millrace.broker.config;
+
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The users in the JAAS configuration of a listener, with their passwords.
+///
+/// @param listed those that are there for clients
+/// @param ofNodes those that a node would authenticate as. They count only at a listener that nodes
+///   use among themselves: guides put such a line with a well-known password on every listener
+public record ConfiguredUsers(SortedMap<String, String> listed, SortedMap<String, String> ofNodes) {
+  public static final ConfiguredUsers NONE =
+      new ConfiguredUsers(Collections.emptySortedMap(), Collections.emptySortedMap());
+
+  /// The passwords that count at the listener, by user.
+  public SortedMap<String, String> passwords(boolean isForNodes) {
+    TreeMap<String, String> passwords = new TreeMap<>(listed);
+    if (isForNodes) {
+      ofNodes.forEach(passwords::putIfAbsent);
+    }
+    return passwords;
+  }
+
+  /// Names no secret.
+  @Override
+  public String toString() {
+    return "users " + passwords(true).keySet();
+  }
+}

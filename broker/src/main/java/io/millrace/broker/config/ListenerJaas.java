@@ -1,0 +1,192 @@
+package io.millrace.broker.config;
+
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.config.InvalidConfigException;
+import io.millrace.security.sasl.JaasFile;
+import io.millrace.security.sasl.JaasLine;
+import io.millrace.security.sasl.Scram;
+import io.millrace.security.sasl.TokenServer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The JAAS configuration of a listener. A mechanism has the line with its own prefix. Without one
+/// it has the line without a mechanism in its name, and the section `<listener>.KafkaServer` or
+/// `KafkaServer` of the JAAS file.
+///
+/// The first and the last mean what they mean to Kafka. Kafka ignores the line without a mechanism;
+/// here all users in it can authenticate.
+final class ListenerJaas {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerJaas.class);
+
+  private static final String SECTION = "KafkaServer";
+  private static final String KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
+
+  private final String listener;
+
+  /// In the order of the mechanisms' names, and for each in the order of precedence.
+  private final List<Entry> entries = new ArrayList<>();
+
+  /// Kafka's login modules.
+  private enum Module {
+    PLAIN("plain.PlainLoginModule"),
+    SCRAM("scram.ScramLoginModule"),
+    OAUTHBEARER("oauthbearer.OAuthBearerLoginModule");
+
+    private final String className;
+
+    Module(String name) {
+      this.className = "org.apache.kafka.common.security." + name;
+    }
+
+    static Module of(String mechanism) {
+      return Scram.forMechanism(mechanism).isPresent() ? SCRAM : valueOf(mechanism);
+    }
+
+    boolean isOf(JaasLine line) {
+      return className.equals(line.className()) || className.endsWith("." + line.className());
+    }
+  }
+
+  /// A login module that holds for a mechanism.
+  ///
+  /// @param origin names where it was given
+  /// @param isGeneral whether it is the line without a mechanism
+  record Entry(String mechanism, JaasLine line, String origin, boolean isGeneral) {
+    /// Whether its options `user_NAME` count.
+    private boolean listsUsers() {
+      return isGeneral || (Module.PLAIN.isOf(line) && Module.of(mechanism) == Module.PLAIN);
+    }
+
+    private boolean hasPasswords() {
+      return !mechanism.equals(TokenServer.MECHANISM);
+    }
+  }
+
+  /// @param mechanisms are all supported
+  ListenerJaas(ServerProperties properties, String listener, List<String> mechanisms) {
+    this.listener = listener;
+    String setting = BrokerKeys.SASL_JAAS_CONFIG.name();
+    for (String mechanism : new TreeSet<>(mechanisms)) {
+      Optional<String> own = properties.nameOfMechanism(listener, mechanism, setting);
+      if (own.isPresent() && !properties.value(own.get()).isBlank()) {
+        entries.add(new Entry(mechanism, parse(properties, own.get()), own.get(), false));
+        continue;
+      }
+      String general = properties.nameOfListener(listener, setting).orElse(setting);
+      boolean hasGeneral = !properties.value(general).isBlank();
+      if (hasGeneral) {
+        JaasLine line = parse(properties, general);
+        if (Module.of(mechanism).isOf(line)) {
+          entries.add(new Entry(mechanism, line, general, true));
+        }
+      }
+      properties.jaasFile().ifPresent(file -> addSection(file, mechanism, hasGeneral));
+    }
+  }
+
+  private static JaasLine parse(ServerProperties properties, String name) {
+    try {
+      JaasLine line = JaasLine.parse(properties.value(name));
+      check(line);
+      return line;
+    } catch (IllegalArgumentException e) {
+      throw properties.mistake(name, name + ": " + e.getMessage());
+    }
+  }
+
+  /// Another module would have a way of its own to check passwords.
+  private static void check(JaasLine line) {
+    if (List.of(Module.values()).stream().noneMatch(module -> module.isOf(line))) {
+      boolean isClass = line.className().endsWith("Module");
+      throw new IllegalArgumentException(
+          "the login module %sis none of Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule"
+              .formatted(isClass ? line.className() + " " : ""));
+    }
+  }
+
+  private void addSection(JaasFile file, String mechanism, boolean isOptional) {
+    String special = listener.toLowerCase(Locale.ROOT) + "." + SECTION;
+    String section = file.section(special).isEmpty() ? SECTION : special;
+    if (file.section(section).isEmpty() && !isOptional) {
+      throw new InvalidConfigException(
+          "the JAAS file of %s has no section %s or %s for listener %s"
+              .formatted(JaasFile.PROPERTY, special, SECTION, listener));
+    }
+    String origin = "section " + section + " of the JAAS file";
+    for (JaasLine line : file.section(section)) {
+      if (line.className().equals(KERBEROS)) {
+        continue; // only for GSSAPI, which no listener can have
+      }
+      try {
+        check(line);
+      } catch (IllegalArgumentException e) {
+        throw new InvalidConfigException(origin + ": " + e.getMessage());
+      }
+      if (Module.of(mechanism).isOf(line)) {
+        entries.add(new Entry(mechanism, line, origin, false));
+      }
+    }
+  }
+
+  /// The users with their passwords. If a name comes twice, the first counts, as in Kafka.
+  ConfiguredUsers users() {
+    TreeMap<String, String> listed = new TreeMap<>();
+    TreeMap<String, String> nodes = new TreeMap<>();
+    for (Entry entry : entries.stream().filter(Entry::hasPasswords).toList()) {
+      JaasLine line = entry.line();
+      if (entry.listsUsers()) {
+        (entry.isGeneral() ? line.users() : line.listedUsers()).forEach(listed::putIfAbsent);
+      }
+      if (!line.isDelegationToken()) {
+        line.username().ifPresent(name -> nodes.putIfAbsent(name, line.password()));
+      }
+    }
+    // SCRAM would accept an empty password, which everybody knows.
+    listed.values().removeIf(String::isEmpty);
+    nodes.values().removeIf(String::isEmpty);
+    return new ConfiguredUsers(listed, nodes);
+  }
+
+  /// The entry that this node authenticates with at other nodes: that of `mechanism`, or else the
+  /// first that names a user.
+  Optional<Entry> own(Optional<String> mechanism) {
+    return entries.stream()
+        .filter(entry -> entry.hasPasswords() && entry.line().username().isPresent())
+        .filter(entry -> mechanism.orElse(entry.mechanism()).equals(entry.mechanism()))
+        .findFirst();
+  }
+
+  /// The entry of OAUTHBEARER.
+  Optional<Entry> ofTokens() {
+    return entries.stream().filter(entry -> !entry.hasPasswords()).findFirst();
+  }
+
+  /// Logs the options that do nothing.
+  void warnOfIdleOptions() {
+    SortedSet<String> lines = new TreeSet<>();
+    for (Entry entry : entries) {
+      List<String> idle =
+          entry.line().options().keySet().stream().filter(name -> !hasEffect(entry, name)).toList();
+      if (!idle.isEmpty()) {
+        lines.add(entry.origin() + ": " + String.join(", ", idle));
+      }
+    }
+    lines.forEach(line -> LOG.warn("Options without effect at listener {}, in {}", listener, line));
+  }
+
+  private static boolean hasEffect(Entry entry, String option) {
+    if (!entry.hasPasswords()) {
+      return option.startsWith("ssl.");
+    }
+    return option.startsWith(JaasLine.USER_PREFIX)
+        ? entry.listsUsers()
+        : List.of("username", "password", "tokenauth").contains(option);
+  }
+}

@@ -1,0 +1,54 @@
+package io.millrace.broker.login;
+
+import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.Passwords;
+import io.millrace.security.sasl.Scram;
+import io.millrace.security.sasl.ScramSalt;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/// Makes the SCRAM salts of names without a stored credential: of unknown users, of those in the
+/// JAAS configuration, and of delegation tokens. They have the forms of the stored ones, and are
+/// the same at every listener and node and after a restart. So a client cannot tell the three
+/// apart.
+final class MadeUpSalts {
+  private final CommittedMetadata metadata;
+  private final byte[] secret;
+  private volatile Forms known;
+
+  private record Forms(Passwords of, Map<Scram, List<ScramSalt.Form>> byMechanism) {
+    static Forms in(Passwords passwords) {
+      Map<Scram, List<ScramSalt.Form>> forms = new EnumMap<>(Scram.class);
+      for (Scram scram : Scram.values()) {
+        forms.put(
+            scram,
+            passwords.byUser().keySet().stream()
+                .flatMap(user -> passwords.find(user, scram.id()).stream())
+                .map(record -> ScramSalt.Form.of(StoredCredentials.of(record)))
+                .distinct()
+                .toList());
+      }
+      return new Forms(passwords, forms);
+    }
+  }
+
+  /// @param secret is the same on all nodes, and unknown to clients that have not authenticated
+  MadeUpSalts(CommittedMetadata metadata, byte[] secret) {
+    this.metadata = metadata;
+    this.secret = secret;
+    this.known = Forms.in(metadata.committed().passwords());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // to compare the users would take as long as a new look
+  ScramSalt of(Scram scram, String name) {
+    Passwords now = metadata.committed().passwords();
+    Forms forms = known;
+    if (forms.of() != now) {
+      forms = Forms.in(now);
+      known = forms;
+    }
+    return ScramSalt.madeUp(
+        scram, secret, name, forms.byMechanism().getOrDefault(scram, List.of()));
+  }
+}
