@@ -39,8 +39,9 @@ public record NodeSecurityChecks(
       return Optional.empty();
     }
     if (!change.resource().equals(Integer.toString(config.node().id()))) {
-      return change.values().keySet().stream()
-          .filter(name -> !isForController && StoreKeys.contains(name))
+      return change.values().entrySet().stream()
+          .filter(each -> !isForController && StoreKeys.isSet(each.getKey(), each.getValue()))
+          .map(Map.Entry::getKey)
           .findFirst()
           .map(
               name ->
@@ -62,7 +63,8 @@ public record NodeSecurityChecks(
             .flatMap(key -> key.defaultText())
             .filter(value::equals)
             .isPresent();
-    if (!isDefault || SecurityScope.of(split.setting()).isEmpty() || StoreKeys.contains(name)) {
+    boolean canChange = StoreKeys.contains(name) && split.listener().isPresent();
+    if (!isDefault || canChange || SecurityScope.of(split.setting()).isEmpty()) {
       return Optional.empty();
     }
     String started =
@@ -84,15 +86,18 @@ public record NodeSecurityChecks(
     TreeMap<String, String> after = new TreeMap<>(before);
     after.keySet().removeAll(change.removed().orElse(new TreeSet<>(before.keySet())));
     after.putAll(change.values());
-    SortedSet<String> set = listeners(change.values());
-    for (String listener : listeners(before)) {
-      boolean isReverted =
-          !StoreKeys.ofListener(before, listener).equals(StoreKeys.ofListener(after, listener));
-      // What is left of a listener that is gone can be deleted.
-      if (isReverted && stores.has(listener)) {
-        set.add(listener);
-      }
-    }
+    SortedSet<String> set = new TreeSet<>();
+    change
+        .values()
+        .forEach(
+            (name, value) ->
+                listener(name)
+                    .filter(each -> stores.has(each) || StoreKeys.isSet(name, value))
+                    .ifPresent(set::add));
+    // What is left of a listener that is gone can be deleted.
+    before.keySet().stream()
+        .filter(name -> !after.containsKey(name))
+        .forEach(name -> listener(name).filter(stores::has).ifPresent(set::add));
     Optional<String> complaint =
         set.stream().flatMap(listener -> stores.complaint(listener, after).stream()).findFirst();
     if (complaint.isEmpty() && !validateOnly && after.equals(before)) {
@@ -101,12 +106,8 @@ public record NodeSecurityChecks(
     return complaint;
   }
 
-  /// The listeners whose stores the settings are about.
-  private static SortedSet<String> listeners(Map<String, String> settings) {
-    TreeSet<String> listeners = new TreeSet<>();
-    settings.keySet().stream()
-        .filter(StoreKeys::contains)
-        .forEach(name -> SettingName.of(name).listener().ifPresent(listeners::add));
-    return listeners;
+  /// The listener whose stores a setting is about, if it is.
+  private static Optional<String> listener(String name) {
+    return SettingName.of(name).listener().filter(_ -> StoreKeys.contains(name));
   }
 }

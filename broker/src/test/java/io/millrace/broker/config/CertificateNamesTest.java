@@ -18,21 +18,40 @@ class CertificateNamesTest {
         "RULE:^CN=(.*?),OU=(.*?),O=(.*?),L=(.*?),ST=(.*?),C=(.*?)$/$1@$2/L,DEFAULT | CN=adminUser,OU=Admin,O=U,L=U,ST=U,C=U | adminuser@admin",
         "RULE:^.*[Cc][Nn]=([a-zA-Z0-9.]*).*$/$1/U | OU=x,CN=ab.c,O=y | AB.C",
         "DEFAULT | CN=a | CN=a",
-        "RULE:^X$/y/ | CN=a | CN=a"
+        "RULE:^X$/y/,,DEFAULT, | CN=a | CN=a",
+        "RULE:^CN=(.*)$/$1\\/$2/ | CN=a | a/$2",
+        "RULE:^CN=(.*)$/$10/ | CN=a | a0",
+        "RULE:.*/x/ | CN=a | xx"
       })
   void mapsAsInKafka(String rules, String name, String user) {
     assertThat(CertificateNames.parse(rules).user(name)).isEqualTo(user);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"x", "RULE:a/b", "RULE:(/b/", "DEFAULT DEFAULT", "RULE:a/b/X"})
+  @ValueSource(
+      strings = {
+        "x",
+        "RULE:a/b",
+        "RULE:(/b/",
+        "DEFAULT DEFAULT",
+        "RULE:a/b/X",
+        "RULE:a/$1/",
+        "RULE:(a)/$x/"
+      })
   void refusesWhatIsNoRule(String rules) {
     assertThatThrownBy(() -> CertificateNames.parse(rules))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "RULE:^X$/y/", "RULE:CN/y/"})
+  void aNameThatFitsNoRuleHasNoUser(String rules) {
+    assertThat(CertificateNames.parse(rules).find("CN=a")).isEmpty();
+  }
+
   @Test
-  void noRulesTakeTheNameAsItIs() {
-    assertThat(CertificateNames.parse("").user("CN=a")).isEqualTo("CN=a");
+  void aRuleMayBeLong() {
+    String name = "CN=" + "a".repeat(50_000);
+    assertThat(CertificateNames.parse("RULE:^" + name + "$/b/").user(name)).isEqualTo("b");
   }
 }

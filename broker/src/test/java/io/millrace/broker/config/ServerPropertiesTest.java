@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,7 +116,9 @@ final class ServerPropertiesTest {
     "client.quota.callback.class, a.B, quotas",
     "ssl.engine.factory.class, a.B, encryption",
     "listener.name.outside.ssl.provider, a.B, encryption",
-    "sasl.kerberos.service.name, kafka, authentication",
+    "security.protocol, SASL_SSL, encryption or authentication",
+    "ssl.keymanager.algorithm, Other, encryption",
+    "listener.name.outside.ssl.unheard.of, 1, encryption",
     "sasl.login.callback.handler.class, a.B, authentication",
     "sasl.mechanism, PLAIN, authentication",
     "sasl.plain.password, secret, authentication"
@@ -144,6 +147,32 @@ final class ServerPropertiesTest {
       })
   void defaultsThatWereWrittenOutAskForNothing(String setting) {
     assertThat(ServerProperties.builder().set(setting).build().config().given()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ssl.keymanager.algorithm=PKIX",
+        "ssl.trustmanager.algorithm=SunX509",
+        "ssl.keystore.filename=broker.jks",
+        "sasl.kerberos.service.name=kafka",
+        "sasl.login.read.timeout.ms=5000",
+        "listener.name.a.oauthbearer.sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler",
+        "listener.name.a.oauthbearer.sasl.server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler",
+        "security.protocol=SASL_SSL",
+        "sasl.mechanism=PLAIN"
+      })
+  void whatTheBrokerDoesAnywayIsAcceptedAndListed(String setting) {
+    ServerProperties properties =
+        ServerProperties.builder()
+            .set("listeners=A://:1")
+            .set("listener.security.protocol.map=A:SASL_SSL")
+            .set("listener.name.a.sasl.enabled.mechanisms=PLAIN")
+            .set(setting)
+            .build();
+    assertThat(
+            Stream.concat(properties.namesWithoutEffect().stream(), properties.ignored().stream()))
+        .containsExactly(setting.substring(0, setting.indexOf('=')));
   }
 
   @Test

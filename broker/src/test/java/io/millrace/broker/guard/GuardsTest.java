@@ -6,6 +6,7 @@ import io.millrace.broker.ClusterImages;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.ResourceType;
+import io.millrace.broker.api.DescribeTopicPartitionsHandler;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.ServerProperties;
 import io.millrace.broker.login.ListenerLogins;
@@ -22,6 +23,10 @@ import io.millrace.metadata.record.RemoveAccessControlEntryRecord;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DeleteTopicsRequest;
+import io.millrace.protocol.message.DeleteTopicsResponse;
+import io.millrace.protocol.message.DescribeTopicPartitionsRequest;
+import io.millrace.protocol.message.DescribeTopicPartitionsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
@@ -31,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What guards let through, in front of handlers that only note what they are asked.
@@ -64,14 +70,18 @@ final class GuardsTest {
   }
 
   private void allow(int id, Operation operation, String topic) {
+    allow(id, operation, ResourceType.TOPIC, topic);
+  }
+
+  private void allow(int id, Operation operation, ResourceType type, String name) {
     image =
         image.apply(
             image.offset() + 1,
             1,
             AccessControlEntryRecord.builder()
                 .id(new Uuid(0, id))
-                .resourceType(ResourceType.TOPIC.id())
-                .resourceName(topic)
+                .resourceType(type.id())
+                .resourceName(name)
                 .patternType(ANY_HOST_LITERAL)
                 .principal("User:ANONYMOUS")
                 .host("*")
@@ -89,8 +99,8 @@ final class GuardsTest {
   }
 
   @SuppressWarnings("unchecked")
-  private <Q extends ApiMessage> ApiMessage ask(Stub<Q> handler, Q request, boolean areAutomatic)
-      throws Exception {
+  private <Q extends ApiMessage> ApiMessage ask(
+      ApiHandler<Q> handler, Q request, boolean areAutomatic) throws Exception {
     Guards guards = new Guards(authorizer, ClusterImages.committed(() -> image), areAutomatic);
     Caller caller =
         new Caller(
@@ -178,5 +188,62 @@ final class GuardsTest {
         .singleElement()
         .extracting(MetadataResponse.MetadataResponseTopic::errorCode)
         .isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+  }
+
+  @Test
+  void theCursorNamesNoHiddenTopic() throws Exception {
+    image = ClusterImages.withTopic(ClusterImages.withTopic(image, "c", 1), "d", 1);
+    allow(1, Operation.DESCRIBE, "a");
+    allow(2, Operation.DESCRIBE, "c");
+    var handler = new DescribeTopicPartitionsHandler(ClusterImages.committed(() -> image), 1);
+    var request = DescribeTopicPartitionsRequest.builder().cursor(null).build();
+    var first = (DescribeTopicPartitionsResponse) ask(handler, request, true);
+    assertThat(first.nextCursor()).isNotNull().extracting("topicName").isEqualTo("c");
+    var cursor = DescribeTopicPartitionsRequest.Cursor.builder().topicName("b").build();
+    var last =
+        (DescribeTopicPartitionsResponse)
+            ask(handler, request.toBuilder().cursor(cursor).build(), true);
+    assertThat(last.topics()).extracting("name").containsExactly("c");
+    assertThat(last.nextCursor()).isNull();
+  }
+
+  /// Returns the name and the error in the answer, or "passed".
+  private String delete(@Nullable String name, Uuid id) throws Exception {
+    Stub<DeleteTopicsRequest> handler =
+        new Stub<>(ApiKey.DELETE_TOPICS, new ArrayList<>(), DeleteTopicsResponse.builder().build());
+    var topic = DeleteTopicsRequest.DeleteTopicState.builder().name(name).topicId(id).build();
+    var response =
+        (DeleteTopicsResponse)
+            ask(handler, DeleteTopicsRequest.builder().topics(List.of(topic)).build(), true);
+    return handler.asked.getFirst().topics().isEmpty()
+        ? response.responses().getFirst().name()
+            + " "
+            + ErrorCode.forCode(response.responses().getFirst().errorCode())
+        : "passed";
+  }
+
+  @Test
+  void deletionIsRefusedAsInKafka() throws Exception {
+    Uuid a = image.topic("a").orElseThrow().id();
+    assertThat(delete("a", Uuid.ZERO)).isEqualTo("a TOPIC_AUTHORIZATION_FAILED");
+    assertThat(delete("gone", Uuid.ZERO)).isEqualTo("gone TOPIC_AUTHORIZATION_FAILED");
+    assertThat(delete(null, a)).isEqualTo("null TOPIC_AUTHORIZATION_FAILED");
+    assertThat(delete(null, new Uuid(4, 2))).isEqualTo("null UNKNOWN_TOPIC_ID");
+    assertThat(delete(null, Uuid.ZERO)).isEqualTo("passed");
+    allow(1, Operation.DESCRIBE, "*");
+    assertThat(delete("gone", Uuid.ZERO)).isEqualTo("gone UNKNOWN_TOPIC_OR_PARTITION");
+    assertThat(delete(null, a)).isEqualTo("a TOPIC_AUTHORIZATION_FAILED");
+    allow(2, Operation.DELETE, "a");
+    assertThat(delete(null, a)).isEqualTo("passed");
+    assertThat(delete("b", Uuid.ZERO)).isEqualTo("b TOPIC_AUTHORIZATION_FAILED");
+    allow(3, Operation.DELETE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    assertThat(delete("b", Uuid.ZERO)).isEqualTo("passed");
+  }
+
+  @Test
+  void theZeroIdIsLeftToTheHandlerAsAnyUnknownOne() throws Exception {
+    Stub<FetchRequest> handler = new Stub<>(ApiKey.FETCH, new ArrayList<>(), fetched(0));
+    assertThat(fetch(handler, fetch(0, 0, ""))).isEqualTo(handler.response);
+    assertThat(handler.asked).containsExactly(fetch(0, 0, ""));
   }
 }

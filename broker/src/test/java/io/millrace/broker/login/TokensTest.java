@@ -1,6 +1,7 @@
 package io.millrace.broker.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.config.KeySource;
 import io.millrace.broker.config.TokenSettings;
@@ -68,7 +69,15 @@ class TokensTest {
                   List.of(),
                   "sub",
                   30));
-      simulation.run(host, "logins", () -> logins.run(host, tokens, new FakeWebServer(site)));
+      simulation.run(
+          host,
+          "logins",
+          () -> {
+            FakeWebServer issuer = new FakeWebServer(site);
+            tokens.keys().start();
+            logins.run(host, tokens, issuer);
+            tokens.keys().stop();
+          });
     }
   }
 
@@ -106,6 +115,28 @@ class TokensTest {
           issuer.answerWith(answer(next));
           host.clock().sleep(Duration.ofHours(2));
           assertThat(tokens.verify(token(next, end)).user()).isEqualTo("alice");
+        });
+  }
+
+  /// No client authenticates in between, and the issuer fails when it is asked first.
+  @Test
+  void aWithdrawnKeyEnds() throws Exception {
+    RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
+    RsaJsonWebKey other = RsaJwkGenerator.generateJwk(2048);
+    simulate(
+        (host, tokens, issuer) -> {
+          String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
+          issuer.answerWith(answer(key));
+          assertThat(tokens.verify(token).user()).isEqualTo("alice");
+          host.clock().sleep(Duration.ofSeconds(1));
+          issuer.answerWith("HTTP/1.1 503 Busy\r\n\r\n");
+          host.clock().sleep(Duration.ofMinutes(61));
+          assertThat(issuer.requests()).hasSizeBetween(8, 16);
+          issuer.answerWith(answer(other));
+          host.clock().sleep(Duration.ofSeconds(11));
+          assertThatThrownBy(() -> tokens.verify(token))
+              .hasMessageStartingWith("a token that is not valid")
+              .hasMessageNotContaining(token.substring(token.lastIndexOf('.')));
         });
   }
 }

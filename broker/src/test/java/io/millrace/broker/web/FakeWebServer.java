@@ -34,7 +34,7 @@ public final class FakeWebServer {
   }
 
   /// The requests that were answered, or not.
-  List<String> requests() {
+  public List<String> requests() {
     return requests;
   }
 

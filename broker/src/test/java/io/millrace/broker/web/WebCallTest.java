@@ -52,6 +52,19 @@ class WebCallTest {
   }
 
   @Test
+  void followsAFewRedirects() {
+    visit(
+        (call, server) -> {
+          server.answerWith("HTTP/1.1 302 Found\r\nlocation: /other?a=b\r\n\r\n");
+          assertThatThrownBy(() -> call.get(Map.of())).hasMessageContaining("more than 5 times");
+          assertThat(server.requests()).hasSize(6).last().asString().startsWith("GET /other?a=b ");
+          assertThatThrownBy(() -> call.post(Map.of(), new byte[0])).hasMessageContaining("302");
+          server.answerWith("HTTP/1.1 301 Moved\r\nLocation: file:///keys\r\n\r\n");
+          assertThatThrownBy(() -> call.get(Map.of())).hasMessageContaining("is not followed");
+        });
+  }
+
+  @Test
   void saysWhatWentWrong() {
     visit(
         (call, server) -> {

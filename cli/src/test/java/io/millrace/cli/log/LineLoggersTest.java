@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.settings.LogLevels;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -44,6 +45,38 @@ final class LineLoggersTest {
     assertThat(loggers.exists("root")).isTrue();
     assertThat(loggers.exists("a.b.O")).isFalse();
     assertThat(loggers.exists("")).isFalse();
+  }
+
+  @Test
+  void kafkasNamesStandForTheLoggersHere() {
+    Logger requests = loggers.getLogger("io.millrace.broker.net.RequestLog");
+    Logger cleaner = loggers.getLogger("io.millrace.storage.Compactor");
+    loggers.set("kafka", "DEBUG");
+    assertThat(cleaner.isDebugEnabled()).isTrue();
+    assertThat(requests.isDebugEnabled()).isFalse();
+    loggers.set("kafka.request.logger", "TRACE");
+    loggers.set("kafka.log.LogCleaner", "WARN");
+    assertThat(requests.isDebugEnabled()).isTrue();
+    assertThat(cleaner.isInfoEnabled()).isFalse();
+    assertThat(loggers.levels())
+        .containsEntry("kafka.log.LogCleaner", "WARN")
+        .containsEntry("state.change.logger", "DEBUG");
+    loggers.unset("kafka.log.LogCleaner");
+    assertThat(cleaner.isDebugEnabled()).isTrue();
+    assertThat(loggers.exists("kafka.authorizer.logger")).isTrue();
+    assertThat(loggers.exists("kafka.no.such")).isFalse();
+  }
+
+  /// A class that moves must not leave a name of Kafka without effect.
+  @Test
+  void kafkasNamesStandForPackagesAndClassesThatExist() {
+    for (List<String> names : KafkaLoggers.ALL.values()) {
+      for (String name : names) {
+        boolean isClass = Character.isUpperCase(name.charAt(name.lastIndexOf('.') + 1));
+        String resource = "/" + name.replace('.', '/') + (isClass ? ".class" : "");
+        assertThat(LineLoggers.class.getResource(resource)).as(name).isNotNull();
+      }
+    }
   }
 
   @Test

@@ -124,7 +124,7 @@ final class BrokerRules {
     if (BrokerConfigs.updateMode(name) == UpdateMode.READ_ONLY || key.get().isLocalOnly(value)) {
       return Optional.of(name + " is taken from server.properties only");
     }
-    if (StoreKeys.contains(name) && SettingName.of(name).listener().isEmpty()) {
+    if (StoreKeys.isSet(name, value) && SettingName.of(name).listener().isEmpty()) {
       return Optional.of(
           name + " can change for one listener only: write listener.name.<listener>." + name);
     }

@@ -125,15 +125,16 @@ public final class Protection {
       return scope.get().complaint(split).map(why -> name + " " + why);
     }
     Optional<ConfigDefinition> key = BrokerConfigs.find(name);
-    String given = value.strip();
-    if (isHarmless(split.setting(), key, given)) {
-      return Optional.empty();
-    }
+
     Optional<String> misplaced = key.isPresent() ? Optional.empty() : misplaced(name);
     if (misplaced.isPresent()) {
       return Optional.of(
           "%s has no effect: the prefixes of %s are listener.name.<listener>. and listener.name.<listener>.<mechanism>., with no dot in either name"
               .formatted(name, misplaced.get()));
+    }
+    String given = value.strip();
+    if (isHarmless(split.setting(), key, given)) {
+      return Optional.empty();
     }
     boolean mayBeSecret =
         key.map(ConfigDefinition::isSensitive).orElse(!ASKED.containsKey(split.setting()));

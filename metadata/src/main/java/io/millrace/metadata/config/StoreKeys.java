@@ -28,6 +28,16 @@ public final class StoreKeys {
     return NAMES.contains(SettingName.of(name).setting());
   }
 
+  /// Whether a setting is one of them and has another value than its default. Tools send defaults
+  /// along, also for listeners without TLS.
+  public static boolean isSet(String name, String value) {
+    return contains(name)
+        && BrokerConfigs.find(name)
+            .flatMap(ConfigDefinition::defaultText)
+            .filter(value::equals)
+            .isEmpty();
+  }
+
   /// Returns those of `settings` that have no prefix.
   public static SortedMap<String, String> general(Map<String, String> settings) {
     TreeMap<String, String> found = new TreeMap<>(settings);

@@ -146,7 +146,9 @@ final class ConfigRules {
           name + " is taken from server.properties only: set it there, and restart the broker");
     }
     Optional<String> listener = SettingName.of(name).listener();
-    if (StoreKeys.contains(name) && listener.isPresent() && !mayHaveTls(resource, listener.get())) {
+    if (StoreKeys.isSet(name, value)
+        && listener.isPresent()
+        && !mayHaveTls(resource, listener.get())) {
       return invalidConfig(
           "%s: %s has no listener %s with TLS".formatted(name, resource, listener.get()));
     }

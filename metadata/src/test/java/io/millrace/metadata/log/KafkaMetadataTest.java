@@ -22,6 +22,7 @@ import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -132,6 +133,26 @@ final class KafkaMetadataTest {
         .extracting(DelegationTokenRecord::owner)
         .isEqualTo("ann");
     assertThat(metadata.leftOut(5)).isEmpty();
+  }
+
+  @Test
+  void whatIsLeftOutIsNamedWithoutSecrets() {
+    List<String> names =
+        List.of(
+            "listener.name.a.ssl.keystore.password",
+            "listener.name.a.plain.sasl.jaas.config",
+            "plugin.token");
+    List<MetadataRecord> records = new ArrayList<>();
+    for (String name : names) {
+      records.add(ConfigResource.broker(5).toRecord(name, "hush"));
+      records.add(ConfigResource.broker(6).toRecord(name, "hush"));
+    }
+    records.add(acl(new Uuid(0, 1), "Group:ops"));
+    List<String> lines = KafkaMetadata.of(records).leftOut(5);
+    assertThat(lines).hasSize(7).noneMatch(line -> line.contains("hush"));
+    assertThat(String.join("\n", lines))
+        .contains(names)
+        .contains("Group:ops for 'orders' matches no client");
   }
 
   private static MetadataRecord acl(Uuid id, String principal) {

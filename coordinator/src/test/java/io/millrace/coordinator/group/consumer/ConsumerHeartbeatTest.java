@@ -279,6 +279,12 @@ class ConsumerHeartbeatTest {
     assertThat(cluster.group().epoch()).isEqualTo(epoch + 1);
   }
 
+  @Test
+  void aMemberWithoutARegularExpressionIsDescribedWithAnEmptyOne() {
+    heartbeat(join("a", "t"));
+    assertThat(describe().members().getFirst().subscribedTopicRegex()).isEmpty();
+  }
+
   private DescribedGroup describe() {
     return cluster.shard.ask(new GroupCommand.DescribeConsumer(GROUP));
   }
