@@ -168,4 +168,18 @@ class ClusterSettingsTest {
           assertThat(set(pool, cluster.node(4), "", SETTING, "1000")).isNull();
         });
   }
+
+  @Test
+  void aListenerHasARateOfConnectionsOfItsOwn() {
+    simulate(
+        (cluster, host, pool) -> {
+          String setting = "listener.name.plaintext.max.connection.creation.rate";
+          assertThat(set(pool, cluster.node(4), "4", setting, "2")).isNull();
+          Deadline unlimited = host.clock().deadlineIn(Duration.ofSeconds(3));
+          for (int i = 0; i < 12; i++) {
+            pool.connect(cluster.node(4).address(), Deadline.NEVER).close();
+          }
+          assertThat(host.clock().isPast(unlimited)).isTrue();
+        });
+  }
 }

@@ -10,8 +10,11 @@ import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.CreateDelegationTokenRequest;
+import io.millrace.protocol.message.CreateDelegationTokenResponse;
 import io.millrace.protocol.message.DeleteAclsRequest;
 import io.millrace.protocol.message.DeleteAclsResponse;
+import io.millrace.protocol.message.ExpireDelegationTokenRequest;
 import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
@@ -89,25 +92,27 @@ final class ListenerSecurityTest {
   @BeforeAll
   static void start() throws Exception {
     key = RsaJwkGenerator.generateJwk(2048);
-    startIssuer();
+    issuer = startIssuer();
     Files.copy(KEYS.resolve("server.pem"), directory.resolve("live.pem"));
-    open();
+    broker = open();
+    admin = administrator();
   }
 
   /// It has a certificate of a private authority, and has moved its keys.
-  private static void startIssuer() throws Exception {
+  private static HttpsServer startIssuer() throws Exception {
     char[] password = "secret".toCharArray();
     KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
     keys.init(KeyStore.getInstance(KEYS.resolve("server.p12").toFile(), password), password);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys.getKeyManagers(), null, null);
-    issuer = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    issuer.setHttpsConfigurator(new HttpsConfigurator(context));
+    HttpsServer server =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(context));
     byte[] json =
         new JsonWebKeySet(key)
             .toJson(JsonWebKey.OutputControlLevel.PUBLIC_ONLY)
             .getBytes(StandardCharsets.UTF_8);
-    issuer.createContext(
+    server.createContext(
         "/",
         exchange -> {
           exchange.getResponseHeaders().add("Location", "/keys");
@@ -116,10 +121,11 @@ final class ListenerSecurityTest {
           exchange.getResponseBody().write(json);
           exchange.close();
         });
-    issuer.start();
+    server.start();
+    return server;
   }
 
-  private static void open() throws Exception {
+  private static TestBroker open() throws Exception {
     String text =
         """
         listeners=CLIENTS://127.0.0.1:0,NODES://127.0.0.1:0,OPEN://127.0.0.1:0,TLS://127.0.0.1:0
@@ -127,6 +133,7 @@ final class ListenerSecurityTest {
         inter.broker.listener.name=NODES
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:ANONYMOUS
+        delegation.token.secret.key=of the nodes
         connection.failed.authentication.delay.ms=0
         sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512,OAUTHBEARER
         sasl.oauthbearer.jwks.endpoint.url=https://127.0.0.1:PORT/old
@@ -147,19 +154,20 @@ final class ListenerSecurityTest {
             .replace("PORT", Integer.toString(issuer.getAddress().getPort()))
             .replace("KEYS", KEYS.toString())
             .replace("LIVE", directory.resolve("live.pem").toString());
-    broker =
-        TestBroker.start(
-            directory.resolve("data"),
-            text.lines()
-                .flatMap(line -> List.of(line.split("=", 2)).stream())
-                .toArray(String[]::new));
-    admin = Admin.create(Map.of("bootstrap.servers", broker.endpoints().get(OPEN).toString()));
+    return TestBroker.start(
+        directory.resolve("data"),
+        text.lines().flatMap(line -> List.of(line.split("=", 2)).stream()).toArray(String[]::new));
+  }
+
+  private static Admin administrator() {
+    return Admin.create(Map.of("bootstrap.servers", broker.endpoints().get(OPEN).toString()));
   }
 
   private static void restart() throws Exception {
     admin.close();
     broker.close();
-    open();
+    broker = open();
+    admin = administrator();
   }
 
   @AfterAll
@@ -292,6 +300,34 @@ final class ListenerSecurityTest {
           .isInstanceOf(IOException.class);
       store("gone", "another person's");
       idle.awaitClosedByBroker();
+    }
+  }
+
+  @Test
+  void connectionsEndWithTheirDelegationToken() throws Exception {
+    try (WireClient owner = connect(CLIENTS);
+        WireClient worker = connect(CLIENTS)) {
+      authenticate(owner, Credentials.plain("shop", "pw"));
+      var request = CreateDelegationTokenRequest.builder().build();
+      var token =
+          owner.call(
+              CreateDelegationTokenResponse.class, ApiKey.CREATE_DELEGATION_TOKEN, 2, request);
+      String hmac =
+          StandardCharsets.UTF_8
+              .decode(Base64.getEncoder().encode(token.hmac().duplicate()))
+              .toString();
+      assertThat(
+              authenticate(
+                  worker, Credentials.delegationToken(Scram.SHA_512, token.tokenId(), hmac)))
+          .isPresent();
+      var end =
+          ExpireDelegationTokenRequest.builder().hmac(token.hmac()).expiryTimePeriodMs(-1).build();
+      owner.call(ApiMessage.class, ApiKey.EXPIRE_DELEGATION_TOKEN, 2, end);
+      assertThatThrownBy(
+              () ->
+                  worker.call(
+                      ApiMessage.class, ApiKey.LIST_GROUPS, 0, ListGroupsRequest.builder().build()))
+          .isInstanceOf(IOException.class);
     }
   }
 

@@ -10,8 +10,8 @@ import io.millrace.metadata.config.SettingName;
 import io.millrace.metadata.config.StoreKeys;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -31,7 +31,7 @@ public record NodeSecurityChecks(
       byte type,
       String resource,
       SortedMap<String, String> values,
-      Optional<SortedSet<String>> removed) {}
+      Optional<Set<String>> removed) {}
 
   /// Why the change is refused; empty if it may go to the controller.
   Optional<String> complaint(Change change, boolean validateOnly) {
@@ -86,7 +86,7 @@ public record NodeSecurityChecks(
     TreeMap<String, String> after = new TreeMap<>(before);
     after.keySet().removeAll(change.removed().orElse(new TreeSet<>(before.keySet())));
     after.putAll(change.values());
-    SortedSet<String> set = new TreeSet<>();
+    Set<String> set = new TreeSet<>();
     change
         .values()
         .forEach(

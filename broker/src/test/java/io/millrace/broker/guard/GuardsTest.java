@@ -6,10 +6,12 @@ import io.millrace.broker.ClusterImages;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.ResourceType;
+import io.millrace.broker.access.Rights;
 import io.millrace.broker.api.DescribeTopicPartitionsHandler;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.ServerProperties;
 import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.login.Principal;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.Reply;
@@ -18,6 +20,7 @@ import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.Config;
 import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.metadata.record.RemoveAccessControlEntryRecord;
 import io.millrace.protocol.ApiMessage;
@@ -245,5 +248,24 @@ final class GuardsTest {
     Stub<FetchRequest> handler = new Stub<>(ApiKey.FETCH, new ArrayList<>(), fetched(0));
     assertThat(fetch(handler, fetch(0, 0, ""))).isEqualTo(handler.response);
     assertThat(handler.asked).containsExactly(fetch(0, 0, ""));
+  }
+
+  /// An idempotent producer needs WRITE on any topic.
+  @Test
+  void aRuleForAllTopicsEndsTheOpennessWithoutRules() {
+    Config open =
+        ServerProperties.builder()
+            .set("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+            .set("allow.everyone.if.no.acl.found=true")
+            .build()
+            .config();
+    Rights rights =
+        Authorizer.of(open, Set.of(), () -> image, _ -> {}, host.clock())
+            .orElseThrow()
+            .of(Principal.user("bob"), "10.0.0.1");
+    allow(1, Operation.WRITE, "a");
+    assertThat(rights.couldSomewhere(Operation.WRITE, ResourceType.TOPIC)).isTrue();
+    allow(2, Operation.WRITE, "*");
+    assertThat(rights.couldSomewhere(Operation.WRITE, ResourceType.TOPIC)).isFalse();
   }
 }

@@ -413,5 +413,7 @@ final class BrokerConfigText {
       unstable.feature.versions.enable | BOOLEAN | false | any | internal | Known for compatibility with Kafka.
       """;
 
+  static final ConfigTable TABLE = ConfigTable.of(BROKER, "broker setting");
+
   private BrokerConfigText() {}
 }

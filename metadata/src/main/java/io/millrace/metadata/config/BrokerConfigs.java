@@ -20,8 +20,7 @@ import java.util.regex.Pattern;
 /// `rsm.config.`, `rlmm.config.` or `config.providers.` belong to plug-ins, and are accepted
 /// without a check.
 public final class BrokerConfigs {
-  private static final ConfigTable TABLE =
-      ConfigTable.of(BrokerConfigText.BROKER, "broker setting");
+  private static final ConfigTable TABLE = BrokerConfigText.TABLE;
   private static final Pattern LISTENER_PREFIX = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
   private static final List<String> PLUGIN_PREFIXES =
       List.of("rsm.config.", "rlmm.config.", "config.providers.");
@@ -67,7 +66,7 @@ public final class BrokerConfigs {
   /// The setting that a name refers to: the one with that name in the table, or the one behind the
   /// prefix of a listener (and a SASL mechanism).
   public static Optional<ConfigDefinition> find(String name) {
-    return TABLE.find(SettingName.of(name).setting());
+    return SettingName.of(name).definition();
   }
 
   /// Whether a setting does anything under this name. Most have no effect with a prefix.

@@ -124,7 +124,7 @@ public final class Protection {
     if (scope.isPresent()) {
       return scope.get().complaint(split).map(why -> name + " " + why);
     }
-    Optional<ConfigDefinition> key = BrokerConfigs.find(name);
+    Optional<ConfigDefinition> key = split.definition();
 
     Optional<String> misplaced = key.isPresent() ? Optional.empty() : misplaced(name);
     if (misplaced.isPresent()) {

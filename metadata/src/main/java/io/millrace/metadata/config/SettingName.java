@@ -32,7 +32,12 @@ public record SettingName(Optional<String> listener, Optional<String> mechanism,
   }
 
   private static boolean isKnown(String setting) {
-    return BrokerConfigs.table().find(setting).isPresent();
+    return BrokerConfigText.TABLE.find(setting).isPresent();
+  }
+
+  /// The line of the setting in the table, if it has one.
+  Optional<ConfigDefinition> definition() {
+    return BrokerConfigText.TABLE.find(setting);
   }
 
   /// Whether the prefix is that of this listener, without a mechanism.

@@ -32,7 +32,8 @@ public final class StoreKeys {
   /// along, also for listeners without TLS.
   public static boolean isSet(String name, String value) {
     return contains(name)
-        && BrokerConfigs.find(name)
+        && SettingName.of(name)
+            .definition()
             .flatMap(ConfigDefinition::defaultText)
             .filter(value::equals)
             .isEmpty();

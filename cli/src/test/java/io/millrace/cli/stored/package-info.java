@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.cli.stored;
+
+import org.jspecify.annotations.NullMarked;
