@@ -3,11 +3,7 @@ package io.millrace.cli.stored;
 import io.millrace.coordinator.RecordSchemas;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.transaction.TransactionMachine;
-import io.millrace.metadata.ConfigResource;
-import io.millrace.metadata.StoredSettings;
 import io.millrace.metadata.log.RecordFrame;
-import io.millrace.metadata.record.ConfigRecord;
-import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.MalformedMessageException;
 import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.UnsupportedVersionException;
@@ -27,23 +23,12 @@ final class InternalRecords {
         case "__transaction_state" -> text(TransactionMachine.SCHEMAS, key, value);
         case "__cluster_metadata" ->
             Optional.ofNullable(value)
-                .map(frame -> withoutSecrets(RecordFrame.unframe(frame.duplicate())).toString());
+                .map(frame -> RecordFrame.unframe(frame.duplicate()).toString());
         default -> Optional.empty();
       };
     } catch (UnsupportedVersionException | MalformedMessageException e) {
       return Optional.empty();
     }
-  }
-
-  /// Dumps end up in tickets and chats.
-  private static MetadataRecord withoutSecrets(MetadataRecord record) {
-    return record instanceof ConfigRecord setting
-            && setting.value() != null
-            && ConfigResource.Type.isKnown(setting.resourceType())
-            && StoredSettings.mayBeSecret(
-                ConfigResource.Type.forId(setting.resourceType()), setting.name())
-        ? setting.toBuilder().value("[hidden]").build()
-        : record;
   }
 
   private static Optional<String> text(

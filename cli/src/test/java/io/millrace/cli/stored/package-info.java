@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.cli.stored;
-
-import org.jspecify.annotations.NullMarked;
