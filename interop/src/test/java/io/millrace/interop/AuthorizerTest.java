@@ -23,7 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class AuthorizerTest {
   private static final List<String> NAMES = List.of("*", "a", "ab", "abc", "b");
   private static final List<String> USERS = List.of("User:ann", "User:bob", "User:*");
-  private static final List<String> HOSTS = List.of("*", "10.0.0.1", "10.0.0.2");
+  private static final List<String> HOSTS =
+      List.of(
+          "*", "*", "10.0.0.1", "10.0.0.2", "10.0.0.0/31", "0.0.0.0/0", "2001:db8::/32", "::/0");
+  private static final List<String> CLIENTS =
+      List.of("10.0.0.1", "10.0.0.2", "2001:db8:0:0:0:0:0:1", "0:0:0:0:0:0:0:1");
 
   @TempDir Path folder;
 
@@ -67,7 +71,7 @@ final class AuthorizerTest {
       RuleIndex index = new RuleIndex(rules);
       for (int i = 0; i < 50; i++) {
         String user = USERS.get(random.nextInt(2));
-        String host = HOSTS.get(1 + random.nextInt(2));
+        String host = any(random, CLIENTS);
         Operation operation = any(random, Stream.of(Operation.values()).skip(3).limit(10).toList());
         ResourceType type = random.nextBoolean() ? ResourceType.TOPIC : ResourceType.GROUP;
         String name = NAMES.get(1 + random.nextInt(4));
