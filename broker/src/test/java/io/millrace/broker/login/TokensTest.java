@@ -1,10 +1,13 @@
 package io.millrace.broker.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.config.KeySource;
 import io.millrace.broker.config.TokenSettings;
 import io.millrace.broker.web.FakeWebServer;
 import io.millrace.host.Deadline;
+import io.millrace.security.tls.TlsSettings;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.io.IOException;
@@ -56,13 +59,25 @@ class TokensTest {
           new Tokens(
               host,
               new TokenSettings(
-                  URI.create("http://site:8080/keys"),
+                  new KeySource(
+                      URI.create("http://site:8080/keys"),
+                      TlsSettings.client(),
+                      Duration.ofHours(1),
+                      Duration.ofMillis(100),
+                      Duration.ofSeconds(10)),
                   Optional.empty(),
                   List.of(),
                   "sub",
-                  30,
-                  Duration.ofHours(1)));
-      simulation.run(host, "logins", () -> logins.run(host, tokens, new FakeWebServer(site)));
+                  30));
+      simulation.run(
+          host,
+          "logins",
+          () -> {
+            FakeWebServer issuer = new FakeWebServer(site);
+            tokens.keys().start();
+            logins.run(host, tokens, issuer);
+            tokens.keys().stop();
+          });
     }
   }
 
@@ -100,6 +115,28 @@ class TokensTest {
           issuer.answerWith(answer(next));
           host.clock().sleep(Duration.ofHours(2));
           assertThat(tokens.verify(token(next, end)).user()).isEqualTo("alice");
+        });
+  }
+
+  /// No client authenticates in between, and the issuer fails when it is asked first.
+  @Test
+  void aWithdrawnKeyEnds() throws Exception {
+    RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
+    RsaJsonWebKey other = RsaJwkGenerator.generateJwk(2048);
+    simulate(
+        (host, tokens, issuer) -> {
+          String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
+          issuer.answerWith(answer(key));
+          assertThat(tokens.verify(token).user()).isEqualTo("alice");
+          host.clock().sleep(Duration.ofSeconds(1));
+          issuer.answerWith("HTTP/1.1 503 Busy\r\n\r\n");
+          host.clock().sleep(Duration.ofMinutes(61));
+          assertThat(issuer.requests()).hasSizeBetween(8, 16);
+          issuer.answerWith(answer(other));
+          host.clock().sleep(Duration.ofSeconds(11));
+          assertThatThrownBy(() -> tokens.verify(token))
+              .hasMessageStartingWith("a token that is not valid")
+              .hasMessageNotContaining(token.substring(token.lastIndexOf('.')));
         });
   }
 }
