@@ -30,17 +30,22 @@ import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends and receives the engine's messages over a [QuorumTransport]. Each outgoing request or
 /// answer waits until [VoteShadow] holds the term and vote on which it may depend. No message is
 /// sent or accepted before the log was checked.
 final class QuorumRpc implements RaftServerRpc {
-  /// The pause after a snapshot that could not be sent.
-  static final Duration SNAPSHOT_PAUSE = Duration.ofMillis(100);
+  private static final Logger LOG = LoggerFactory.getLogger(QuorumRpc.class);
+
+  /// The pause after a failure that the engine would repeat at once.
+  static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
   private final RaftServer server;
   private final Wiring wiring;
@@ -67,6 +72,9 @@ final class QuorumRpc implements RaftServerRpc {
     /// Called when a node that this one leads in `term` is in a later term. If it is a voter,
     /// returns true, and this node stops leading. A node that is still being added does not count.
     boolean isOverruled(RaftPeerId by, long term) throws IOException;
+
+    /// Makes this node stop leading in `epoch`, without waiting for that.
+    void resign(int epoch);
 
     /// Called when the configuration of the quorum may have changed.
     void onConfiguration() throws IOException;
@@ -160,11 +168,36 @@ final class QuorumRpc implements RaftServerRpc {
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
       throws IOException {
+    long acknowledged =
+        wiring.followers().info(addresseeId(request)).map(FollowerInfo::getMatchIndex).orElse(-1L);
     AppendEntriesReplyProto reply =
         AppendEntriesReplyProto.parseFrom(
             call(RpcMessage.APPEND_ENTRIES, request.getServerRequest(), request));
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
+    checkKeepsEntries(request, reply, acknowledged);
     return reply;
+  }
+
+  /// Starts a new term if a voter asks for entries that it has acknowledged: it was restored from a
+  /// backup. Within a term the engine keeps counting on these entries, and never goes back more
+  /// than one step below them, which may not be enough for the voter to catch up.
+  private void checkKeepsEntries(
+      AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long acknowledged)
+      throws IOException {
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY
+        && reply.getNextIndex() <= acknowledged) {
+      String problem =
+          "voter %d had acknowledged index %d of the metadata log, and now asks for %d"
+              .formatted(Peers.nodeId(addresseeId(request)), acknowledged, reply.getNextIndex());
+      LOG.warn("Starting a new election: {}. Its directory has gone back in time", problem);
+      wiring.resign(Math.toIntExact(request.getLeaderTerm()));
+      pause(RETRY_PAUSE);
+      throw new IOException(problem);
+    }
+  }
+
+  private static RaftPeerId addresseeId(AppendEntriesRequestProto request) {
+    return RaftPeerId.valueOf(request.getServerRequest().getReplyId());
   }
 
   /// Pauses after a failure. The engine does that only when it sends entries. A snapshot it would
@@ -178,7 +211,7 @@ final class QuorumRpc implements RaftServerRpc {
     } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException e) {
-      pause(SNAPSHOT_PAUSE);
+      pause(RETRY_PAUSE);
       throw e;
     }
     InstallSnapshotReplyProto reply = InstallSnapshotReplyProto.parseFrom(answer);

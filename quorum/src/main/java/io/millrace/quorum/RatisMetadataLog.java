@@ -412,6 +412,15 @@ public final class RatisMetadataLog implements MetadataLog {
     return witnesses.isBehind();
   }
 
+  /// The engine's last entry that is on disk; -1 while the engine does not run.
+  long flushedIndex() {
+    try {
+      return division().getRaftLog().getFlushIndex();
+    } catch (IOException e) {
+      return -1;
+    }
+  }
+
   /// Notes that a connection with messages of other voters was closed. The leader may be gone.
   public void onDisconnected() {
     leaderProbe.onDisconnected();

@@ -315,7 +315,7 @@ class RatisMetadataLogTest {
           () -> leader.log().quorum().addVoter(TestQuorum.voter(2), soon));
       int attempts = quorum.network.snapshotCount();
       Duration taken = Duration.ofNanos(System.nanoTime() - beginNs);
-      assertThat((long) attempts).isLessThan(taken.dividedBy(QuorumRpc.SNAPSHOT_PAUSE) + 2);
+      assertThat((long) attempts).isLessThan(taken.dividedBy(QuorumRpc.RETRY_PAUSE) + 2);
     }
   }
 

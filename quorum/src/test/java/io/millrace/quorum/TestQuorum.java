@@ -171,6 +171,16 @@ final class TestQuorum implements AutoCloseable {
     return commit(records);
   }
 
+  /// Cuts the leader of three voters off, and leaves a record in its log that is not committed.
+  void appendAlone(String name) throws Exception {
+    Node leader = leader();
+    int epoch = leader.recorder.leadingEpoch();
+    long end = leader.log.flushedIndex();
+    network.isolate(leader.id, List.of(leader.id % 3 + 1, (leader.id + 1) % 3 + 1));
+    var _ = leader.log.append(epoch, List.of(Recorder.record(name)));
+    await("the record to be flushed", () -> leader.log.flushedIndex() > end);
+  }
+
   private long commit(List<MetadataRecord> records) throws Exception {
     while (true) {
       Node leader = leader();

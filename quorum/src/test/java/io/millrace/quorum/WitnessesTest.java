@@ -126,4 +126,29 @@ class WitnessesTest {
       quorum.assertAllEqual();
     }
   }
+
+  /// The leader has to go back by more than one step, below what the voter had acknowledged.
+  @Test
+  void aRestoredVoterWithAnUncommittedEntryCatchesUp() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      quorum.awaitEverywhere(quorum.commit("yesterday"));
+      int restored = quorum.leader().id();
+      quorum.appendAlone("never committed");
+      quorum.kill(restored);
+      copy("node" + restored, "backup");
+      quorum.network.heal();
+      long today = quorum.commit("today");
+      quorum.start(restored, ALL);
+      quorum.awaitEverywhere(today);
+      quorum.awaitCaughtUp();
+
+      quorum.kill(restored);
+      copy("backup", "node" + restored);
+      quorum.start(restored, ALL);
+      quorum.awaitEverywhere(quorum.commit("next"));
+      assertThat(quorum.node(restored).recorder().names())
+          .containsExactly("yesterday", "today", "next");
+    }
+  }
 }
