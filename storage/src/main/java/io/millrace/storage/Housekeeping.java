@@ -163,7 +163,8 @@ final class Housekeeping {
   }
 
   private void applyRetention(long nowMs) throws IOException {
-    home.truncated().expire(nowMs, byPartition, home.deletions());
+    home.truncated()
+        .expire(nowMs, byPartition.andThen(log -> log.map(PartitionLog::config)), home.deletions());
     for (PartitionLog log : logs.get()) {
       int count = log.reshaping().deleteExpired(nowMs);
       if (count > 0) {

@@ -194,7 +194,7 @@ public final class LogDirectory implements Closeable {
         home.truncated().noteLeft(name);
       }
     }
-    home.producers().addDirectory(this::logs);
+    home.producers().addDirectory(() -> logs().stream().map(PartitionLog::producerHolder).toList());
     housekeeping.start();
   }
 

@@ -66,7 +66,7 @@ final class LogState implements LogView {
     this.segments = LogSegments.of(opened.segments());
     this.epochs = opened.epochs();
     this.producers = opened.producers();
-    producers.chargeTo(home.producers());
+    producers.chargeTo(home.producers()::noteAdded);
     this.undecided = new UndecidedTransactions(producers);
     this.snapshots = new ProducerSnapshots(host.disk(), path, opened.snapshotOffset());
     this.startOffset = opened.logStartOffset();

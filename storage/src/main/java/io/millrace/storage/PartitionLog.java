@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -328,8 +329,18 @@ public final class PartitionLog {
   }
 
   /// See [ProducerBudget]. Takes no lock.
-  int producerEntries() {
-    return view.producerEntries();
+  ProducerBudget.Holder producerHolder() {
+    return new ProducerBudget.Holder() {
+      @Override
+      public int entries() {
+        return view.producerEntries();
+      }
+
+      @Override
+      public void tryChange(Consumer<ProducerStates> change) {
+        guarded.tryChange(state -> change.accept(state.producers()));
+      }
+    };
   }
 
   /// Forgets producers that were silent for `expirationMs`. Returns how many.

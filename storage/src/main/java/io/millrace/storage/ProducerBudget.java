@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
@@ -26,9 +27,17 @@ public final class ProducerBudget {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerBudget.class);
   private static final long REMINDER_MS = 60_000;
 
+  /// The producer state of one log.
+  interface Holder {
+    int entries();
+
+    /// Does nothing if the lock of the log is taken.
+    void tryChange(Consumer<ProducerStates> change);
+  }
+
   private final long maxBytes;
   private final int maxEntries;
-  private final List<Supplier<List<PartitionLog>>> directories = new CopyOnWriteArrayList<>();
+  private final List<Supplier<List<Holder>>> directories = new CopyOnWriteArrayList<>();
 
   /// The entries at the last sweep, and those added since.
   private final AtomicLong upperBound = new AtomicLong();
@@ -58,7 +67,7 @@ public final class ProducerBudget {
     return forgotten.get();
   }
 
-  void addDirectory(Supplier<List<PartitionLog>> logs) {
+  void addDirectory(Supplier<List<Holder>> logs) {
     directories.add(logs);
   }
 
@@ -86,20 +95,20 @@ public final class ProducerBudget {
   @GuardedBy("sweeping")
   private void sweep(long nowMs) {
     long counted = upperBound.get();
-    List<PartitionLog> logs = new ArrayList<>();
+    List<Holder> logs = new ArrayList<>();
     directories.forEach(directory -> logs.addAll(directory.get()));
     LongStream.Builder times = LongStream.builder();
     long entries = 0;
-    for (PartitionLog log : logs) {
-      entries += log.producerEntries();
-      log.guarded.tryChange(state -> state.producers().forEachForgettable(times));
+    for (Holder log : logs) {
+      entries += log.entries();
+      log.tryChange(producers -> producers.forEachForgettable(times));
     }
     long[] sorted = times.build().sorted().toArray();
     int excess = (int) Math.min(sorted.length, entries - (maxEntries - maxEntries / 8));
     if (excess > 0) {
       Cutoff cutoff = new Cutoff(sorted, excess);
-      for (PartitionLog log : logs) {
-        log.guarded.tryChange(state -> state.producers().forgetIf(cutoff::takes));
+      for (Holder log : logs) {
+        log.tryChange(producers -> producers.forgetIf(cutoff::takes));
       }
       entries -= cutoff.taken;
       forgotten.addAndGet(cutoff.taken);

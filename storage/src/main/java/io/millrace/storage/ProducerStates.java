@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,8 @@ final class ProducerStates {
   /// The producer that appended last. It mostly is the one that appends next.
   private @Nullable ProducerState last;
 
-  /// Null while these states belong to no open log.
-  private @Nullable ProducerBudget budget;
+  /// Told of added entries. Null while these states belong to no open log.
+  private @Nullable IntConsumer budget;
 
   /// The number of producers and verifications. Read without the lock.
   private volatile int entries;
@@ -54,9 +55,9 @@ final class ProducerStates {
   }
 
   /// Counts these states, and all that are added, against the budget of the node.
-  void chargeTo(ProducerBudget nodeBudget) {
+  void chargeTo(IntConsumer nodeBudget) {
     budget = nodeBudget;
-    nodeBudget.noteAdded(entries);
+    nodeBudget.accept(entries);
   }
 
   int entries() {
@@ -66,7 +67,7 @@ final class ProducerStates {
   private void recount() {
     int now = all().size() + verifications.size();
     if (budget != null && now > entries) {
-      budget.noteAdded(now - entries);
+      budget.accept(now - entries);
     }
     entries = now;
   }

@@ -108,13 +108,13 @@ final class TruncatedRecords {
 
   /// Removes what is older than the retention time of its log, or than [#MAX_AGE].
   void expire(
-      long nowMs, Function<TopicPartition, Optional<PartitionLog>> logs, Deletions deletions) {
+      long nowMs, Function<TopicPartition, Optional<LogConfig>> configs, Deletions deletions) {
     removeIf(
         name -> {
           long limitMs =
               LogNames.departed(name, LogNames.TRUNCATED_DIRECTORY)
-                  .flatMap(logs)
-                  .map(log -> log.config().retention())
+                  .flatMap(configs)
+                  .map(LogConfig::retention)
                   .filter(retention -> retention.isDeleting() && retention.ms() >= 0)
                   .map(retention -> Math.min(retention.ms(), MAX_AGE.toMillis()))
                   .orElse(MAX_AGE.toMillis());

@@ -93,9 +93,17 @@ final class SetAsideTest {
     try (LogDirectory directory = Fixture.open(path)) {
       LogHome home = Fixture.openLog(directory, config).home();
       long nowMs = home.host().clock().wallMs();
-      home.truncated().expire(nowMs - 3_600_000, directory::log, home.deletions());
+      home.truncated()
+          .expire(
+              nowMs - 3_600_000,
+              each -> directory.log(each).map(PartitionLog::config),
+              home.deletions());
       assertThat(directory.truncatedRecords()).containsExactly(kept.getParent());
-      home.truncated().expire(nowMs + 61_000, directory::log, home.deletions());
+      home.truncated()
+          .expire(
+              nowMs + 61_000,
+              each -> directory.log(each).map(PartitionLog::config),
+              home.deletions());
     }
     assertThat(kept.getParent()).doesNotExist();
   }
