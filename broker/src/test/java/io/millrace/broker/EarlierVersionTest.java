@@ -38,6 +38,10 @@ import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,8 +55,10 @@ final class EarlierVersionTest {
   private static final Path DIRECTORIES = Path.of("src/test/resources/earlier");
   private static final String PADDING = " " + "x".repeat(40);
 
-  /// When the directories were made: what expires has not yet.
-  private static final Instant THEN = Instant.parse("2026-12-18T07:00:00Z");
+  /// When the directories of each format were made: what expires has not yet.
+  private static final Instant FORMAT_1 = Instant.parse("2026-12-18T07:00:00Z");
+
+  private static final Instant FORMAT_2 = Instant.parse("2026-12-26T09:00:00Z");
 
   private static final byte TOPIC = 2;
   private static final byte BROKER = 4;
@@ -62,24 +68,111 @@ final class EarlierVersionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"closed", "killed", "closed-quorum", "killed-quorum"})
-  void itOpensWhole(String name) throws Exception {
-    Path data = temporary.resolve("data");
-    unpack(DIRECTORIES.resolve(name + ".zip"), data);
-    String[] settings = name.endsWith("-quorum") ? quorum() : new String[0];
+  void format1OpensWhole(String name) throws Exception {
+    Path data = unpack("format-1", name);
     for (int start = 0; start < 2; start++) {
-      try (TestBroker broker = TestBroker.start(data, ClockOfThen::new, settings);
+      try (TestBroker broker = start(data, FORMAT_1, name, "PLAINTEXT://127.0.0.1:0");
           BrokerClient client = broker.connect()) {
-        assertHasRecords(client);
-        assertHasTransactions(client, start);
-        assertHasGroups(client);
-        assertHasSettings(client);
-        assertKnowsProducer(client);
+        assertHasCommonContent(client, start, FORMAT_1);
         assertThat(broker.led()).hasSize(10).noneMatch(each -> each.log().damage().isOpen());
       }
     }
   }
 
-  private static void unpack(Path archive, Path target) throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"closed", "killed", "closed-quorum", "killed-quorum"})
+  void format2OpensWhole(String name) throws Exception {
+    Path data = unpack("format-2", name);
+    if (name.startsWith("killed")) {
+      assertThat(data.resolve("journal-0/00000000000000000000.log"))
+          .as("a segment with 1 of its 10 batches: the rest is in the journal only")
+          .hasSize(75);
+    }
+    for (int start = 0; start < 2; start++) {
+      try (TestBroker broker =
+              start(
+                  data,
+                  FORMAT_2,
+                  name,
+                  "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
+                  "sasl.enabled.mechanisms",
+                  "SCRAM-SHA-512",
+                  "authorizer.class.name",
+                  "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                  "super.users",
+                  "User:ANONYMOUS");
+          BrokerClient client = broker.connect()) {
+        assertHasCommonContent(client, start, FORMAT_2);
+        assertHasJournaledRecords(client);
+        assertHasCompactedRecords(client);
+        assertHasUser(broker);
+        assertThat(broker.led()).hasSize(14).noneMatch(each -> each.log().damage().isOpen());
+      }
+    }
+  }
+
+  private static TestBroker start(
+      Path data, Instant then, String name, String listeners, String... more) throws Exception {
+    List<String> settings = new ArrayList<>(List.of(more));
+    settings.addAll(name.endsWith("-quorum") ? quorum(listeners) : List.of("listeners", listeners));
+    return TestBroker.start(
+        data, clock -> new ClockOfThen(clock, then), settings.toArray(String[]::new));
+  }
+
+  private static void assertHasCommonContent(BrokerClient client, int start, Instant then)
+      throws IOException {
+    assertHasRecords(client);
+    assertHasTransactions(client, start);
+    assertHasGroups(client);
+    assertHasSettings(client);
+    assertKnowsProducer(client, then);
+  }
+
+  private static void assertHasJournaledRecords(BrokerClient client) throws IOException {
+    for (int partition = 0; partition < 3; partition++) {
+      int first = partition;
+      assertThat(client.readAll("journal", partition))
+          .containsExactlyElementsOf(
+              IntStream.range(0, 10).mapToObj(i -> "value " + (3 * i + first)).toList());
+    }
+  }
+
+  private static void assertHasCompactedRecords(BrokerClient client) throws IOException {
+    List<String> expected = new ArrayList<>();
+    IntStream.range(50, 60).forEach(i -> expected.add("value " + i));
+    expected.add("z".repeat(900));
+    assertThat(client.readAll("compacted", 0)).isEqualTo(expected);
+  }
+
+  /// The password, the ACL and the quota of `alice`.
+  private static void assertHasUser(TestBroker broker) throws Exception {
+    Map<String, Object> alice =
+        Map.of(
+            "bootstrap.servers",
+            broker.endpoints().get(1).toString(),
+            "security.protocol",
+            "SASL_PLAINTEXT",
+            "sasl.mechanism",
+            "SCRAM-SHA-512",
+            "sasl.jaas.config",
+            ScramLoginModule.class.getName()
+                + " required username=alice password=\"alice-secret\";");
+    try (Admin admin = Admin.create(alice)) {
+      assertThat(admin.listTopics().names().get()).containsExactly("trimmed");
+    }
+    try (Admin admin =
+        Admin.create(Map.of("bootstrap.servers", broker.endpoints().getFirst().toString()))) {
+      assertThat(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get())
+          .isEqualTo(
+              Map.of(
+                  new ClientQuotaEntity(Map.of("user", "alice")),
+                  Map.of("producer_byte_rate", 123456.0)));
+    }
+  }
+
+  private Path unpack(String format, String name) throws IOException {
+    Path archive = DIRECTORIES.resolve(format).resolve(name + ".zip");
+    Path target = temporary.resolve("data");
     try (ZipInputStream files = new ZipInputStream(Files.newInputStream(archive))) {
       for (ZipEntry entry = files.getNextEntry(); entry != null; entry = files.getNextEntry()) {
         Path path = target.resolve(entry.getName());
@@ -89,6 +182,7 @@ final class EarlierVersionTest {
         }
       }
     }
+    return target;
   }
 
   private static void assertHasRecords(BrokerClient client) throws IOException {
@@ -193,7 +287,7 @@ final class EarlierVersionTest {
   }
 
   /// What the last producer sent last, sent again, is known to be there.
-  private static void assertKnowsProducer(BrokerClient client) throws IOException {
+  private static void assertKnowsProducer(BrokerClient client, Instant then) throws IOException {
     DescribeProducersResponse.ProducerState producer =
         client
             .call(
@@ -219,7 +313,7 @@ final class EarlierVersionTest {
     ByteBuffer again =
         new RecordBatchBuilder()
             .producer(producer.producerId(), (short) producer.producerEpoch(), 49)
-            .append(THEN.toEpochMilli(), null, new byte[1])
+            .append(then.toEpochMilli(), null, new byte[1])
             .build();
     ProduceResponse.PartitionProduceResponse answer = client.produce("segments", 0, again);
     BrokerClient.check(answer.errorCode());
@@ -228,38 +322,39 @@ final class EarlierVersionTest {
   }
 
   /// The settings of a node that is a quorum of its own.
-  private static String[] quorum() throws IOException {
+  private static List<String> quorum(String listeners) throws IOException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
-    return new String[] {
-      "process.roles",
-      "broker,controller",
-      "node.id",
-      "1",
-      "listeners",
-      "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + port,
-      "controller.listener.names",
-      "CONTROLLER",
-      "controller.quorum.voters",
-      "1@127.0.0.1:" + port
-    };
+    return List.of(
+        "process.roles",
+        "broker,controller",
+        "node.id",
+        "1",
+        "listeners",
+        listeners + ",CONTROLLER://127.0.0.1:" + port,
+        "controller.listener.names",
+        "CONTROLLER",
+        "controller.quorum.voters",
+        "1@127.0.0.1:" + port);
   }
 
   /// Runs from when the directories were made.
   private static final class ClockOfThen implements Clock {
     private final Clock clock;
+    private final Instant then;
     private final long begin;
 
-    ClockOfThen(Clock clock) {
+    ClockOfThen(Clock clock, Instant then) {
+      this.then = then;
       this.clock = clock;
       this.begin = clock.nanos();
     }
 
     @Override
     public long wallMs() {
-      return THEN.plusNanos(clock.nanos() - begin).toEpochMilli();
+      return then.plusNanos(clock.nanos() - begin).toEpochMilli();
     }
 
     @Override

@@ -1,7 +1,11 @@
 package io.millrace.cli;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +98,26 @@ final class DistributionIT {
     assertThat(mistake(Map.of(), "server", "--heap")).startsWith("millrace: --heap needs a size");
   }
 
-  @Test
+    @Test
+  void theHeapFollowsTheMemoryAndTheCollectorTheHeap() throws Exception {
+    long memory =
+        ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
+    long quarter = Math.min(Math.max(memory >> 22, Math.min(512, memory >> 21)), 16 << 10);
+    Matcher heap = Pattern.compile("MaxHeapSize=(\\d+)").matcher(flagsOfServer());
+    assertThat(heap.find()).isTrue();
+    assertThat(Long.parseLong(heap.group(1)) >> 20).isBetween(quarter - 16, quarter + 16);
+    assertThat(flagsOfServer("--heap", "1g")).contains("+UseSerialGC");
+    assertThat(flagsOfServer("--heap", "2g")).contains("+UseG1GC");
+  }
+
+  private String flagsOfServer(String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of(LAUNCHER.toString(), "server", "--help"));
+    command.addAll(List.of(arguments));
+    return output(Map.of("MILLRACE_JAVA_OPTS", "-XX:+PrintCommandLineFlags"), command);
+  }
+
+
+@Test
   void worksFromAnyShell() throws Exception {
     String expected = output(Map.of(), List.of(LAUNCHER.toString(), "--version"));
     assertThat(expected).startsWith("millrace ");

@@ -64,4 +64,20 @@ final class AdmissionTest {
   private Admission admission(AdmissionLimits limits) {
     return new Admission(limits, Admission.addresses(host.net(), limits));
   }
+
+
+  @Test
+  void aFullNodeRefusesClientsAndStillLetsOtherNodesIn() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(2);
+    assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
+    assertThat(admission.enter("B", "10.0.0.2")).isEmpty();
+    assertThat(admission.enter("A", "10.0.0.3").orElseThrow()).contains("there are 2", "ulimit -n");
+    assertThat(admission.enter("CONTROLLER", "10.0.0.4")).isEmpty();
+
+    admission.leave("CONTROLLER", "10.0.0.4");
+    admission.leave("B", "10.0.0.2");
+    assertThat(admission.enter("A", "10.0.0.3")).isEmpty();
+  }
+
 }

@@ -1,0 +1,40 @@
+package io.millrace.broker;
+
+import java.net.InetAddress;
+import java.util.Objects;
+import java.nio.file.Path;
+import java.net.ServerSocket;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/// The identity of a cluster does not follow from its settings.
+@Timeout(60)
+final class ClusterIdTest {
+  @TempDir Path directory;
+
+  private String idOfQuorumIn(String folder, int port) throws Exception {
+    try (TestBroker broker =
+            TestBroker.start(
+                directory.resolve(folder),
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + port,
+                "controller.quorum.voters",
+                "1@127.0.0.1:" + port);
+        BrokerClient client = broker.connect()) {
+      return Objects.requireNonNull(client.metadata().clusterId());
+    }
+  }
+
+  @Test
+  void votersThatStartWithoutTheirDisksAreAnotherCluster() throws Exception {
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    String first = idOfQuorumIn("volume", port);
+    assertThat(idOfQuorumIn("empty", port)).isNotEqualTo(first);
+    assertThat(idOfQuorumIn("volume", port)).isEqualTo(first);
+  }
+}
