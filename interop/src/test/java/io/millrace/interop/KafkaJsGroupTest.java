@@ -1,12 +1,7 @@
 package io.millrace.interop;
 
-import io.millrace.bench.Tool;
 import io.millrace.interop.GroupRecorder.End;
-import io.millrace.nodes.Repository;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -14,10 +9,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Groups of KafkaJS, the client of Node.js. `interop/kafkajs` holds the member; npm installs
-/// KafkaJS under `interop/target`, at the version and checksum of the lock file.
+/// Groups of [KafkaJs].
 final class KafkaJsGroupTest {
-  private static Path folder;
+  private static Path member;
 
   @RegisterExtension
   static final TestBroker BROKER =
@@ -26,30 +20,7 @@ final class KafkaJsGroupTest {
 
   @BeforeAll
   static void install() throws Exception {
-    Path interop = Repository.find().root().resolve("interop");
-    folder = interop.resolve("target/kafkajs");
-    Files.createDirectories(folder);
-    for (String file : List.of("package.json", "package-lock.json", "member.js")) {
-      Files.copy(
-          interop.resolve("kafkajs").resolve(file),
-          folder.resolve(file),
-          StandardCopyOption.REPLACE_EXISTING);
-    }
-    try {
-      Tool.run(
-              List.of(
-                  "npm",
-                  "ci",
-                  "--prefix",
-                  folder.toString(),
-                  "--ignore-scripts",
-                  "--no-audit",
-                  "--no-fund"))
-          .orFail();
-    } catch (IOException e) {
-      throw new IllegalStateException(
-          "KafkaJS is not installed; npm is needed for that: apt-get install nodejs npm", e);
-    }
+    member = KafkaJs.install("member.js");
   }
 
   @Test
@@ -62,13 +33,7 @@ final class KafkaJsGroupTest {
   private static LineProcess start(String name, String topic, GroupRecorder recorder)
       throws Exception {
     return LineProcess.start(
-        List.of(
-            "node",
-            folder.resolve("member.js").toString(),
-            BROKER.bootstrap(),
-            topic,
-            topic,
-            "4000"),
+        List.of("node", member.toString(), BROKER.bootstrap(), topic, topic, "4000"),
         line -> told(name, topic, line.split(" ", -1), recorder),
         _ -> {});
   }

@@ -284,10 +284,9 @@ public final class FetchSession {
       if (fetch.isRemoved()) {
         continue;
       }
-      FetchedPartition result =
-          fetch.read(limits.isolation(), limits.maxBytes() - bytes, bytes == 0);
+      FetchedPartition result = fetch.read(limits, limits.maxBytes() - bytes, bytes == 0);
       earliest = earliest.earlier(fetch.release());
-      bytes += result.records().sizeInBytes();
+      bytes += fetch.countedBytes();
       urgent |= fetch.isUrgent(result) || result.isCut();
       looked.add(fetch);
       results.add(result);

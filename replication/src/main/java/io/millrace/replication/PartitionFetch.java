@@ -4,6 +4,7 @@ import io.millrace.host.Deadline;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.AbortedTransaction;
+import io.millrace.storage.ConsumerReads;
 import io.millrace.storage.DamagedBatchException;
 import io.millrace.storage.EpochEndOffset;
 import io.millrace.storage.LogSlice;
@@ -39,6 +40,10 @@ final class PartitionFetch implements HostedPartition.Watcher {
 
   /// The offset up to which the last read could have gone.
   private long readableEnd;
+
+  /// The bytes of the last read that count for the limits of a fetch. A batch without records does
+  /// not: a client that cannot get past it would ask again at once, and starve other partitions.
+  private int countedBytes;
 
   /// Whether the partition is in the queue of the session.
   boolean isReady;
@@ -98,7 +103,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
 
   /// Reads the records that are there, up to `maxBytes`. With `atLeastOneBatch` it reads one batch
   /// even if that is larger.
-  FetchedPartition read(IsolationLevel isolation, int maxBytes, boolean atLeastOneBatch) {
+  FetchedPartition read(FetchLimits limits, int maxBytes, boolean atLeastOneBatch) {
+    countedBytes = 0;
     throttle = null;
     release = Deadline.NEVER;
     HostedPartition current = resolve();
@@ -112,8 +118,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
     int limit = Math.min(maxBytes, position.maxBytes());
     try {
       return session.reader().isReplica() && current instanceof LedPartition led
-          ? readAsReplica(led, limit, atLeastOneBatch)
-          : readAsConsumer(current, isolation, limit, atLeastOneBatch);
+          ? readAsReplica(led, limits, limit, atLeastOneBatch)
+          : readAsConsumer(current, limits, limit, atLeastOneBatch);
     } catch (OffsetOutOfRangeException e) {
       // The log start offset has moved past this offset since it was checked.
       return outOfRange(current);
@@ -145,7 +151,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
   }
 
   private FetchedPartition readAsConsumer(
-      HostedPartition current, IsolationLevel isolation, int maxBytes, boolean atLeastOneBatch)
+      HostedPartition current, FetchLimits limits, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
     if (isOutOfRange(current)) {
       return outOfRange(current);
@@ -157,12 +163,13 @@ final class PartitionFetch implements HostedPartition.Watcher {
         return FetchedPartition.elsewhere(key, led, nearest.get());
       }
     }
-    return read(current, isolation, divergence(current), maxBytes, atLeastOneBatch);
+    return read(current, limits, divergence(current), maxBytes, atLeastOneBatch);
   }
 
   /// Reads for a replica. Its fetch tells how far it has come, unless its log and this one diverge.
   /// A replica with a later epoch than this leader may lead itself by now, with other records.
-  private FetchedPartition readAsReplica(LedPartition led, int maxBytes, boolean atLeastOneBatch)
+  private FetchedPartition readAsReplica(
+      LedPartition led, FetchLimits limits, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
     Optional<EpochEndOffset> divergence = divergence(led);
     if (divergence.isPresent() && divergence.get().endOffset() < 0 && led.isSurelyLed()) {
@@ -185,7 +192,11 @@ final class PartitionFetch implements HostedPartition.Watcher {
       Deadline heldUntil = throttle.heldUntil();
       release = session.isPast(heldUntil) ? Deadline.NEVER : heldUntil;
     }
-    return read(led, IsolationLevel.READ_UNCOMMITTED, divergence, maxBytes, atLeastOneBatch);
+    return read(led, limits, divergence, maxBytes, atLeastOneBatch);
+  }
+
+  int countedBytes() {
+    return countedBytes;
   }
 
   Deadline release() {
@@ -244,7 +255,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
 
   private FetchedPartition read(
       HostedPartition current,
-      IsolationLevel isolation,
+      FetchLimits limits,
       Optional<EpochEndOffset> divergence,
       int maxBytes,
       boolean atLeastOneBatch)
@@ -256,18 +267,19 @@ final class PartitionFetch implements HostedPartition.Watcher {
     }
     RecordData records = RecordData.EMPTY;
     boolean isCut = false;
-    long end =
-        isolation == IsolationLevel.READ_COMMITTED ? offsets.lastStable() : offsets.highWatermark();
+    boolean isCommittedOnly =
+        limits.isolation() == IsolationLevel.READ_COMMITTED && !session.reader().isReplica();
+    long end = isCommittedOnly ? offsets.lastStable() : offsets.highWatermark();
     if (session.reader().isReplica()) {
       end = current.log().logEndOffset();
     }
     readableEnd = Math.max(offsets.highWatermark(), end);
     if (divergence.isEmpty() && position.fetchOffset() < end && release.isNever()) {
-      records = readRecords(current, end, maxBytes, atLeastOneBatch);
+      records = readRecords(current, limits, end, maxBytes, atLeastOneBatch);
       isCut = records instanceof LogSlice slice ? slice.isCut() : !atLeastOneBatch;
     }
     List<AbortedTransaction> aborted = List.of();
-    if (isolation == IsolationLevel.READ_COMMITTED && records instanceof LogSlice slice) {
+    if (isCommittedOnly && records instanceof LogSlice slice) {
       aborted = aborted(current, slice);
     }
     return new FetchedPartition(
@@ -287,18 +299,30 @@ final class PartitionFetch implements HostedPartition.Watcher {
       return current.abortedTransactions(position.fetchOffset(), slice.endOffset());
     } catch (IOException | RuntimeException e) {
       slice.close();
+      countedBytes = 0;
       throw e;
     }
   }
 
   private RecordData readRecords(
-      HostedPartition current, long end, int maxBytes, boolean atLeastOneBatch) throws IOException {
+      HostedPartition current, FetchLimits limits, long end, int maxBytes, boolean atLeastOneBatch)
+      throws IOException {
     if (maxBytes <= 0 && !atLeastOneBatch) {
       return RecordData.EMPTY;
     }
-    LogSlice slice =
-        current.log().read(position.fetchOffset(), Math.max(0, maxBytes), end, atLeastOneBatch);
-    if (slice.sizeInBytes() == 0) {
+    long offset = position.fetchOffset();
+    int most = Math.max(0, maxBytes);
+    LogSlice slice;
+    if (session.reader().isReplica()) {
+      slice = current.log().read(offset, most, end, atLeastOneBatch);
+      countedBytes = slice.sizeInBytes();
+    } else {
+      ConsumerReads.Read read =
+          ConsumerReads.read(current.log(), offset, most, end, atLeastOneBatch);
+      slice = read.slice();
+      countedBytes = read.hasRecords() ? slice.sizeInBytes() : 0;
+    }
+    if (slice.sizeInBytes() == 0 || (countedBytes == 0 && !limits.takesEmptyBatch())) {
       slice.close();
       return RecordData.EMPTY;
     }

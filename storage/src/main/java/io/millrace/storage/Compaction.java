@@ -30,6 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// recognised. Of batches that are needed but have no record any more the header stays. So does
 /// that of the first batch of each leader epoch and of the last one of each segment: a log without
 /// a checkpoint can be opened from its batches.
+///
+/// The last record of a log stays until another one follows, as it does in Kafka's active segment:
+/// many clients recognise the end of a log only by a record there.
+///
+/// Where `retention.ms` applies, only segments of about the same age are written together, because
+/// retention goes by the newest record of a segment. Expired batches at the start of the log go,
+/// too.
 final class Compaction {
   /// Waits if the work goes faster than allowed, and ends it if the directory is being closed.
   interface Pace {
@@ -53,12 +60,17 @@ final class Compaction {
   /// The epochs of the producers that only a marker is left of.
   private final Map<Long, Short> markedEpochs = new HashMap<>();
 
+  private final long lastOffset;
   private int latestEpoch = -1;
 
-  private Compaction(PartitionLog log, List<Segment> segments, Clock clock, Pace pace) {
-    this.log = log;
+  /// Whether all records so far were past `retention.ms`.
+  private boolean isExpired = true;
+
+  private Compaction(DirtyPart dirty, Clock clock, Pace pace) {
+    this.log = dirty.log();
     this.config = log.config();
-    this.segments = segments;
+    this.segments = dirty.segments();
+    this.lastOffset = dirty.lastOffset();
     this.pace = pace;
     this.nowMs = clock.wallMs();
   }
@@ -67,8 +79,7 @@ final class Compaction {
   /// [OffsetOutOfRangeException] if the first segment was deleted meanwhile.
   static Result run(DirtyPart dirty, KeyHash hash, int keyBytes, Clock clock, Pace pace)
       throws IOException, InterruptedException {
-    return new Compaction(dirty.log(), dirty.segments(), clock, pace)
-        .run(dirty.from(), dirty.end(), hash, keyBytes);
+    return new Compaction(dirty, clock, pace).run(dirty.from(), dirty.end(), hash, keyBytes);
   }
 
   private Result run(long from, long end, KeyHash hash, int keyBytes)
@@ -79,7 +90,7 @@ final class Compaction {
     long first = segments.getFirst().baseOffset();
     List<AbortedTransaction> aborted = log.abortedTransactions(first, end);
     log.guarded.change(state -> state.producers().all().forEach(this::remember));
-    try (LatestOffsets latest = new LatestOffsets(hash, from, end - from, keyBytes)) {
+    try (LatestOffsets latest = new LatestOffsets(hash, from, Math.max(0, end - from), keyBytes)) {
       long mapped = collect(latest, from, end, new PassingTransactions(aborted));
       PassingTransactions transactions = new PassingTransactions(aborted);
       for (List<Segment> group : groups(mapped)) {
@@ -90,7 +101,7 @@ final class Compaction {
         }
         after += written.getAsLong();
       }
-      return new Result(mapped, before, after);
+      return new Result(Math.max(from, mapped), before, after);
     }
   }
 
@@ -149,21 +160,30 @@ final class Compaction {
   }
 
   /// The segments with records below `end`, in groups that are written to one segment each.
-  private List<List<Segment>> groups(long end) {
+  private List<List<Segment>> groups(long end) throws IOException, InterruptedException {
     List<List<Segment>> groups = new ArrayList<>();
     List<Segment> group = new ArrayList<>();
     long size = 0;
+    long oldestMs = SegmentAges.NEVER;
+    long newestMs = 0;
     for (Segment segment : segments) {
       if (segment.baseOffset() >= end) {
         break;
       }
       size += segment.sizeInBytes();
-      long lastOffset = segment.nextOffset(segment.end()) - 1;
+      long firstMs = firstRecordMs(segment);
+      oldestMs = Math.min(oldestMs, firstMs);
+      newestMs = Math.max(newestMs, segment.retentionTimestamp());
+      boolean isTooWide =
+          oldestMs != SegmentAges.NEVER && newestMs - oldestMs > DirtyPart.spanMs(config);
+      long last = segment.nextOffset(segment.end()) - 1;
       if (!group.isEmpty()
-          && (size > config.segments().bytes() || !group.getFirst().canHold(lastOffset))) {
+          && (size > config.segments().bytes() || isTooWide || !group.getFirst().canHold(last))) {
         groups.add(group);
         group = new ArrayList<>();
         size = segment.sizeInBytes();
+        oldestMs = firstMs;
+        newestMs = segment.retentionTimestamp();
       }
       group.add(segment);
     }
@@ -171,6 +191,12 @@ final class Compaction {
       groups.add(group);
     }
     return groups;
+  }
+
+  private long firstRecordMs(Segment segment) throws IOException, InterruptedException {
+    return DirtyPart.hasRetention(config)
+        ? SegmentAges.of(segment, lastOffset, pace).firstRecordMs()
+        : SegmentAges.NEVER;
   }
 
   /// Rewrites a group of segments and replaces them by the result. Returns its size; empty if the
@@ -255,6 +281,7 @@ final class Compaction {
     } else if (isAborted) {
       kept = BatchFilter.withoutRecords(batch);
     } else {
+      isExpired &= DirtyPart.isPastRetention(config, batch.maxTimestamp(), nowMs);
       boolean areTombstonesOver = isBeyondHorizon(batch);
       kept =
           filter.keep(batch, record -> stays(record, latest, mapped, areTombstonesOver), horizon());
@@ -262,13 +289,14 @@ final class Compaction {
     return isNeeded || BatchHeader.recordCount(kept, kept.position()) > 0 ? kept : null;
   }
 
-  private static boolean stays(
+  private boolean stays(
       RecordCursor record, LatestOffsets latest, long mapped, boolean areTombstonesOver) {
-    if (record.offset() >= mapped) {
+    if (record.offset() >= mapped || record.offset() == lastOffset) {
       return true;
     }
     // A record without a key is from the time before the topic was compacted.
-    return record.hasKey()
+    return !isExpired
+        && record.hasKey()
         && record.offset() >= latest.get(record.buffer(), record.keyPosition(), record.keySize())
         && (record.hasValue() || !areTombstonesOver);
   }

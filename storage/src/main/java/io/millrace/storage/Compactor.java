@@ -8,6 +8,8 @@ import io.millrace.host.Tasks;
 import io.millrace.protocol.record.InvalidBatchException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Compacts the logs of a directory in the background, one after the other, the one with the
-/// largest dirty part first.
+/// largest dirty part first. Logs that are past a limit of age come before all others.
 final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
@@ -35,6 +37,14 @@ final class Compactor {
   /// How long a log rests that cannot be compacted now. One with a damaged batch is repaired
   /// meanwhile.
   private static final Duration REST = Duration.ofMinutes(1);
+
+  /// The urgency of a log that is past a limit of age. That of others is their dirty ratio.
+  private static final double OVERDUE = 2;
+
+  /// The urgency of a log of which only some [SegmentAges] have to be read.
+  private static final double UNREAD = 0;
+
+  private static final double NOT_DUE = -1;
 
   private final LogHome home;
   private final Clock clock;
@@ -86,8 +96,8 @@ final class Compactor {
       CompactionOptions changed = options;
       current = changed == null ? current : changed;
       try {
-        while (current.isEnabled() && !stop.isGiven() && compactOne(current)) {
-          // There may be another log to compact.
+        while (current.isEnabled() && !stop.isGiven() && runRound(current)) {
+          // There may be more to compact.
         }
       } catch (LogDirectoryFailedException e) {
         return;
@@ -95,23 +105,50 @@ final class Compactor {
     }
   }
 
-  /// Compacts the log that needs it most. Returns false if none does.
-  private boolean compactOne(CompactionOptions current)
+  /// A log that has work, and how urgent that is.
+  private record Due(PartitionLog log, double urgency) {}
+
+  /// Works on the logs that have work, the most urgent first. Ends after the time of a pause, so
+  /// that a log that reaches a limit of age meanwhile need not wait for all others. Returns false
+  /// if no log has work.
+  private boolean runRound(CompactionOptions current)
       throws LogDirectoryFailedException, InterruptedException {
     home.failure().throwIfHappened();
-    long nowMs = clock.wallMs();
     List<PartitionLog> all = logs.get();
-    unfit.keySet().retainAll(new HashSet<>(all));
-    DirtyPart worst = null;
+    if (!unfit.isEmpty()) {
+      unfit.keySet().retainAll(new HashSet<>(all));
+    }
+    List<Due> due = new ArrayList<>();
+    long nowMs = clock.wallMs();
     for (PartitionLog log : all) {
       if (log.config().retention().isCompacting() && isFit(log)) {
-        Optional<DirtyPart> dirty = dirtyPart(log, nowMs);
-        if (dirty.isPresent() && (worst == null || dirty.get().ratio() > worst.ratio())) {
-          worst = dirty.get();
+        double urgency = sealedPart(log, nowMs).map(part -> urgency(part, nowMs)).orElse(NOT_DUE);
+        if (urgency > NOT_DUE) {
+          due.add(new Due(log, urgency));
         }
       }
     }
-    return worst != null && compact(worst, current);
+    due.sort(Comparator.comparingDouble(Due::urgency).reversed());
+    Deadline end = clock.deadlineIn(current.pause());
+    for (Due each : due) {
+      if (!workOn(each.log(), current) || stop.isGiven()) {
+        return false;
+      }
+      if (clock.isPast(end)) {
+        break;
+      }
+    }
+    return !due.isEmpty();
+  }
+
+  private static double urgency(DirtyPart part, long nowMs) {
+    if (part.isOverdue(nowMs) || part.expired(nowMs).isPresent()) {
+      return OVERDUE;
+    }
+    if (part.isDue(nowMs)) {
+      return part.ratio();
+    }
+    return part.unread().isEmpty() ? NOT_DUE : UNREAD;
   }
 
   private boolean isFit(PartitionLog log) {
@@ -119,38 +156,40 @@ final class Compactor {
     return until == null || clock.isPast(until);
   }
 
-  /// The dirty part of a log if it is due.
-  private Optional<DirtyPart> dirtyPart(PartitionLog log, long nowMs)
+  /// What may be compacted of a log, after sealing its active segment if that is due.
+  private Optional<DirtyPart> sealedPart(PartitionLog log, long nowMs)
       throws LogDirectoryFailedException {
     // Read first: if the log is cut or repaired from here on, the rest is out of date.
     int revision = log.reshaping().revision();
     long from = log.reshaping().compactedTo();
     try {
-      if (DirtyPart.isWorthRolling(log, from)) {
+      Segment active = log.view().segments().active();
+      if (DirtyPart.isWorthRolling(log, from) || DirtyPart.mustRoll(active, log.config(), nowMs)) {
         log.reshaping().roll(nowMs);
       }
     } catch (IOException e) {
       home.failure().throwIfHappened();
       return Optional.empty(); // closed meanwhile
     }
-    return DirtyPart.of(log, revision, from, nowMs).filter(dirty -> dirty.isDue(nowMs));
+    return log.isOffline() ? Optional.empty() : DirtyPart.sealed(log, revision, from, nowMs);
   }
 
   /// Returns false if the directory is being closed.
-  private boolean compact(DirtyPart dirty, CompactionOptions current)
+  private boolean workOn(PartitionLog log, CompactionOptions current)
       throws LogDirectoryFailedException, InterruptedException {
-    PartitionLog log = dirty.log();
+    long nowMs = clock.wallMs();
+    DirtyPart part = sealedPart(log, nowMs).orElse(null);
+    if (part == null || !log.config().retention().isCompacting()) {
+      return true;
+    }
+    Compaction.Pace pace = pace(current.bytesPerSecond());
     try {
-      Compaction.Result result =
-          Compaction.run(dirty, hash, current.keyBytes(), clock, pace(current.bytesPerSecond()));
-      log.reshaping().noteCompacted(result.compactedTo(), dirty.revision());
-      LOG.debug(
-          "compacted {} up to offset {}: {} bytes instead of {}",
-          log.partition(),
-          result.compactedTo(),
-          result.bytesAfter(),
-          result.bytesBefore());
-      work = work.plus(DirectoryWork.compacted(result.bytesBefore(), result.bytesAfter()));
+      Optional<DirtyPart> due = part.isDue(nowMs) ? Optional.of(part) : part.expired(nowMs);
+      if (due.isPresent()) {
+        compact(due.get(), current, pace);
+      } else {
+        readAges(part, clock.deadlineIn(current.pause()), pace);
+      }
       return true;
     } catch (StoppedException e) {
       return false;
@@ -176,6 +215,30 @@ final class Compactor {
         }
       }
       return true;
+    }
+  }
+
+  private void compact(DirtyPart dirty, CompactionOptions current, Compaction.Pace pace)
+      throws IOException, InterruptedException {
+    PartitionLog log = dirty.log();
+    Compaction.Result result = Compaction.run(dirty, hash, current.keyBytes(), clock, pace);
+    log.reshaping().noteCompacted(result.compactedTo(), dirty.revision());
+    LOG.debug(
+        "compacted {} up to offset {}: {} bytes instead of {}",
+        log.partition(),
+        result.compactedTo(),
+        result.bytesAfter(),
+        result.bytesBefore());
+    work = work.plus(DirectoryWork.compacted(result.bytesBefore(), result.bytesAfter()));
+  }
+
+  private void readAges(DirtyPart part, Deadline end, Compaction.Pace pace)
+      throws IOException, InterruptedException {
+    for (Segment segment : part.unread()) {
+      SegmentAges.of(segment, part.lastOffset(), pace);
+      if (clock.isPast(end)) {
+        return;
+      }
     }
   }
 

@@ -3,12 +3,13 @@ package io.millrace.storage;
 import java.util.List;
 import java.util.Optional;
 
-/// The part of a compacted log that is to be compacted next, as it was at one moment.
+/// The part of a compacted log that may be compacted, as it was at one moment.
 ///
 /// @param from the offset up to which the log is compacted
 /// @param segments the segments from the first one on that may be compacted. All of them are
 ///   sealed, and their records and transactions committed
 /// @param end the base offset of the segment after these
+/// @param lastOffset the offset before the last stable offset
 /// @param cleanBytes the size of the segments below `from`
 /// @param dirtyBytes the size of the others among `segments`
 /// @param revision see [LogReshaping#noteCompacted]
@@ -17,16 +18,26 @@ record DirtyPart(
     long from,
     List<Segment> segments,
     long end,
+    long lastOffset,
     long cleanBytes,
     long dirtyBytes,
     int revision) {
   /// The least size of the active segment for which it is worth to begin another one.
   private static final int LEAST_BYTES_TO_ROLL = 128 << 10;
 
+  /// The least age of a segment that is rolled because its records were old when they came. A copy
+  /// of old data would else be compacted over and over.
+  private static final long LEAST_MS_TO_ROLL = 60_000;
+
   /// What may be compacted of a log that is compacted up to `compactedTo`. Empty if nothing may.
   ///
   /// @param revision that of the log before it was asked how far it is compacted
   static Optional<DirtyPart> of(PartitionLog log, int revision, long compactedTo, long nowMs) {
+    return sealed(log, revision, compactedTo, nowMs).filter(part -> part.dirtyBytes > 0);
+  }
+
+  /// The same, even if all of it is compacted.
+  static Optional<DirtyPart> sealed(PartitionLog log, int revision, long compactedTo, long nowMs) {
     LogView view = log.view();
     // The high watermark has to be read first: see LogView.
     long committed = view.committedOffset();
@@ -39,7 +50,8 @@ record DirtyPart(
     while (count < segments.count() - 1) {
       Segment segment = segments.get(count);
       long end = segments.get(count + 1).baseOffset();
-      boolean isTooYoung = minLagMs > 0 && nowMs - segment.retentionTimestamp() < minLagMs;
+      boolean isTooYoung =
+          end > from && minLagMs > 0 && nowMs - segment.retentionTimestamp() < minLagMs;
       if (end > bound || isTooYoung) {
         break;
       }
@@ -47,17 +59,12 @@ record DirtyPart(
     }
     long clean = bytesUpTo(from, segments, count);
     long dirty = bytesUpTo(Long.MAX_VALUE, segments, count) - clean;
-    return dirty == 0
+    long end = segments.get(count).baseOffset();
+    return count == 0
         ? Optional.empty()
         : Optional.of(
             new DirtyPart(
-                log,
-                from,
-                segments.subList(0, count),
-                segments.get(count).baseOffset(),
-                clean,
-                dirty,
-                revision));
+                log, from, segments.subList(0, count), end, bound - 1, clean, dirty, revision));
   }
 
   double ratio() {
@@ -65,24 +72,106 @@ record DirtyPart(
   }
 
   private static double share(long dirty, long clean) {
-    return (double) dirty / (dirty + clean);
+    return dirty == 0 ? 0 : (double) dirty / (dirty + clean);
   }
 
   /// Whether the log has enough to compact, or a record that may not wait any longer.
   boolean isDue(long nowMs) {
-    LogConfig.Compaction config = log.config().compaction();
-    return ratio() > config.minDirtyRatio() || isOverdue(config.maxLagMs(), nowMs);
+    return ratio() > log.config().compaction().minDirtyRatio() || isOverdue(nowMs);
   }
 
-  private boolean isOverdue(long maxLagMs, long nowMs) {
-    SegmentState oldest =
-        segments.stream()
-            .filter(segment -> segment.nextOffset(segment.end()) > from)
-            .findFirst()
-            .orElse(segments.getLast())
-            .state();
-    long since = oldest.firstTimestamp() >= 0 ? oldest.firstTimestamp() : oldest.createdMs();
-    return nowMs - since > maxLagMs;
+  /// Whether a record has waited for `max.compaction.lag.ms`.
+  boolean isOverdue(long nowMs) {
+    long maxLagMs = log.config().compaction().maxLagMs();
+    for (int i = clean().size(); i < segments.size() && dirtyBytes > 0; i++) {
+      if (nowMs - segments.get(i).oldestMs() > maxLagMs) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The segments below `from`.
+  List<Segment> clean() {
+    int count = 0;
+    while (count < segments.size() && endOf(count) <= from) {
+      count++;
+    }
+    return segments.subList(0, count);
+  }
+
+  private long endOf(int index) {
+    return index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : end;
+  }
+
+  /// The clean segments whose [SegmentAges] have to be read for [#expired].
+  List<Segment> unread() {
+    return clean().stream().filter(each -> SegmentAges.known(each, lastOffset) == null).toList();
+  }
+
+  /// The clean segments up to the last one with a record that has to go because of its age: a
+  /// tombstone after `delete.retention.ms`, or a record after `retention.ms` that shares its
+  /// segment with much newer ones. Empty if none is known.
+  Optional<DirtyPart> expired(long nowMs) {
+    LogConfig config = log.config();
+    List<Segment> clean = clean();
+    int count = 0;
+    boolean isFirst = hasRetention(config);
+    for (int i = 0; i < clean.size(); i++) {
+      SegmentAges ages = SegmentAges.known(clean.get(i), lastOffset);
+      if (ages != null && nowMs >= ages.horizonMs()) {
+        count = i + 1;
+      }
+      if (isFirst && (ages == null || ages.firstRecordMs() != SegmentAges.NEVER)) {
+        isFirst = false;
+        boolean isLate =
+            ages != null && isPastRetention(config, ages.firstRecordMs(), nowMs - spanMs(config));
+        count = isLate ? i + 1 : count;
+      }
+    }
+    return count == 0
+        ? Optional.empty()
+        : Optional.of(
+            new DirtyPart(
+                log,
+                from,
+                clean.subList(0, count),
+                endOf(count - 1),
+                lastOffset,
+                cleanBytes,
+                0,
+                revision));
+  }
+
+  /// Whether `retention.ms` applies.
+  static boolean hasRetention(LogConfig config) {
+    return config.retention().isDeleting() && config.retention().ms() >= 0;
+  }
+
+  static boolean isPastRetention(LogConfig config, long timestamp, long nowMs) {
+    return hasRetention(config)
+        && timestamp >= 0
+        && nowMs > timestamp
+        && nowMs - timestamp > config.retention().ms();
+  }
+
+  /// By how much the records of a joined segment may differ in age. Retention goes by the newest,
+  /// so the oldest outlives `retention.ms` by up to this time.
+  static long spanMs(LogConfig config) {
+    return Math.min(config.segments().ms(), config.retention().ms());
+  }
+
+  /// Whether the active segment has to be sealed to keep `max.compaction.lag.ms`. That happens
+  /// early enough for its last record to wait out `min.compaction.lag.ms`, as far as the two leave
+  /// room.
+  static boolean mustRoll(Segment active, LogConfig config, long nowMs) {
+    if (!config.retention().isCompacting() || active.sizeInBytes() == 0) {
+      return false;
+    }
+    long maxLagMs = config.compaction().maxLagMs();
+    long ms = Math.max(maxLagMs - config.compaction().minLagMs(), maxLagMs / 10);
+    return nowMs - active.oldestMs() > ms
+        && nowMs - active.createdMs() > Math.min(ms, LEAST_MS_TO_ROLL);
   }
 
   /// Whether the active segment holds so much that a log would be due if it were sealed. A log with

@@ -50,19 +50,26 @@ final class LogReader {
       if (start < end) {
         boolean goesOn = i + 1 < segments.count() && segments.get(i + 1).baseOffset() < bound;
         long endOffset = goesOn ? segments.get(i + 1).baseOffset() : bound;
-        return slice(segment, start, end, endOffset, maxBytes, atLeastOneBatch, goesOn);
+        return slice(segment, offset, start, end, endOffset, maxBytes, atLeastOneBatch, goesOn);
       }
     }
     return LogSlice.none();
   }
 
   /// The size of some whole batches, and an offset that is above all of them.
-  private record Cut(int size, long endOffset) {}
+  ///
+  /// @param isSparse see [LogSlice#isSparse]
+  private record Cut(int size, long endOffset, boolean isSparse) {
+    Cut(int size, long endOffset) {
+      this(size, endOffset, false);
+    }
+  }
 
   /// @param endOffset where the readable part of the segment ends
   /// @param goesOn whether the next segment has more
   private LogSlice slice(
       Segment segment,
+      long offset,
       int start,
       int end,
       long endOffset,
@@ -74,29 +81,34 @@ final class LogReader {
     Disk.File file = owner.acquire();
     int size = 0;
     long sliceEnd = endOffset;
+    boolean isSparse = false;
     try {
       Cut cut =
           end - start <= maxBytes
               ? new Cut(end - start, endOffset)
               : wholeBatches(segment, file, start, end, maxBytes, atLeastOneBatch);
       if (cut.size() > 0) {
-        cut = valid(segment, file, start, cut, segment.recentFrom(clock.nanos()));
+        cut = valid(segment, file, offset, start, cut, segment.recentFrom(clock.nanos()));
       }
       size = cut.size();
       sliceEnd = cut.endOffset();
+      isSparse = cut.isSparse();
     } finally {
       if (size == 0) {
         owner.release();
       }
     }
     boolean isCut = goesOn || size < end - start;
-    return size == 0 ? LogSlice.none() : LogSlice.of(owner, file, start, size, sliceEnd, isCut);
+    return size == 0
+        ? LogSlice.none()
+        : LogSlice.of(owner, file, new LogSlice.Range(start, size), sliceEnd, isCut, isSparse);
   }
 
   /// Checks the batches of a range, because they go from the file to the socket without another
   /// look. Returns the part that is valid. Batches that were written a moment ago are not checked.
   /// Throws [DamagedBatchException] if not even the first batch is valid.
-  private Cut valid(Segment segment, Disk.File file, int start, Cut range, int recentFrom)
+  private Cut valid(
+      Segment segment, Disk.File file, long offset, int start, Cut range, int recentFrom)
       throws IOException {
     int end = Math.min(start + range.size(), recentFrom);
     if (end <= start) {
@@ -107,11 +119,23 @@ final class LogReader {
           new SegmentScanner(file, end)
               .within(log.epochs(), segment.nextOffset(segment.end()))
               .offHeap(arena, end - start);
-      int stop = scanner.scan(start, end, segment.baseOffset(), true, (w, at, p, n) -> true);
+      boolean[] isSparse = {false};
+      int stop =
+          scanner.scan(
+              start,
+              end,
+              segment.baseOffset(),
+              true,
+              (window, at, position, size) -> {
+                isSparse[0] |= ConsumerReads.mayLackRecords(window, at, offset);
+                return true;
+              });
       if (stop == start) {
         throw new DamagedBatchException(segment, start);
       }
-      return stop == end ? range : new Cut(stop - start, scanner.expectedOffset());
+      return stop == end
+          ? new Cut(range.size(), range.endOffset(), isSparse[0])
+          : new Cut(stop - start, scanner.expectedOffset(), isSparse[0]);
     }
   }
 

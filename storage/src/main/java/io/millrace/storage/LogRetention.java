@@ -72,11 +72,8 @@ final class LogRetention {
   private static void rollIfOld(LogState state, LogHome home, long nowMs)
       throws LogDirectoryFailedException {
     Segment active = state.segments().active();
-    long ms = state.config().segments().ms();
-    if (state.config().retention().isCompacting()) {
-      ms = Math.min(ms, state.config().compaction().maxLagMs());
-    }
-    if (active.sizeInBytes() > 0 && nowMs - active.state().createdMs() > ms) {
+    boolean isOld = nowMs - active.createdMs() > state.config().segments().ms();
+    if (isOld || DirtyPart.mustRoll(active, state.config(), nowMs)) {
       roll(state, home, nowMs);
     }
   }

@@ -5,50 +5,66 @@ import io.millrace.protocol.RecordData;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A range of whole batches in a segment's file, as the answer to a fetch. The receiver closes the
-/// slice. Until then the file stays open, even if the segment is deleted meanwhile.
+/// Whole batches in a segment's file, as the answer to a fetch. They are one range of the file,
+/// unless [ConsumerReads] has left some out. The receiver closes the slice. Until then the file
+/// stays open, even if the segment is deleted meanwhile.
 public final class LogSlice implements RecordData, Closeable {
   /// How much is read to look at the first batches.
   private static final int HEADS_BYTES = 4096;
 
-  private static final LogSlice NONE = new LogSlice(null, null, 0, 0, 0, false);
+  private static final LogSlice NONE = new LogSlice(null, null, List.of(), 0, false, false);
+
+  /// Consecutive batches in the file.
+  public record Range(int position, int sizeInBytes) {}
 
   /// The file that [#close] releases.
   private final AtomicReference<@Nullable SegmentFile> owner;
 
   private final Disk.@Nullable File file;
-  private final long position;
+  private final List<Range> ranges;
   private final int sizeInBytes;
   private final long endOffset;
   private final boolean isCut;
+  private final boolean isSparse;
 
   private LogSlice(
       @Nullable SegmentFile owner,
       Disk.@Nullable File file,
-      long position,
-      int sizeInBytes,
+      List<Range> ranges,
       long endOffset,
-      boolean isCut) {
+      boolean isCut,
+      boolean isSparse) {
     this.owner = new AtomicReference<>(owner);
     this.file = file;
-    this.position = position;
-    this.sizeInBytes = sizeInBytes;
+    this.ranges = ranges;
+    int size = 0;
+    for (Range range : ranges) {
+      size += range.sizeInBytes();
+    }
+    this.sizeInBytes = size;
     this.endOffset = endOffset;
     this.isCut = isCut;
+    this.isSparse = isSparse;
   }
 
   /// A slice of a file that was acquired for it.
   static LogSlice of(
       SegmentFile owner,
       Disk.File file,
-      int position,
-      int sizeInBytes,
+      Range range,
       long endOffset,
-      boolean isCut) {
-    return new LogSlice(owner, file, position, sizeInBytes, endOffset, isCut);
+      boolean isCut,
+      boolean isSparse) {
+    return new LogSlice(owner, file, List.of(range), endOffset, isCut, isSparse);
+  }
+
+  /// Returns a slice of some parts of this one. It takes over the file.
+  LogSlice narrowTo(List<Range> parts, boolean hasMoreBehind) {
+    return new LogSlice(owner.getAndSet(null), file, parts, endOffset, hasMoreBehind, false);
   }
 
   /// A slice without bytes and without a file.
@@ -67,7 +83,17 @@ public final class LogSlice implements RecordData, Closeable {
 
   /// The position in the file at which the slice begins.
   public long position() {
-    return position;
+    return ranges.isEmpty() ? 0 : ranges.getFirst().position();
+  }
+
+  /// The parts of the file that the slice consists of, in order.
+  public List<Range> ranges() {
+    return ranges;
+  }
+
+  /// Whether a batch may have no record at or after the offset that was asked for.
+  boolean isSparse() {
+    return isSparse;
   }
 
   @Override
@@ -99,8 +125,9 @@ public final class LogSlice implements RecordData, Closeable {
 
   /// Reads the headers of the first batches: of one at least, and of more if they are small.
   public Heads heads() throws IOException {
-    ByteBuffer start = ByteBuffer.allocate(Math.min(sizeInBytes, HEADS_BYTES));
-    while (start.hasRemaining() && file().read(start, position + start.position()) >= 0) {
+    int firstBytes = ranges.isEmpty() ? 0 : ranges.getFirst().sizeInBytes();
+    ByteBuffer start = ByteBuffer.allocate(Math.min(firstBytes, HEADS_BYTES));
+    while (start.hasRemaining() && file().read(start, position() + start.position()) >= 0) {
       // reads on
     }
     long firstTimestamp = -1;

@@ -5,6 +5,7 @@ import io.millrace.host.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +21,12 @@ final class Segment {
 
   private final long baseOffset;
   private final SegmentFile file;
-  private final long createdMs;
+  private volatile long createdMs;
+
+  /// Whether the segment was found without a record of its age, so that `createdMs` may be the time
+  /// of a restart.
+  private boolean isAgeUnknown;
+
   private volatile OffsetIndex offsetIndex;
   private volatile TimeIndex timeIndex;
   private volatile TransactionIndex transactionIndex;
@@ -33,11 +39,17 @@ final class Segment {
   private volatile long offsetOfMaxTimestamp;
 
   /// The time of the first batch, from which `segment.ms` counts; -1 if there is none.
-  private long firstTimestamp;
+  private volatile long firstTimestamp;
 
   private int bytesSinceIndexEntry;
 
   private final RecentWrites recentWrites = new RecentWrites();
+
+  /// The end of the last write that had a batch from which compaction has removed records.
+  private volatile int compactedEnd;
+
+  /// Written by the compactor only.
+  private volatile @Nullable SegmentAges ages;
 
   /// Whether the segment is sealed and completely on stable storage, with its name.
   private boolean isDurable;
@@ -70,14 +82,16 @@ final class Segment {
   /// Creates a new segment and its file.
   static Segment create(Disk disk, Path directory, long baseOffset, long nowMs) throws IOException {
     Segment segment =
-        existing(disk, directory, SegmentState.unread(baseOffset, nowMs, 0), baseOffset);
+        new Segment(disk, directory, SegmentState.unread(baseOffset, nowMs, 0), baseOffset);
     segment.file.create();
     return segment;
   }
 
   /// A segment whose file and index files are as `state` says.
   static Segment existing(Disk disk, Path directory, SegmentState state, long nextOffset) {
-    return new Segment(disk, directory, state, nextOffset);
+    Segment segment = new Segment(disk, directory, state, nextOffset);
+    segment.isAgeUnknown = state.sizeInBytes() == 0;
+    return segment;
   }
 
   /// Creates a segment that is to take the place of others. Until [#takeName], its files have names
@@ -85,7 +99,7 @@ final class Segment {
   static Segment replacement(Disk disk, Path directory, long baseOffset, long createdMs)
       throws IOException {
     Segment segment =
-        existing(disk, directory, SegmentState.unread(baseOffset, createdMs, 0), baseOffset);
+        new Segment(disk, directory, SegmentState.unread(baseOffset, createdMs, 0), baseOffset);
     segment.file.begin(LogNames.CLEANED);
     segment.offsetIndex.file().begin(LogNames.CLEANED);
     segment.timeIndex.file().begin(LogNames.CLEANED);
@@ -166,6 +180,25 @@ final class Segment {
     return maxTimestamp >= 0 ? maxTimestamp : createdMs;
   }
 
+  /// When the segment was created, or the timestamp of its first batch if that is earlier. No
+  /// record has waited in it for longer.
+  long oldestMs() {
+    return firstTimestamp >= 0 ? Math.min(firstTimestamp, createdMs) : createdMs;
+  }
+
+  long createdMs() {
+    return createdMs;
+  }
+
+  /// What the compactor has found in the sealed segment; null if it has not looked.
+  @Nullable SegmentAges ages() {
+    return ages;
+  }
+
+  void setAges(SegmentAges found) {
+    ages = found;
+  }
+
   boolean isDurable() {
     return isDurable;
   }
@@ -224,6 +257,10 @@ final class Segment {
   void write(ByteBuffer batches, long nowNanos) throws IOException {
     int position = batches.position();
     recentWrites.note(sizeInBytes(), nowNanos);
+    isAgeUnknown = false;
+    if (isCompacted(batches)) {
+      compactedEnd = sizeInBytes() + batches.remaining();
+    }
     Disk.File open = file.acquire();
     try {
       cutBack(open);
@@ -236,6 +273,17 @@ final class Segment {
       batches.position(position);
       file.release();
     }
+  }
+
+  private static boolean isCompacted(ByteBuffer batches) {
+    for (int at = batches.position();
+        at < batches.limit();
+        at += (int) BatchHeader.sizeInBytes(batches, at)) {
+      if (BatchHeader.recordCount(batches, at) <= BatchHeader.lastOffsetDelta(batches, at)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void cutBack(Disk.File open) throws IOException {
@@ -254,9 +302,10 @@ final class Segment {
     }
   }
 
-  /// The position from which on all bytes were written a moment ago.
+  /// The position from which on all batches were written a moment ago and have all their records,
+  /// so that readers need not look at them.
   int recentFrom(long nowNanos) {
-    return recentWrites.from(nowNanos);
+    return Math.max(recentWrites.from(nowNanos), compactedEnd);
   }
 
   /// Takes in the next batch that was written to the file. Indexes it if `indexIntervalBytes` have
@@ -266,6 +315,9 @@ final class Segment {
     int position = sizeInBytes();
     if (position == 0) {
       firstTimestamp = batchMaxTimestamp;
+      if (isAgeUnknown) {
+        createdMs = oldestMs(); // else each crash would make the segment young again
+      }
     }
     if (batchMaxTimestamp > maxTimestamp) {
       offsetOfMaxTimestamp = lastOffset;

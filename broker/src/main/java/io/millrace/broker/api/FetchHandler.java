@@ -45,6 +45,10 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   private static final short FIRST_VERSION_WITH_STORAGE_ERROR = 6;
   private static final short FIRST_VERSION_WITH_RACK = 11;
 
+  /// Some clients of earlier versions fail at a response that has a batch but no record
+  /// (kafka-python 2.0), or go back to the start of the log (kafka-go).
+  private static final short FIRST_VERSION_WITH_EMPTY_BATCH = 11;
+
   /// The longest wait, whatever the client asks for.
   private static final int MAX_WAIT_MS = 10 * 60 * 1000;
 
@@ -93,7 +97,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
       session = wanted ? sessions.create(byTopicId, reader) : sessions.temporary(byTopicId, reader);
     }
     session.update(positions, forgotten(request, byTopicId));
-    Reply reply = fetch(session, request, incremental);
+    Reply reply = fetch(session, request, context.version(), incremental);
     return context.version() >= FIRST_VERSION_WITH_STORAGE_ERROR
         ? reply
         : reply.map(FetchHandler::withoutStorageErrors);
@@ -118,14 +122,16 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         : data;
   }
 
-  private Reply fetch(FetchSession session, FetchRequest request, boolean incremental) {
+  private Reply fetch(
+      FetchSession session, FetchRequest request, short version, boolean incremental) {
     int mayHold = Math.clamp(request.maxBytes(), 0, maxBytes);
     FetchLimits limits =
         new FetchLimits(
             IsolationLevel.forId(request.isolationLevel()),
             Math.clamp(request.minBytes(), 0, Math.max(1, mayHold)),
             mayHold,
-            incremental);
+            incremental,
+            version >= FIRST_VERSION_WITH_EMPTY_BATCH);
     int waitMs = Math.clamp(request.maxWaitMs(), 0, MAX_WAIT_MS);
     boolean hasNothingToWaitFor = session.size() == 0;
     Optional<List<FetchedPartition>> answer = session.poll(limits);

@@ -4,6 +4,7 @@ import io.millrace.coordinator.lag.Waiting;
 import io.millrace.host.Clock;
 import io.millrace.replication.HostedPartition;
 import io.millrace.replication.IsolationLevel;
+import io.millrace.storage.ConsumerReads;
 import io.millrace.storage.LogSlice;
 import java.io.IOException;
 import java.util.OptionalDouble;
@@ -31,7 +32,8 @@ public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
   private static LogSlice.Heads heads(HostedPartition partition, long offset, long end) {
     long from = Math.max(offset, partition.log().logStartOffset());
     if (from < end) {
-      try (LogSlice slice = partition.log().read(from, SAMPLED_BYTES, end, true)) {
+      try (LogSlice slice =
+          ConsumerReads.read(partition.log(), from, SAMPLED_BYTES, end, true).slice()) {
         return slice.heads();
       } catch (IOException | RuntimeException e) {
         // The log may be truncated or deleted meanwhile.

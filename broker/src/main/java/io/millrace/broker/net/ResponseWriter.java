@@ -163,10 +163,12 @@ final class ResponseWriter {
   }
 
   private void sendSlice(LogSlice slice) throws IOException {
-    long end = slice.position() + (long) slice.sizeInBytes();
-    for (long next = slice.position(); next < end; next += PIECE_BYTES) {
-      socket.send(slice.file(), next, Math.min(PIECE_BYTES, end - next));
-      progress.begin();
+    for (LogSlice.Range range : slice.ranges()) {
+      long end = range.position() + (long) range.sizeInBytes();
+      for (long next = range.position(); next < end; next += PIECE_BYTES) {
+        socket.send(slice.file(), next, Math.min(PIECE_BYTES, end - next));
+        progress.begin();
+      }
     }
   }
 
