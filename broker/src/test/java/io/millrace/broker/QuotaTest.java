@@ -3,6 +3,10 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ApiVersionsResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -131,6 +135,59 @@ final class QuotaTest {
     }
   }
 
+  @Test
+  void quotasThatCouldNotCountAreRefused() {
+    for (ClientQuotaEntity wrong :
+        List.of(
+            entity("user", ""),
+            entity("client-id", ""),
+            entity("ip", ""),
+            entity("ip", "10.0.0.0/8"))) {
+      String key =
+          wrong.entries().containsKey("ip") ? "connection_creation_rate" : "producer_byte_rate";
+      assertThatThrownBy(() -> set(wrong, key, 1.0))
+          .hasCauseInstanceOf(InvalidRequestException.class);
+    }
+  }
+
+  @Test
+  void everyResponseWithAThrottleTimeTellsIt(@TempDir Path own) throws Exception {
+    try (TestBroker limited = TestBroker.start(own);
+        BrokerClient setUp = limited.connect();
+        Admin limiting = Admin.create(Map.of("bootstrap.servers", limited.endpoint().toString()))) {
+      Uuid id = setUp.create("every");
+      var announcement =
+          setUp.call(ApiVersionsResponse.class, ApiKey.API_VERSIONS, 3, Requests.apiVersions());
+      double percentage = 1e-6;
+      int told = 0;
+      for (ValidRequests.Sample sample : ValidRequests.announced(announcement, "every", id)) {
+        if (sample.version() < sample.api().highestStableVersion()
+            || sample.api().name().startsWith("SASL")) {
+          continue;
+        }
+        // Another value forgets the debt.
+        percentage *= 0.99;
+        var change = new ClientQuotaAlteration.Op("request_percentage", percentage);
+        limiting
+            .alterClientQuotas(
+                List.of(new ClientQuotaAlteration(entity("client-id", "test"), List.of(change))))
+            .all()
+            .get();
+        try (BrokerClient client = limited.connect()) {
+          String response =
+              client
+                  .call(ApiMessage.class, sample.api(), sample.version(), sample.request())
+                  .toString();
+          if (sample.api() != ApiKey.ADD_PARTITIONS_TO_TXN) {
+            assertThat(response).doesNotContain("throttleTimeMs=0");
+            told += response.contains("throttleTimeMs=") ? 1 : 0;
+          }
+        }
+      }
+      assertThat(told).isGreaterThan(45);
+    }
+  }
+
   /// Kafka's client tries again by itself when it is refused.
   @Test
   void topicsAreMadeAtTheRateThatIsSet() throws Exception {
@@ -138,10 +195,10 @@ final class QuotaTest {
     long begin = System.nanoTime();
     try (Admin maker = Admin.create(client("maker"))) {
       for (String name : Arrays.asList("a", "b", "c")) {
-        maker.createTopics(List.of(new NewTopic(name, 100, (short) 1))).all().get();
+        maker.createTopics(List.of(new NewTopic(name, 40, (short) 1))).all().get();
       }
     }
-    // 110 partitions are free, and the third topic waits until the second is earned.
-    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(8));
+    // 60 partitions are free, and the third topic waits until the second is earned.
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(1_900));
   }
 }

@@ -49,6 +49,7 @@ public final class Generator {
     }
     if (options.apiKeys()) {
       sources.add("ApiKey", ApiKeySource.of(options.packageName(), messages));
+      sources.add("ThrottleTimes", ThrottleTimesSource.of(options.packageName(), messages));
     }
     sources.write();
   }

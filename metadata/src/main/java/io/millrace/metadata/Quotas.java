@@ -22,6 +22,10 @@ public record Quotas(PSortedMap<QuotaOwner, PSortedMap<String, Double>> byOwner)
   }
 
   Quotas apply(ClientQuotaRecord record) {
+    if (record.entity().stream().anyMatch(part -> "".equals(part.entityName()))) {
+      // Only imported metadata has such a record. It must not become the default of all clients.
+      return this;
+    }
     QuotaOwner owner = QuotaOwner.of(record);
     PSortedMap<String, Double> after =
         record.remove()

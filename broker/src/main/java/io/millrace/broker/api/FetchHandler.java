@@ -4,9 +4,11 @@ import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Followers;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
+import io.millrace.broker.request.Usage;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
@@ -48,6 +50,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   /// Some clients of earlier versions fail at a response that has a batch but no record
   /// (kafka-python 2.0), or go back to the start of the log (kafka-go).
   private static final short FIRST_VERSION_WITH_EMPTY_BATCH = 11;
+
+  /// About what a response has for a partition beside its records.
+  private static final int PARTITION_OVERHEAD_BYTES = 40;
 
   /// The longest wait, whatever the client asks for.
   private static final int MAX_WAIT_MS = 10 * 60 * 1000;
@@ -97,7 +102,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
       session = wanted ? sessions.create(byTopicId, reader) : sessions.temporary(byTopicId, reader);
     }
     session.update(positions, forgotten(request, byTopicId));
-    Reply reply = fetch(session, request, context.version(), incremental);
+    Reply reply = fetch(session, request, context, incremental);
     return context.version() >= FIRST_VERSION_WITH_STORAGE_ERROR
         ? reply
         : reply.map(FetchHandler::withoutStorageErrors);
@@ -123,23 +128,24 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   }
 
   private Reply fetch(
-      FetchSession session, FetchRequest request, short version, boolean incremental) {
-    int mayHold = Math.clamp(request.maxBytes(), 0, maxBytes);
+      FetchSession session, FetchRequest request, RequestContext context, boolean incremental) {
+    Usage usage = context.usage();
+    int mayHold = Math.clamp(request.maxBytes(), 0, Math.min(maxBytes, usage.maxFetchBytes()));
     FetchLimits limits =
         new FetchLimits(
             IsolationLevel.forId(request.isolationLevel()),
             Math.clamp(request.minBytes(), 0, Math.max(1, mayHold)),
             mayHold,
             incremental,
-            version >= FIRST_VERSION_WITH_EMPTY_BATCH);
+            context.version() >= FIRST_VERSION_WITH_EMPTY_BATCH);
     int waitMs = Math.clamp(request.maxWaitMs(), 0, MAX_WAIT_MS);
     boolean hasNothingToWaitFor = session.size() == 0;
     Optional<List<FetchedPartition>> answer = session.poll(limits);
     if (answer.isPresent()) {
-      return new Reply.Now(finish(session, answer.get()));
+      return new Reply.Now(finish(session, answer.get(), usage));
     }
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(hasNothingToWaitFor ? 0 : waitMs));
-    return new Reply.Later(new WaitingFetch(session, limits, deadline));
+    return new Reply.Later(new WaitingFetch(session, limits, deadline, usage));
   }
 
   private static FetchReader reader(FetchRequest request, short version) {
@@ -188,11 +194,34 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   }
 
   /// A temporary session ends with its only answer.
-  private static FetchResponse finish(FetchSession session, List<FetchedPartition> fetched) {
+  private static FetchResponse finish(
+      FetchSession session, List<FetchedPartition> fetched, Usage usage) {
     if (session.id() == FetchSession.NO_SESSION) {
       session.close();
     }
-    return response(session.id(), fetched);
+    long bytes = 0;
+    for (FetchedPartition each : fetched) {
+      bytes += PARTITION_OVERHEAD_BYTES + each.records().sizeInBytes();
+    }
+    // The session keeps the partitions in its queue, so the next fetch gets the same records.
+    return response(
+        session.id(),
+        usage.takeFetched(bytes)
+            ? fetched
+            : fetched.stream().map(FetchHandler::withoutRecords).toList());
+  }
+
+  private static FetchedPartition withoutRecords(FetchedPartition fetched) {
+    fetched.records().close();
+    return new FetchedPartition(
+        fetched.key(),
+        fetched.error(),
+        fetched.offsets(),
+        fetched.divergingEpoch(),
+        RecordData.EMPTY,
+        true,
+        List.of(),
+        fetched.preferredReadReplica());
   }
 
   private static FetchResponse response(int sessionId, List<FetchedPartition> fetched) {
@@ -258,9 +287,11 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     private final FetchSession session;
     private final FetchLimits limits;
     private final Deadline deadline;
+    private final Usage usage;
     private volatile boolean abandoned;
 
-    WaitingFetch(FetchSession session, FetchLimits limits, Deadline deadline) {
+    WaitingFetch(FetchSession session, FetchLimits limits, Deadline deadline, Usage usage) {
+      this.usage = usage;
       this.session = session;
       this.limits = limits;
       this.deadline = deadline;
@@ -268,7 +299,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
 
     @Override
     public ApiMessage await() throws InterruptedException {
-      return finish(session, session.await(limits, deadline, () -> abandoned));
+      return finish(session, session.await(limits, deadline, () -> abandoned), usage);
     }
 
     @Override

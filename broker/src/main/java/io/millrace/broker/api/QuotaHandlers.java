@@ -124,7 +124,12 @@ public final class QuotaHandlers {
               component -> {
                 Optional<String> part = owner.part(component.entityType());
                 return switch (component.matchType()) {
-                  case MATCH_EXACT -> part.equals(Optional.ofNullable(component.match()));
+                  case MATCH_EXACT ->
+                      part.filter(
+                              name ->
+                                  !name.equals(QuotaOwner.DEFAULT)
+                                      && name.equals(component.match()))
+                          .isPresent();
                   case MATCH_DEFAULT -> part.equals(Optional.of(QuotaOwner.DEFAULT));
                   default -> part.isPresent();
                 };
@@ -173,9 +178,10 @@ public final class QuotaHandlers {
     public Reply handle(AlterClientQuotasRequest request, RequestContext context) {
       List<AlterQuotas.Change> changes = new ArrayList<>();
       List<Outcome> outcomes = new ArrayList<>();
+      Set<QuotaOwner> owners = new HashSet<>();
       for (AlterClientQuotasRequest.EntryData entry : request.entries()) {
         List<AlterQuotas.Change> ofEntry = new ArrayList<>();
-        Outcome outcome = read(entry, ofEntry);
+        Outcome outcome = read(entry, owners, ofEntry);
         outcomes.add(outcome);
         if (outcome.isDone() && !request.validateOnly()) {
           changes.addAll(ofEntry);
@@ -194,7 +200,9 @@ public final class QuotaHandlers {
     }
 
     private static Outcome read(
-        AlterClientQuotasRequest.EntryData entry, List<AlterQuotas.Change> changes) {
+        AlterClientQuotasRequest.EntryData entry,
+        Set<QuotaOwner> owners,
+        List<AlterQuotas.Change> changes) {
       QuotaOwner owner = new QuotaOwner(Optional.empty(), Optional.empty(), Optional.empty());
       if (entry.entity().isEmpty()) {
         return refused("a quota needs a user, a client id or an ip");
@@ -207,12 +215,25 @@ public final class QuotaHandlers {
           return refused("entity type " + part.entityType() + " is named twice");
         }
         String name = part.entityName();
+        if (name != null && name.isEmpty()) {
+          return refused(
+              "the name of the "
+                  + part.entityType()
+                  + " is empty; to set the default, give no name");
+        }
         owner = owner.with(part.entityType(), name == null ? QuotaOwner.DEFAULT : name);
       }
       if (owner.ip().isPresent() && (owner.user().isPresent() || owner.clientId().isPresent())) {
         return refused("an ip is no part of a user or a client id");
       }
+      if (!owners.add(owner)) {
+        return refused("the entity is named twice in the request");
+      }
+      Set<String> keys = new HashSet<>();
       for (AlterClientQuotasRequest.OpData change : entry.ops()) {
+        if (!keys.add(change.key())) {
+          return refused(change.key() + " is named twice");
+        }
         Optional<QuotaKey> key = QuotaKey.forText(change.key());
         boolean isOfIp = key.equals(Optional.of(QuotaKey.CONNECTION_CREATION_RATE));
         if (key.isEmpty() || isOfIp != owner.ip().isPresent()) {

@@ -6,6 +6,7 @@ import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.Notices;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
+import io.millrace.broker.request.Usage;
 import io.millrace.host.BrokenStateError;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.LargeMessageException;
@@ -16,6 +17,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.RequestHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,7 @@ final class RequestDispatcher {
   private final LargeRequests large;
   private final RequestFailures failures;
   private final Notices notices;
+  private boolean isFirst = true;
 
   RequestDispatcher(
       ApiRegistry apis,
@@ -92,11 +95,11 @@ final class RequestDispatcher {
     }
     Request request = new Request(handler.get(), frame, ResponseSlot.of(frame, api, version));
     if (!handler.get().waitsForOtherLargeRequests()) {
-      return answer(request, handle(request, Long.MAX_VALUE));
+      return answer(request, handle(request, Long.MAX_VALUE, true));
     }
     Reply reply;
     try {
-      reply = handle(request, LargeRequests.SMALL_BYTES);
+      reply = handle(request, LargeRequests.SMALL_BYTES, true);
     } catch (LargeMessageException _) {
       // Earlier requests do not wait for the turn of this one.
       return burst.end() && dispatchLarge(request);
@@ -115,7 +118,7 @@ final class RequestDispatcher {
       return answer(request, request.failure(ErrorCode.REQUEST_TIMED_OUT));
     }
     try {
-      Reply reply = handle(request, large.maxBytes());
+      Reply reply = handle(request, large.maxBytes(), false);
       large.handled(turn.get());
       return answer(request, reply) && burst.end();
     } catch (LargeMessageException e) {
@@ -127,10 +130,13 @@ final class RequestDispatcher {
     }
   }
 
+  /// @param mayWait whether a quota may let the request wait
   /// @throws LargeMessageException if the request takes more than `heapLimit` bytes of the heap; it
   ///   was not handled then
-  private Reply handle(Request request, long heapLimit) throws InterruptedException {
+  private Reply handle(Request request, long heapLimit, boolean mayWait)
+      throws InterruptedException {
     ApiKey api = request.api();
+    int sizeInBytes = request.frame().remaining();
     short version = request.slot().version();
     MessageReader reader =
         new MessageReader(request.frame(), MessageReader.DEFAULT_ELEMENT_LIMIT, heapLimit);
@@ -139,10 +145,29 @@ final class RequestDispatcher {
     // A malformed header ends the connection, because the form of the response is unknown.
     RequestHeader header = RequestHeader.read(reader, api.requestHeaderVersion(version));
     reader.replaceInvalidText(false);
-    String clientId = header.clientId();
-    RequestContext context = new RequestContext(version, clientId == null ? "" : clientId, caller);
+    String clientId = Objects.requireNonNullElse(header.clientId(), "");
+    Usage usage = apis.usages().begin(api, version, clientId, caller, isFirst);
+    isFirst = false;
+    RequestContext context = new RequestContext(version, clientId, caller, _ -> true, usage);
+    return usage.finish(
+        orFailure(
+            request,
+            () -> {
+              ApiMessage body = api.readRequest(reader, version);
+              Optional<Reply> refusal = usage.admit(body, sizeInBytes, mayWait);
+              return refusal.isPresent() ? refusal.get() : request.handler().handle(body, context);
+            }));
+  }
+
+  private interface Handling {
+    Reply run() throws IOException, InterruptedException;
+  }
+
+  private Reply orFailure(Request request, Handling handling) throws InterruptedException {
+    ApiKey api = request.api();
+    short version = request.slot().version();
     try {
-      return request.handler().handle(api.readRequest(reader, version), context);
+      return handling.run();
     } catch (LargeMessageException | BrokenStateError e) {
       throw e;
     } catch (MalformedMessageException e) {

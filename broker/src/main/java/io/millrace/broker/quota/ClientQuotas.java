@@ -1,47 +1,85 @@
 package io.millrace.broker.quota;
 
 import io.millrace.broker.login.Principal;
+import io.millrace.broker.metrics.Exposition;
+import io.millrace.broker.metrics.Labels;
+import io.millrace.broker.metrics.MetricSource;
+import io.millrace.broker.request.Notices;
 import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.QuotaOwner;
 import io.millrace.metadata.Quotas;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the quota of a client and measures what it takes.
+/// Finds the quota of a client, and keeps the [Meter] of the clients that share it.
 ///
 /// The quota for both its user and its client id comes first, then that for its user, then that for
 /// its client id; each time one by name before the default. Clients that match the same quota by
 /// the same names share it.
-public final class ClientQuotas {
+public final class ClientQuotas implements MetricSource {
   private static final Optional<String> DEFAULT = Optional.of(QuotaOwner.DEFAULT);
+  private static final Optional<String> NONE = Optional.empty();
 
-  /// Nobody waits longer at once: clients would take it for a dead broker.
-  private static final Duration LONGEST = Duration.ofSeconds(15);
+  /// The most meters, of some 400 bytes each. Beyond that, clients without one share a meter with
+  /// all others that fall under the same default, so that new names gain nothing.
+  static final int MAX_METERS = 10_000;
 
-  /// Whoever makes up client ids must not fill the memory.
-  private static final int MAX_METERS = 20_000;
+  /// Longer names are kept as a hash.
+  private static final int MAX_NAME_LENGTH = 64;
+
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+
+  /// The longest wait of a connection that comes too early. Some clients give up after ten seconds.
+  private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(5);
 
   private final CommittedMetadata metadata;
   private final Clock clock;
+  private final QuotaAddresses addresses;
+  private final Notices notices;
   private final Map<Subject, Meter> meters = new ConcurrentHashMap<>();
+  private final AtomicLongArray throttled = new AtomicLongArray(QuotaKey.values().length);
+  private volatile Deadline nextSweep;
 
-  /// The clients that share a quota. A name that the quota does not depend on is empty. A change of
-  /// the quota resets their debt, which was measured against the old quota.
+  /// The clients that share a quota. A change of the quota resets their debt, which was measured
+  /// against the old one.
+  ///
+  /// @param first the user or address that stands for a default of the owner, else empty
+  /// @param second the client id that does
   private record Subject(
-      QuotaKey key,
-      Optional<String> user,
-      Optional<String> clientId,
-      Optional<String> ip,
-      double perSecond) {}
+      QuotaKey key, QuotaOwner owner, double perSecond, String first, String second) {}
 
+  /// Quotas for addresses count only as they are spelled.
   public ClientQuotas(CommittedMetadata metadata, Clock clock) {
+    this(metadata, clock, new QuotaAddresses(clock, List::of, Runnable::run));
+  }
+
+  public ClientQuotas(CommittedMetadata metadata, Host host) {
+    this(
+        metadata,
+        host.clock(),
+        new QuotaAddresses(
+            host.clock(),
+            host.net()::addresses,
+            job -> host.tasks().start("quota host names", job::run)));
+  }
+
+  ClientQuotas(CommittedMetadata metadata, Clock clock, QuotaAddresses addresses) {
     this.metadata = metadata;
     this.clock = clock;
+    this.addresses = addresses;
+    this.notices = new Notices(clock);
+    this.nextSweep = clock.deadlineIn(Duration.ZERO);
   }
 
   /// Whether nobody has a quota.
@@ -49,88 +87,114 @@ public final class ClientQuotas {
     return metadata.committed().quotas().byOwner().isEmpty();
   }
 
-  /// Notes that a client takes something. Returns for how long it has to wait then.
-  public Duration charge(QuotaKey key, Principal principal, String clientId, double amount) {
-    return find(key, principal, clientId)
-        .map(subject -> take(subject, amount))
-        .orElse(Duration.ZERO);
+  /// Looks up the hosts of new quotas, in the background.
+  public void refresh() {
+    addresses.refresh(metadata.committed().quotas());
   }
 
-  /// For how long a client has to wait before it may take anything more.
-  public Duration ahead(QuotaKey key, Principal principal, String clientId) {
-    return find(key, principal, clientId)
-        .map(subject -> shown(meter(subject).ahead(clock.nanos())))
-        .orElse(Duration.ZERO);
+  QuotaAddresses addresses() {
+    return addresses;
   }
 
-  /// The same for a new connection from an address.
+  /// Returns the meter of a client; null if it has no such quota.
+  @Nullable Meter meter(QuotaKey key, Principal principal, String clientId) {
+    Quotas quotas = metadata.committed().quotas();
+    if (quotas.byOwner().isEmpty() || principal.isNode()) {
+      return null;
+    }
+    for (Optional<String> user : List.of(Optional.of(principal.name()), DEFAULT, NONE)) {
+      for (Optional<String> client : List.of(Optional.of(clientId), DEFAULT, NONE)) {
+        QuotaOwner owner = new QuotaOwner(user, client, NONE);
+        @Nullable Double perSecond = quotas.of(owner).get(key.text());
+        if (perSecond != null) {
+          return meter(
+              new Subject(
+                  key,
+                  owner,
+                  perSecond,
+                  user.equals(DEFAULT) ? shortened(principal.name()) : "",
+                  client.equals(DEFAULT) ? shortened(clientId) : ""));
+        }
+      }
+    }
+    return null;
+  }
+
+  /// Charges a new connection from an address. Returns for how long it has to wait, or
+  /// [ConnectionRate#REFUSED].
   public Duration chargeConnection(String ip) {
     Quotas quotas = metadata.committed().quotas();
     if (quotas.byOwner().isEmpty()) {
       return Duration.ZERO;
     }
+    addresses.refresh(quotas);
     QuotaKey key = QuotaKey.CONNECTION_CREATION_RATE;
-    for (Optional<String> name : List.of(Optional.of(ip), DEFAULT)) {
-      @Nullable Double perSecond =
-          quotas.of(new QuotaOwner(Optional.empty(), Optional.empty(), name)).get(key.text());
+    for (String name : List.of(ip, addresses.nameOf(ip), QuotaOwner.DEFAULT)) {
+      QuotaOwner owner = new QuotaOwner(NONE, NONE, Optional.of(name));
+      @Nullable Double perSecond = quotas.of(owner).get(key.text());
       if (perSecond != null) {
-        return take(
-            new Subject(key, Optional.empty(), Optional.empty(), Optional.of(ip), perSecond), 1);
+        Duration wait =
+            ConnectionRate.charge(
+                meter(new Subject(key, owner, perSecond, ip, "")), MAX_CONNECTION_WAIT);
+        if (wait.equals(ConnectionRate.REFUSED)) {
+          noteRefused(key, ip, "a connection", perSecond);
+        } else if (!wait.isZero()) {
+          noteThrottled(key);
+        }
+        return wait;
       }
     }
     return Duration.ZERO;
   }
 
-  /// Whoever is far ahead gets no further: a client that once took a hundred times its quota would
-  /// wait for hours otherwise, long after it has come to behave.
-  private Duration take(Subject subject, double amount) {
-    // A cost beyond the largest number is cast to that.
-    long cost = (long) (amount / subject.perSecond() * 1e9);
-    long most = Duration.ofSeconds(subject.key().debtSeconds()).toNanos();
-    return shown(meter(subject).take(cost, clock.nanos(), burstNanos(subject.key()), most));
-  }
-
-  private static Duration shown(long nanos) {
-    Duration wait = Duration.ofNanos(nanos);
-    return wait.compareTo(LONGEST) > 0 ? LONGEST : wait;
-  }
-
-  private static long burstNanos(QuotaKey key) {
-    return Duration.ofSeconds(key.burstSeconds()).toNanos();
-  }
-
   private Meter meter(Subject subject) {
-    if (meters.size() > MAX_METERS) {
-      long now = clock.nanos();
-      meters.values().removeIf(meter -> meter.ahead(now) == 0);
+    Meter known = meters.get(subject);
+    if (known != null) {
+      return known;
+    }
+    if (meters.size() >= MAX_METERS && clock.isPast(nextSweep)) {
+      nextSweep = clock.deadlineIn(SWEEP_INTERVAL);
+      meters.values().removeIf(Meter::isFull);
+    }
+    Subject kept = subject;
+    if (meters.size() >= MAX_METERS) {
+      kept = new Subject(subject.key(), subject.owner(), subject.perSecond(), "", "");
+      notices.log(
+          "meters",
+          "More than "
+              + MAX_METERS
+              + " clients use a default quota at the same time: further ones share one");
     }
     return meters.computeIfAbsent(
-        subject, _ -> new Meter(clock.nanos(), burstNanos(subject.key())));
+        kept, _ -> new Meter(clock, subject.perSecond(), subject.key().burst()));
   }
 
-  private Optional<Subject> find(QuotaKey key, Principal principal, String clientId) {
-    Quotas quotas = metadata.committed().quotas();
-    if (quotas.byOwner().isEmpty() || principal.isNode()) {
-      return Optional.empty();
+  private static String shortened(String name) {
+    return name.length() <= MAX_NAME_LENGTH
+        ? name
+        : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  void noteThrottled(QuotaKey key) {
+    throttled.incrementAndGet(key.ordinal());
+  }
+
+  /// Logs a refusal of which the client may not learn the reason.
+  void noteRefused(QuotaKey key, String address, String what, double perSecond) {
+    noteThrottled(key);
+    notices.log(
+        key.text() + " " + address,
+        "Refused %s from %s, which is beyond its quota %s=%s"
+            .formatted(what, address, key.text(), perSecond));
+  }
+
+  @Override
+  public void writeTo(Exposition page) throws IOException {
+    page.counter(
+        "millrace_quota_throttled_total",
+        "Requests and connections that a quota has delayed or refused.");
+    for (QuotaKey key : QuotaKey.values()) {
+      page.sample(Labels.of("quota", key.text()), throttled.get(key.ordinal()));
     }
-    Optional<String> none = Optional.empty();
-    Optional<String> user = Optional.of(principal.name());
-    Optional<String> client = Optional.of(clientId);
-    for (Optional<String> userPart : List.of(user, DEFAULT, none)) {
-      for (Optional<String> clientPart : List.of(client, DEFAULT, none)) {
-        @Nullable Double perSecond =
-            quotas.of(new QuotaOwner(userPart, clientPart, none)).get(key.text());
-        if (perSecond != null) {
-          return Optional.of(
-              new Subject(
-                  key,
-                  userPart.isPresent() ? user : none,
-                  clientPart.isPresent() ? client : none,
-                  none,
-                  perSecond));
-        }
-      }
-    }
-    return Optional.empty();
   }
 }

@@ -1,32 +1,64 @@
 package io.millrace.broker.quota;
 
+import io.millrace.host.Clock;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Measures how far a client is ahead of a rate.
+/// A token bucket: measures how far a client is ahead of a rate. What it takes too early is its
+/// debt, which is never forgiven.
 final class Meter {
+  /// The longest debt that is counted, so that sums do not overflow.
+  private static final long MAX_NANOS = Duration.ofDays(3_650).toNanos();
+
+  private final Clock clock;
+  private final double perSecond;
+  private final long burstNanos;
+
   /// When all that was taken so far is earned, at the rate.
   private final AtomicLong earnedNanos;
 
-  Meter(long nowNanos, long burstNanos) {
-    this.earnedNanos = new AtomicLong(nowNanos - burstNanos);
+  /// @param burst for how long what was not taken is saved up
+  Meter(Clock clock, double perSecond, Duration burst) {
+    this.clock = clock;
+    this.perSecond = perSecond;
+    this.burstNanos = burst.toNanos();
+    this.earnedNanos = new AtomicLong(clock.nanos() - burstNanos);
   }
 
-  /// Notes that something is taken. Returns for how long to wait before more is.
-  ///
-  /// @param costNanos how long it takes to earn it
-  /// @param burstNanos for how long what was not taken is saved up
-  /// @param mostNanos the longest wait: whoever is further ahead is let off the rest
-  long take(long costNanos, long nowNanos, long burstNanos, long mostNanos) {
-    long cost = Math.min(costNanos, mostNanos + burstNanos);
-    long earned =
-        earnedNanos.updateAndGet(
-            before ->
-                nowNanos + Math.min(mostNanos, Math.max(before - nowNanos, -burstNanos) + cost));
-    return Math.max(0, earned - nowNanos);
+  double perSecond() {
+    return perSecond;
   }
 
-  /// For how long to wait before anything more is taken.
-  long ahead(long nowNanos) {
-    return Math.max(0, earnedNanos.get() - nowNanos);
+  /// Takes an amount whatever the debt is. A negative one is given back.
+  void take(double amount) {
+    long now = clock.nanos();
+    earnedNanos.updateAndGet(before -> after(before, amount, now));
+  }
+
+  /// Takes an amount unless the debt is above `maxDebt`. Returns the debt before that, or nothing
+  /// if the amount was not taken.
+  Optional<Duration> tryTake(double amount, Duration maxDebt) {
+    long now = clock.nanos();
+    long max = maxDebt.toNanos();
+    long before = earnedNanos.getAndUpdate(old -> old - now > max ? old : after(old, amount, now));
+    return before - now > max
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(Math.max(0, before - now)));
+  }
+
+  private long after(long before, double amount, long now) {
+    long cost = Math.clamp((long) (amount / perSecond * 1e9), -MAX_NANOS, MAX_NANOS);
+    return now + Math.clamp(Math.max(before - now, -burstNanos) + cost, -burstNanos, MAX_NANOS);
+  }
+
+  /// How long it takes until all that was taken is earned.
+  Duration debt() {
+    return Duration.ofNanos(Math.max(0, earnedNanos.get() - clock.nanos()));
+  }
+
+  /// Whether the meter is as good as a new one.
+  boolean isFull() {
+    return earnedNanos.get() - clock.nanos() <= -burstNanos;
   }
 }

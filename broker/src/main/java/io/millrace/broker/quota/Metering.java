@@ -1,21 +1,67 @@
 package io.millrace.broker.quota;
 
+import io.millrace.broker.config.TopicDefaults;
 import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Caller;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.broker.request.Usage;
 import io.millrace.host.Clock;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import java.util.concurrent.atomic.AtomicLong;
 
-/// Puts what measures clients before handlers.
-public record Metering(ClientQuotas quotas, CommittedMetadata metadata, Clock clock) {
+/// Applies the quotas of clients to the requests of a listener.
+public final class Metering implements Usage.Source {
+  private final ClientQuotas quotas;
+  private final Clock clock;
+  private final Mutations mutations;
+
+  /// The size of the requests that wait for a quota.
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  public Metering(ClientQuotas quotas, CommittedMetadata metadata, Clock clock) {
+    this(quotas, metadata, clock, new TopicDefaults(true, -1, (short) -1));
+  }
+
+  public Metering(
+      ClientQuotas quotas, CommittedMetadata metadata, Clock clock, TopicDefaults defaults) {
+    this.quotas = quotas;
+    this.clock = clock;
+    this.mutations = new Mutations(metadata, defaults);
+  }
+
+  @Override
+  public Usage begin(ApiKey api, short version, String clientId, Caller caller, boolean isFirst) {
+    // Nobody is kept from logging in, and before that the user is not known.
+    boolean isLogin = api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE;
+    if (quotas.areNone() || isLogin || !caller.login().isOpen()) {
+      return Usage.UNLIMITED;
+    }
+    // Brokers begin their connections with it, too, and may be the same user as the clients.
+    boolean mayPause = !isFirst || api != ApiKey.API_VERSIONS;
+    return new MeteredRequest(
+        quotas,
+        clock,
+        waitingBytes,
+        new RequestContext(version, clientId, caller),
+        caller.principal(),
+        mayPause);
+  }
+
+  /// Adds what the quotas have to know of a request that is authorized.
   public <Q extends ApiMessage> ApiHandler<?> over(ApiHandler<Q> handler) {
     return switch (handler.api()) {
-      // Nobody is kept from logging in.
-      case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> handler;
-      // Coordinators end transactions with these, and a quota for all users would hold them up.
-      case WRITE_TXN_MARKERS -> handler;
       case CREATE_TOPICS, CREATE_PARTITIONS, DELETE_TOPICS ->
-          new MeteredHandler<>(new MutationLimit<>(handler, quotas, metadata), quotas, clock);
-      default -> new MeteredHandler<>(handler, quotas, clock);
+          new MutationLimit<>(handler, quotas, mutations);
+      case METADATA -> new AutoCreationLimit(cast(handler), quotas, mutations);
+      case ALTER_CLIENT_QUOTAS -> new KnownHosts(cast(handler), quotas.addresses());
+      default -> handler;
     };
+  }
+
+  @SuppressWarnings("unchecked") // the requests of an API are of one class
+  private static <Q extends ApiMessage> ApiHandler<Q> cast(ApiHandler<?> handler) {
+    return (ApiHandler<Q>) handler;
   }
 }

@@ -10,7 +10,15 @@ public final class ApiRegistry {
   /// By the id of the API.
   private final @Nullable ApiHandler<?>[] handlers;
 
+  private final Usage.Source usages;
+
+  /// The handlers of a listener without quotas.
   public ApiRegistry(List<ApiHandler<?>> handlers) {
+    this(handlers, (_, _, _, _, _) -> Usage.UNLIMITED);
+  }
+
+  public ApiRegistry(List<ApiHandler<?>> handlers, Usage.Source usages) {
+    this.usages = usages;
     int highest = 0;
     for (ApiHandler<?> handler : handlers) {
       highest = Math.max(highest, handler.api().id());
@@ -22,6 +30,10 @@ public final class ApiRegistry {
       }
       this.handlers[handler.api().id()] = handler;
     }
+  }
+
+  public Usage.Source usages() {
+    return usages;
   }
 
   /// The handler of the API with that id, if this listener serves it.

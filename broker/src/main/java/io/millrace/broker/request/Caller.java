@@ -4,6 +4,7 @@ import io.millrace.broker.login.LoginSession;
 import io.millrace.broker.login.Principal;
 import io.millrace.host.Net;
 import io.millrace.storage.DeferredFlushes;
+import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,11 @@ public record Caller(
 
     /// Lets the next request wait.
     void pauseFor(Duration time);
+
+    /// Waits out the pause now, on the reading task. Returns false if the connection was closed.
+    default boolean awaitPause() throws IOException, InterruptedException {
+      return true;
+    }
 
     /// Notes what the client has said of itself.
     void identify(Software software);

@@ -6,6 +6,7 @@ import io.millrace.host.Host;
 import io.millrace.simulator.Simulation;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ConnectionRateTest {
@@ -24,6 +25,20 @@ class ConnectionRateTest {
       }
       assertThat(rate.charge()).isEqualTo(Duration.ofMillis(100));
       assertThat(rate.charge()).isEqualTo(Duration.ofMillis(200));
+    }
+  }
+
+  @Test
+  void connectionsThatWouldWaitTooLongAreRefusedAndDoNotCount() {
+    try (Simulation simulation = new Simulation(1)) {
+      ConnectionRate rate = new ConnectionRate(() -> 10, simulation.host("broker").clock());
+      assertThat(
+              IntStream.range(0, 10_000)
+                  .filter(_ -> !rate.charge().equals(ConnectionRate.REFUSED))
+                  .count())
+          .isBetween(250L, 270L);
+      simulation.runFor(Duration.ofSeconds(26));
+      assertThat(rate.charge()).isZero();
     }
   }
 }

@@ -2,37 +2,48 @@ package io.millrace.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulator.Simulation;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MeterTest {
-  private static final long SECOND = 1_000_000_000L;
+  private final Simulation simulation = new Simulation(1);
+  private final Meter meter =
+      new Meter(simulation.host("broker").clock(), 100, Duration.ofSeconds(1));
 
-  /// Whoever takes ten seconds' worth a second waits nine of ten seconds, after what was saved up.
-  @Test
-  void waitsAreAsLongAsTheRateAsksFor() {
-    long begin = -5 * SECOND; // a clock may be anywhere
-    Meter meter = new Meter(begin, SECOND);
-    long now = begin;
-    for (int i = 0; i < 100; i++) {
-      now += meter.take(10 * SECOND, now, SECOND, 60 * SECOND);
-    }
-    assertThat(now - begin).isEqualTo(999 * SECOND);
-    assertThat(meter.ahead(now)).isZero();
+  @AfterEach
+  void close() {
+    simulation.close();
   }
 
   @Test
-  void onlyTheLastSecondIsSavedUp() {
-    Meter meter = new Meter(0, SECOND);
-    assertThat(meter.take(SECOND, 100 * SECOND, SECOND, 60 * SECOND)).isZero();
-    assertThat(meter.take(SECOND, 100 * SECOND, SECOND, 60 * SECOND)).isEqualTo(SECOND);
-    assertThat(meter.ahead(100 * SECOND)).isEqualTo(SECOND);
+  void onlyTheBurstIsSavedUp() {
+    simulation.runFor(Duration.ofSeconds(100));
+    meter.take(100);
+    assertThat(meter.debt()).isZero();
+    meter.take(100);
+    assertThat(meter.debt()).isEqualTo(Duration.ofSeconds(1));
   }
 
   @Test
-  void nobodyWaitsLongerThanTheMost() {
-    Meter meter = new Meter(0, SECOND);
-    assertThat(meter.take(14 * SECOND, 0, 0, 15 * SECOND)).isEqualTo(14 * SECOND);
-    assertThat(meter.take(Long.MAX_VALUE, 0, 0, 15 * SECOND)).isEqualTo(15 * SECOND);
-    assertThat(meter.ahead(0)).isEqualTo(15 * SECOND);
+  void debtIsNotForgiven() {
+    meter.take(100_100);
+    simulation.runFor(Duration.ofSeconds(400));
+    assertThat(meter.debt()).isEqualTo(Duration.ofSeconds(600));
+    meter.take(Double.MAX_VALUE);
+    meter.take(Double.MAX_VALUE);
+    assertThat(meter.debt()).isGreaterThan(Duration.ofDays(365));
+  }
+
+  @Test
+  void whatIsRefusedOrGivenBackDoesNotCount() {
+    assertThat(meter.tryTake(600, Duration.ZERO)).hasValue(Duration.ZERO);
+    assertThat(meter.tryTake(100, Duration.ofSeconds(4))).isEmpty();
+    assertThat(meter.tryTake(100, Duration.ofSeconds(5))).hasValue(Duration.ofSeconds(5));
+    meter.take(-10_000);
+    assertThat(meter.isFull()).isTrue();
+    meter.take(200);
+    assertThat(meter.debt()).isEqualTo(Duration.ofSeconds(1));
   }
 }
