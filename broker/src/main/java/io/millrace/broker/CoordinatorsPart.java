@@ -4,9 +4,11 @@ import io.millrace.broker.api.FindCoordinatorHandler;
 import io.millrace.broker.api.GroupHandlers;
 import io.millrace.broker.api.SeenPartitions;
 import io.millrace.broker.api.TransactionHandlers;
+import io.millrace.broker.config.Budgets;
 import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metrics.Backlogs;
+import io.millrace.broker.metrics.BudgetMetrics;
 import io.millrace.broker.metrics.GroupMetrics;
 import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.peer.PeerConnections;
@@ -24,6 +26,7 @@ import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.group.context.GroupSettings;
 import io.millrace.host.Host;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.replication.LedPartition;
@@ -73,6 +76,12 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
         new Transactions(
             host, node.settings(), metadata, partitions, groups, peers, markers, producerIds);
     all = List.of(groups, transactions.coordinator());
+    Budgets budgets = node.config().node().budgets();
+    groups.budget().limitTo(BrokerKeys.GROUP_STATE_MAX_BYTES.name(), budgets.groupBytes());
+    transactions
+        .coordinator()
+        .budget()
+        .limitTo(BrokerKeys.TRANSACTION_STATE_MAX_BYTES.name(), budgets.transactionBytes());
     StateTopics topics =
         new StateTopics(
             new TopicRequests(controller.channel(), metadata, host.clock()),
@@ -126,7 +135,8 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
 
   @Override
   public List<MetricSource> metrics() {
-    return List.of(metrics);
+    return List.of(
+        metrics, new BudgetMetrics(groups.budget(), transactions.coordinator().budget()));
   }
 
   @Override

@@ -21,7 +21,7 @@ record MetricsPage(Map<String, Double> samples) {
   private static final String NAME = "[a-z_][a-z0-9_]*";
   private static final Pattern TYPE =
       Pattern.compile("# TYPE (" + NAME + ") (counter|gauge|summary)");
-  private static final String LABEL = "[a-zA-Z_]+=\"(?:[^\"\\\\\n]|\\\\[\\\\n\"])*\"";
+  private static final String LABEL = "[a-zA-Z_]+=\"(?:[^\"\\\\\n]|\\\\[\\\\n\"])*+\"";
   private static final Pattern SAMPLE =
       Pattern.compile(
           "("

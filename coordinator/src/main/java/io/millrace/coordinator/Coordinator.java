@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +31,11 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
   /// The longest of these times. Whoever was in service for longer has got over earlier failures.
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
+  /// How soon machines are asked to make room once the budget is tight.
+  private static final Duration MAKE_ROOM_DELAY = Duration.ofMillis(50);
+
+  private final StateBudget budget = new StateBudget();
+  private final AtomicBoolean isMakingRoom = new AtomicBoolean();
   private final Host host;
   private final String topic;
   private final RecordSchemas schemas;
@@ -58,6 +64,41 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     return topic;
   }
 
+  /// The heap that all machines may take. It has no limit until one is set.
+  public StateBudget budget() {
+    return budget;
+  }
+
+  private Shard<M> newShard(LedPartition partition) {
+    return new Shard<>(host, partition, schemas, timers, factory, budget, this::makeRoomSoon);
+  }
+
+  /// All machines are asked, because the one that needs room may have nothing to give.
+  private void makeRoomSoon() {
+    if (isMakingRoom.compareAndSet(false, true)) {
+      timers.add(
+          new TimerQueue.Entry(this::makeRoom), host.clock().nanos() + MAKE_ROOM_DELAY.toNanos());
+    }
+  }
+
+  private void makeRoom() {
+    isMakingRoom.set(false);
+    for (Shard<M> shard : shards.values()) {
+      try {
+        if (budget.isTight()) {
+          shard.decide((machine, now) -> machine.makeRoom(now));
+        }
+      } catch (CoordinatorException e) {
+        LOG.debug("A partition of {} makes no room: {}", topic, e.getMessage());
+      }
+    }
+  }
+
+  /// The partitions that are led here, in order.
+  public List<Integer> partitions() {
+    return List.copyOf(shards.keySet());
+  }
+
   /// Begins to let timers fire.
   public void start() {
     timerTask = host.tasks().start("timers-" + topic, this::runTimers);
@@ -71,7 +112,7 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
 
   /// This node leads a partition of the topic: its state is loaded, in the background.
   public void lead(LedPartition partition) {
-    Shard<M> shard = new Shard<>(host, partition, schemas, timers, factory);
+    Shard<M> shard = newShard(partition);
     Shard<M> before = shards.put(partition.name().partition(), shard);
     if (before != null) {
       before.close();
@@ -95,7 +136,7 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
   private void reload(Shard<M> failed, LedPartition partition, Duration pause)
       throws InterruptedException {
     host.clock().sleep(pause);
-    Shard<M> next = new Shard<>(host, partition, schemas, timers, factory);
+    Shard<M> next = newShard(partition);
     if (shards.replace(partition.name().partition(), failed, next)) {
       failed.close();
       Duration longer = pause.multipliedBy(2);

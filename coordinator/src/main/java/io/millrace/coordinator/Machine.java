@@ -39,6 +39,18 @@ public interface Machine {
     return Decision.none();
   }
 
+  /// An estimate of the heap that the state takes, for the [StateBudget]. It is asked after every
+  /// decision, so it is kept up to date and not computed.
+  default long heapBytes() {
+    return 0;
+  }
+
+  /// Removes some of what is safe to forget, because the [StateBudget] is tight. Called again as
+  /// long as that has an effect.
+  default Decision<?> makeRoom(Now now) {
+    return Decision.none();
+  }
+
   /// The hard state, to compare machines by: equal after equal logs.
   Object hardState();
 

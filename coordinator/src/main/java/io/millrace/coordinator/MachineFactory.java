@@ -10,11 +10,13 @@ public interface MachineFactory<M extends Machine> {
   /// @param leaderEpoch in which this node leads the partition of the internal topic
   /// @param limit of what one decision may write
   /// @param commands lets a task that follows up on a decision come back to this machine
+  /// @param budget of all machines of the coordinator
   record Context<M extends Machine>(
       int leaderEpoch,
       Timers<M> timers,
       Answers answers,
       Computations<Command<M, ?>> computations,
       BatchLimit limit,
-      Commands<M> commands) {}
+      Commands<M> commands,
+      StateBudget budget) {}
 }

@@ -50,6 +50,8 @@ final class Shard<M extends Machine> implements Commands<M> {
   private final BackPressure backPressure;
   private final ShardAnswers answers;
   private final ShardTasks<M> tasks;
+  private final StateBudget budget;
+  private final Runnable whenTight;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -76,6 +78,10 @@ final class Shard<M extends Machine> implements Commands<M> {
   /// The end of the log. Touched by the loading task, then by whoever appends.
   private long appendedTo;
 
+  /// What the budget knows of the machine.
+  @GuardedBy("lock")
+  private long heapBytes;
+
   private enum State {
     LOADING,
     ACTIVE,
@@ -83,12 +89,17 @@ final class Shard<M extends Machine> implements Commands<M> {
     CLOSED
   }
 
+  /// @param whenTight called, under the lock, if a command finds the budget tight
   Shard(
       Host host,
       LedPartition partition,
       RecordSchemas schemas,
       TimerQueue queue,
-      MachineFactory<M> factory) {
+      MachineFactory<M> factory,
+      StateBudget budget,
+      Runnable whenTight) {
+    this.budget = budget;
+    this.whenTight = whenTight;
     this.clock = host.clock();
     this.partition = partition;
     this.term = new ShardTerm(partition);
@@ -105,7 +116,8 @@ final class Shard<M extends Machine> implements Commands<M> {
                 answers,
                 tasks::compute,
                 new BatchLimit(() -> partition.log().config().batches().maxBytes()),
-                this));
+                this,
+                budget));
   }
 
   /// Starts to read the log; commands are refused with `COORDINATOR_LOAD_IN_PROGRESS` until that is
@@ -131,7 +143,7 @@ final class Shard<M extends Machine> implements Commands<M> {
     long startedNanos = clock.nanos();
     try {
       ShardLoader loader = new ShardLoader(log, schemas, machine);
-      loader.load(end);
+      loader.load(end, this::accountLoaded);
       if (loader.recordCount() > 0) {
         LOG.info(
             "Loaded {} records of {} in {} ms",
@@ -149,6 +161,8 @@ final class Shard<M extends Machine> implements Commands<M> {
         endOffset = end;
         appendedTo = end;
         machine.begin(now());
+        account();
+        budget.noteLoaded();
         answers.settle(endOffset);
         state = State.ACTIVE;
         wasLoaded = true;
@@ -156,6 +170,32 @@ final class Shard<M extends Machine> implements Commands<M> {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Counts what was read so far, so that other shards do not admit what leaves no room for it.
+  /// Returns false if the shard has ended meanwhile.
+  private boolean accountLoaded() {
+    lock.lock();
+    try {
+      if (state == State.LOADING) {
+        account();
+        budget.noteLoaded();
+      }
+      return state == State.LOADING;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns whether the size of the machine has changed.
+  @GuardedBy("lock")
+  private boolean account() {
+    long change = machine.heapBytes() - heapBytes;
+    if (change != 0) {
+      heapBytes += change;
+      budget.add(change);
+    }
+    return change != 0;
   }
 
   private Now now() {
@@ -221,6 +261,7 @@ final class Shard<M extends Machine> implements Commands<M> {
   private <A> @Nullable Answer<A> decideHere(Command<M, A> command, boolean needsRoom)
       throws CoordinatorException {
     boolean isTaken = false;
+    long refusals = budget.refusals();
     try {
       Decision<A> decision = command.decide(machine, now());
       if (needsRoom && decision.isWriting() && !backPressure.hasRoom(endOffset)) {
@@ -228,6 +269,9 @@ final class Shard<M extends Machine> implements Commands<M> {
       }
       take(decision);
       decision.change();
+      if ((account() || budget.refusals() != refusals) && budget.isTight()) {
+        whenTight.run();
+      }
       Tasks.Body followUp = decision.followUp();
       if (followUp != null) {
         tasks.followUp(endOffset, followUp);
@@ -473,6 +517,8 @@ final class Shard<M extends Machine> implements Commands<M> {
       }
       boolean wasInUse = state == State.ACTIVE || state == State.LOADING;
       state = newState;
+      budget.release(heapBytes);
+      heapBytes = 0;
       timers.cancelAll();
       answers.failAll(
           new CoordinatorException(error, partition.name() + " is not served here any more"));

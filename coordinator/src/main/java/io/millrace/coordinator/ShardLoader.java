@@ -11,6 +11,7 @@ import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,9 @@ import org.slf4j.LoggerFactory;
 final class ShardLoader {
   private static final Logger LOG = LoggerFactory.getLogger(ShardLoader.class);
 
-  private static final int READ_BYTES = 1 << 20;
+  /// All partitions of a topic may be loaded at the same time.
+  private static final int READ_BYTES = 64 << 10;
+
   private static final DecompressionLimit LIMIT = DecompressionLimit.ofBytes(1L << 30);
 
   private final PartitionLog log;
@@ -42,9 +45,11 @@ final class ShardLoader {
 
   /// Reads everything below `endOffset`. Throws `IOException` for a log that cannot be read or has
   /// a batch that is damaged: a state with a gap must not be served.
-  void load(long endOffset) throws IOException {
+  ///
+  /// @param goesOn is asked after each piece; the load ends if it says no
+  void load(long endOffset, BooleanSupplier goesOn) throws IOException {
     long offset = log.logStartOffset();
-    while (offset < endOffset) {
+    while (offset < endOffset && goesOn.getAsBoolean()) {
       try (LogSlice slice = log.read(offset, READ_BYTES, endOffset, true)) {
         if (slice.sizeInBytes() == 0) {
           throw new IOException(

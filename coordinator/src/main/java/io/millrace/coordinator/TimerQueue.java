@@ -22,13 +22,17 @@ final class TimerQueue {
   @GuardedBy("lock")
   private long lastNumber;
 
+  /// At least the number of cancelled entries in the queue.
+  @GuardedBy("lock")
+  private int cancelled;
+
   TimerQueue(Clock clock) {
     this.clock = clock;
   }
 
   /// A timer in the queue. Times are monotonic nanoseconds.
   static final class Entry implements Comparable<Entry> {
-    private final Runnable whenDue;
+    private volatile Runnable whenDue;
     private long number;
 
     /// Where it stands in the queue, at or before the time it is set to.
@@ -98,6 +102,12 @@ final class TimerQueue {
     lock.lock();
     try {
       entry.isCancelled = true;
+      // It would keep the whole state of a shard that has ended.
+      entry.whenDue = () -> {};
+      if (++cancelled > queue.size() / 2) {
+        queue.removeIf(each -> each.isCancelled);
+        cancelled = 0;
+      }
     } finally {
       lock.unlock();
     }

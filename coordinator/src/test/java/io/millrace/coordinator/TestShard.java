@@ -36,6 +36,8 @@ public final class TestShard<M extends Machine> implements Commands<M> {
   /// ([#finishComputations]).
   public boolean holdsComputations;
 
+  public final StateBudget budget = new StateBudget();
+
   private boolean isDeciding;
 
   /// How often a decision was refused because it did not fit.
@@ -78,7 +80,8 @@ public final class TestShard<M extends Machine> implements Commands<M> {
               computations.add(computation);
             },
             new BatchLimit(() -> maxBatchBytes),
-            this));
+            this,
+            budget));
   }
 
   private <A> Answer<A> open() {
@@ -153,6 +156,7 @@ public final class TestShard<M extends Machine> implements Commands<M> {
       machine.applyMarker(marker, offset);
     }
     decision.change();
+    budget.add(machine.heapBytes() - budget.usedBytes());
     Tasks.Body followUp = decision.followUp();
     if (followUp != null) {
       followUps.add(followUp);
@@ -314,6 +318,8 @@ public final class TestShard<M extends Machine> implements Commands<M> {
     computations.clear();
     machine = replay();
     machine.begin(now());
+    budget.add(machine.heapBytes() - budget.usedBytes());
+    budget.noteLoaded();
   }
 
   /// Nothing here waits.

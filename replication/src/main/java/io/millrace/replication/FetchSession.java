@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class FetchSession {
   /// The id that stands for "no session".
   public static final int NO_SESSION = 0;
+
+  /// The heap of a partition in a session without the name of its topic, with its watchers.
+  private static final int PARTITION_BYTES = 280;
 
   private final int id;
   private final boolean byTopicId;
@@ -65,6 +69,9 @@ public final class FetchSession {
 
   @GuardedBy("lock")
   private int nextEpoch = 1;
+
+  /// Written under the lock.
+  private final AtomicLong heapBytes = new AtomicLong();
 
   /// `partitions` finds a partition that the reader may read here. `whyMissing` gives the error if
   /// there is none.
@@ -106,6 +113,15 @@ public final class FetchSession {
     }
   }
 
+  /// An estimate of the heap that the partitions of the session take.
+  long heapBytes() {
+    return heapBytes.get();
+  }
+
+  static long heapBytes(PartitionKey key) {
+    return PARTITION_BYTES + 2L * key.topic().length();
+  }
+
   /// Moves on to the next epoch if the client sent that one. Epochs count 1, 2, … and start again
   /// at 1 after the largest number.
   boolean advanceEpoch(int clientEpoch) {
@@ -133,6 +149,7 @@ public final class FetchSession {
         if (fetch == null) {
           fetch = new PartitionFetch(this, entry.getKey(), entry.getValue());
           fetches.put(entry.getKey(), fetch);
+          heapBytes.addAndGet(heapBytes(entry.getKey()));
         } else {
           fetch.moveTo(entry.getValue());
         }
@@ -141,6 +158,7 @@ public final class FetchSession {
       for (PartitionKey key : forgotten) {
         PartitionFetch fetch = fetches.remove(key);
         if (fetch != null) {
+          heapBytes.addAndGet(-heapBytes(key));
           fetch.remove();
         }
       }

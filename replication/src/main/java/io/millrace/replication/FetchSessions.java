@@ -5,6 +5,7 @@ import io.millrace.host.Host;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,13 +15,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// The fetch sessions of a broker (KIP-227). Their number is limited. When all are taken, a new
-/// session replaces the one that was used longest ago, if that has been idle for [#MIN_IDLE].
-/// Otherwise the client goes on without a session.
+/// The fetch sessions of a broker (KIP-227). Their number and their heap are limited. When there is
+/// no room, a new session replaces those that were used longest ago, if they have been idle for
+/// [#MIN_IDLE]. Otherwise the client goes on without a session.
 public final class FetchSessions {
   /// How long a session has to be idle before a new one may replace it.
   static final Duration MIN_IDLE = Duration.ofMinutes(2);
 
+  /// Sessions take at most this part of the heap.
+  private static final int HEAP_SHARE = 16;
+
+  private final long maxBytes;
   private final Host host;
   private final int maxSessions;
   private final BiFunction<PartitionKey, FetchReader, Optional<HostedPartition>> partitions;
@@ -31,6 +36,9 @@ public final class FetchSessions {
   @GuardedBy("lock")
   private final LinkedHashMap<Integer, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
 
+  @GuardedBy("lock")
+  private long heapBytes;
+
   /// `partitions` finds what is led or followed here. `whyMissing` gives the error for a partition
   /// that is not.
   public FetchSessions(
@@ -38,6 +46,16 @@ public final class FetchSessions {
       int maxSessions,
       Partitions partitions,
       Function<PartitionKey, ErrorCode> whyMissing) {
+    this(host, maxSessions, Runtime.getRuntime().maxMemory() / HEAP_SHARE, partitions, whyMissing);
+  }
+
+  FetchSessions(
+      Host host,
+      int maxSessions,
+      long maxBytes,
+      Partitions partitions,
+      Function<PartitionKey, ErrorCode> whyMissing) {
+    this.maxBytes = maxBytes;
     this.host = host;
     this.maxSessions = maxSessions;
     this.partitions = partitions::find;
@@ -56,19 +74,61 @@ public final class FetchSessions {
 
   /// A new session that later fetches can continue, or a temporary one if there is no room.
   public FetchSession create(boolean byTopicId, FetchReader reader) {
+    return create(byTopicId, reader, List.of());
+  }
+
+  /// The same for a session that is about to get these partitions.
+  public FetchSession create(boolean byTopicId, FetchReader reader, Collection<PartitionKey> keys) {
+    long bytes = keys.stream().mapToLong(FetchSession::heapBytes).sum();
     long now = host.clock().nanos();
     lock.lock();
     try {
-      if (slots.size() >= maxSessions && !evictIdle(now)) {
+      if ((slots.size() >= maxSessions && !evictIdle(now)) || !makeRoom(bytes, reader, now)) {
         return temporary(byTopicId, reader);
       }
       int id = newId();
       FetchSession session = newSession(id, byTopicId, reader);
-      slots.put(id, new Slot(session, now));
+      Slot slot = new Slot(session, now);
+      slots.put(id, slot);
+      slot.heapBytes = bytes;
+      heapBytes += bytes;
       return session;
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Notes that a session has got or lost partitions. Ends it and returns false if there is no room
+  /// for them.
+  public boolean admit(FetchSession session) {
+    lock.lock();
+    try {
+      Slot slot = slots.get(session.id());
+      long growth = slot == null ? 0 : session.heapBytes() - slot.heapBytes;
+      if (growth > 0 && !makeRoom(growth, session.reader(), host.clock().nanos())) {
+        close(session.id());
+        return false;
+      }
+      if (slot != null) {
+        slot.heapBytes += growth;
+        heapBytes += growth;
+      }
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Consumers leave half of the room to followers, which fetch all partitions all the time.
+  @GuardedBy("lock")
+  private boolean makeRoom(long bytes, FetchReader reader, long now) {
+    long most = reader.isReplica() ? maxBytes : maxBytes / 2;
+    while (heapBytes + bytes > most) {
+      if (bytes > most || !evictIdle(now)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// The session that an incremental fetch continues. It belongs to one reader.
@@ -98,6 +158,7 @@ public final class FetchSessions {
     try {
       Slot slot = slots.remove(id);
       if (slot != null) {
+        heapBytes -= slot.heapBytes;
         slot.session.close();
       }
     } finally {
@@ -111,6 +172,7 @@ public final class FetchSessions {
     try {
       List<Slot> all = new ArrayList<>(slots.values());
       slots.clear();
+      heapBytes = 0;
       all.forEach(slot -> slot.session.close());
     } finally {
       lock.unlock();
@@ -128,6 +190,7 @@ public final class FetchSessions {
       return false;
     }
     oldest.remove();
+    heapBytes -= slot.heapBytes;
     slot.session.close();
     return true;
   }
@@ -153,6 +216,7 @@ public final class FetchSessions {
   private static final class Slot {
     final FetchSession session;
     long lastUsedNanos;
+    long heapBytes;
 
     Slot(FetchSession session, long lastUsedNanos) {
       this.session = session;

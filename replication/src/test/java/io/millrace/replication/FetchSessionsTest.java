@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,5 +141,24 @@ final class FetchSessionsTest {
       case FetchSessions.Found.Session _ -> ErrorCode.NONE;
       case FetchSessions.Found.Failed(ErrorCode error) -> error;
     };
+  }
+
+  @Test
+  void sessionsWithManyPartitionsShareALimitedHeap() {
+    FetchSessions small =
+        new FetchSessions(logs.host, 100, 100_000, new Partitions(), _ -> ErrorCode.NONE);
+    Map<PartitionKey, FetchPosition> positions = new LinkedHashMap<>();
+    for (int i = 0; i < 100; i++) {
+      positions.put(PartitionKey.byName("t", i), new FetchPosition(0, 1, -1, -1, -1));
+    }
+    FetchSession growing = small.create(false, FetchReader.CONSUMER);
+    assertThat(small.create(false, FetchReader.CONSUMER, positions.keySet()).id()).isNotZero();
+    assertThat(small.create(false, FetchReader.CONSUMER, positions.keySet()).id()).isZero();
+    growing.update(positions, List.of());
+    assertThat(small.admit(growing)).isFalse();
+    assertThat(growing.size()).isZero();
+    assertThat(small.create(false, FetchReader.replica(1, 1), positions.keySet()).id()).isNotZero();
+    logs.simulation.runFor(FetchSessions.MIN_IDLE);
+    assertThat(small.create(false, FetchReader.CONSUMER, positions.keySet()).id()).isNotZero();
   }
 }

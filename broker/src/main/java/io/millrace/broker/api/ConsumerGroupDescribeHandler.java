@@ -11,6 +11,7 @@ import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse.DescribedGroup;
 import io.millrace.protocol.message.ErrorCode;
+import java.util.LinkedHashSet;
 
 /// Describes consumer groups (KIP-848) with the current and the target assignments of their
 /// members.
@@ -34,7 +35,8 @@ public final class ConsumerGroupDescribeHandler
       throws InterruptedException {
     int operations = AuthorizedOperations.onGroup(request.includeAuthorizedOperations());
     GatheredReply<DescribedGroup> gathered = new GatheredReply<>();
-    for (String groupId : request.groupIds()) {
+    // A group that is named many times would make a response of any size.
+    for (String groupId : new LinkedHashSet<>(request.groupIds())) {
       gathered.ask(
           () -> groups.ask(groupId, new GroupCommand.DescribeConsumer(groupId)),
           error -> DescribedGroup.builder().groupId(groupId).errorCode(error.code()).build());

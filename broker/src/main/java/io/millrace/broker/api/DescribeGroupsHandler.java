@@ -11,6 +11,7 @@ import io.millrace.protocol.message.DescribeGroupsRequest;
 import io.millrace.protocol.message.DescribeGroupsResponse;
 import io.millrace.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.millrace.protocol.message.ErrorCode;
+import java.util.LinkedHashSet;
 
 /// Describes classic groups with their members.
 ///
@@ -33,7 +34,8 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
       throws InterruptedException {
     int operations = AuthorizedOperations.onGroup(request.includeAuthorizedOperations());
     GatheredReply<DescribedGroup> gathered = new GatheredReply<>();
-    for (String groupId : request.groups()) {
+    // A group that is named many times would make a response of any size.
+    for (String groupId : new LinkedHashSet<>(request.groups())) {
       gathered.ask(
           () -> groups.ask(groupId, new GroupCommand.DescribeClassic(groupId, context.version())),
           error -> DescribedGroup.builder().groupId(groupId).errorCode(error.code()).build());

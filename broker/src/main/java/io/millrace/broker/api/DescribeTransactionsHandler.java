@@ -12,6 +12,7 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeTransactionsRequest;
 import io.millrace.protocol.message.DescribeTransactionsResponse;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /// Describes the transactions of transactional ids (KIP-664). There is one version, 0.
@@ -34,7 +35,8 @@ public final class DescribeTransactionsHandler implements ApiHandler<DescribeTra
 
   private ApiMessage describe(DescribeTransactionsRequest request) throws InterruptedException {
     List<DescribeTransactionsResponse.TransactionState> shown = new ArrayList<>();
-    for (String id : request.transactionalIds()) {
+    // An id that is named many times would make a response of any size.
+    for (String id : new LinkedHashSet<>(request.transactionalIds())) {
       try {
         shown.add(
             transactions

@@ -99,9 +99,17 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         sessions.close(request.sessionId());
       }
       boolean wanted = request.sessionEpoch() == INITIAL_EPOCH && context.version() >= 7;
-      session = wanted ? sessions.create(byTopicId, reader) : sessions.temporary(byTopicId, reader);
+      session =
+          wanted
+              ? sessions.create(byTopicId, reader, positions.keySet())
+              : sessions.temporary(byTopicId, reader);
     }
     session.update(positions, forgotten(request, byTopicId));
+    if (incremental && !sessions.admit(session)) {
+      // The client begins again with a full fetch, which needs no session.
+      return new Reply.Now(
+          FetchResponse.builder().errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code()).build());
+    }
     Reply reply = fetch(session, request, context, incremental);
     return context.version() >= FIRST_VERSION_WITH_STORAGE_ERROR
         ? reply

@@ -5,6 +5,7 @@ import io.millrace.coordinator.Answer;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ErrorCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -50,7 +51,12 @@ final class GatheredReply<A> {
   /// Adds the answer to a question. If the coordinator refuses it, `failed` makes the answer.
   void ask(Question<A> question, Function<ErrorCode, A> failed) throws InterruptedException {
     try {
-      parts.add(new Part<>(null, question.ask(), failed));
+      Answer<A> answer = question.ask();
+      if (answer.isReady()) {
+        add(answer.await(Duration.ZERO)); // the value alone takes less heap
+      } else {
+        parts.add(new Part<>(null, answer, failed));
+      }
     } catch (CoordinatorException e) {
       add(failed.apply(e.error()));
     }

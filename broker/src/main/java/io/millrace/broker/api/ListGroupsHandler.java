@@ -39,27 +39,14 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequest> {
   }
 
   @Override
-  public Reply handle(ListGroupsRequest request, RequestContext context)
-      throws InterruptedException {
-    List<Answer<List<ListGroupsResponse.ListedGroup>>> answers;
-    try {
-      answers = groups.submitToAll(new GroupCommand.ListAll(request));
-    } catch (CoordinatorException e) {
-      return new Reply.Now(failed(e.error()));
-    }
-    if (answers.stream().allMatch(Answer::isReady)) {
-      return new Reply.Now(await(answers));
-    }
+  public Reply handle(ListGroupsRequest request, RequestContext context) {
+    // The list is made in its turn, so that a connection holds one at a time.
     return new Reply.Later(
-        new Reply.Answer() {
-          @Override
-          public ApiMessage await() throws InterruptedException {
-            return ListGroupsHandler.await(answers);
-          }
-
-          @Override
-          public void abandon() {
-            answers.forEach(Answer::abandon);
+        () -> {
+          try {
+            return await(groups.submitToAll(new GroupCommand.ListAll(request)));
+          } catch (CoordinatorException e) {
+            return failed(e.error());
           }
         });
   }

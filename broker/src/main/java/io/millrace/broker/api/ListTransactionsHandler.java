@@ -44,17 +44,21 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
   }
 
   @Override
-  public Reply handle(ListTransactionsRequest request, RequestContext context)
-      throws InterruptedException {
+  public Reply handle(ListTransactionsRequest request, RequestContext context) {
+    // The list is made in its turn, so that a connection holds one at a time.
+    return new Reply.Later(() -> list(request));
+  }
+
+  private ApiMessage list(ListTransactionsRequest request) throws InterruptedException {
     try {
       Pattern pattern = pattern(request.transactionalIdPattern());
       List<Answer<List<ListTransactionsResponse.TransactionState>>> answers =
           transactions.submitToAll(new TransactionCommand.ListAll(request, pattern));
-      return new Reply.Later(() -> response(request, answers));
+      return response(request, answers);
     } catch (PatternSyntaxException e) {
-      return new Reply.Now(failed(ErrorCode.INVALID_REGULAR_EXPRESSION));
+      return failed(ErrorCode.INVALID_REGULAR_EXPRESSION);
     } catch (CoordinatorException e) {
-      return new Reply.Now(failed(e.error()));
+      return failed(e.error());
     }
   }
 

@@ -14,7 +14,11 @@ import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import java.util.AbstractList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Reads the committed offsets of groups.
@@ -26,6 +30,9 @@ import java.util.Optional;
 public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> {
   private static final short FIRST_VERSION_WITH_ERROR = 2;
   private static final short FIRST_VERSION_WITH_GROUPS = 8;
+
+  /// How often a request may ask for one group in different ways. Each may bring all its offsets.
+  private static final int MAX_MENTIONS = 2;
 
   private final Coordinator<GroupMachine> groups;
 
@@ -52,22 +59,30 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     boolean isSingle = version < FIRST_VERSION_WITH_GROUPS;
     List<OffsetFetchRequestGroup> wanted = isSingle ? List.of(asGroup(request)) : request.groups();
     GatheredReply<OffsetFetchResponseGroup> gathered = new GatheredReply<>();
-    for (OffsetFetchRequestGroup group : wanted) {
+    Map<String, Integer> mentions = new HashMap<>();
+    for (OffsetFetchRequestGroup group : new LinkedHashSet<>(wanted)) {
+      if (mentions.merge(group.groupId(), 1, Integer::sum) > MAX_MENTIONS) {
+        gathered.add(failed(group, ErrorCode.INVALID_REQUEST));
+        continue;
+      }
       gathered.ask(
           () ->
               groups.ask(
                   group.groupId(), new GroupCommand.Fetch(group, request.requireStable(), version)),
-          error ->
-              OffsetFetchResponseGroup.builder()
-                  .groupId(group.groupId())
-                  .errorCode(forClient(error).code())
-                  .build());
+          error -> failed(group, forClient(error)));
     }
     return gathered.reply(
         answers ->
             isSingle
                 ? asSingle(answers.getFirst(), wanted.getFirst(), version)
                 : OffsetFetchResponse.builder().groups(answers).build());
+  }
+
+  private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup group, ErrorCode error) {
+    return OffsetFetchResponseGroup.builder()
+        .groupId(group.groupId())
+        .errorCode(error.code())
+        .build();
   }
 
   /// Consumers before Kafka 3.9 take COORDINATOR_NOT_AVAILABLE for a bug and give up (KAFKA-17267).
@@ -102,19 +117,26 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
           : OffsetFetchResponse.builder().errorCode(answer.errorCode()).build();
     }
     return OffsetFetchResponse.builder()
-        .topics(
-            answer.topics().stream()
-                .map(
-                    topic ->
-                        OffsetFetchResponse.OffsetFetchResponseTopic.builder()
-                            .name(topic.name())
-                            .partitions(
-                                topic.partitions().stream()
-                                    .map(OffsetFetchHandler::asSingle)
-                                    .toList())
-                            .build())
-                .toList())
+        .topics(answer.topics().stream().map(OffsetFetchHandler::asSingle).toList())
         .build();
+  }
+
+  /// Has a view of the partitions, of which the builder would make a copy.
+  private static OffsetFetchResponse.OffsetFetchResponseTopic asSingle(
+      OffsetFetchResponse.OffsetFetchResponseTopics topic) {
+    List<OffsetFetchResponse.OffsetFetchResponsePartition> partitions =
+        new AbstractList<>() {
+          @Override
+          public OffsetFetchResponse.OffsetFetchResponsePartition get(int index) {
+            return asSingle(topic.partitions().get(index));
+          }
+
+          @Override
+          public int size() {
+            return topic.partitions().size();
+          }
+        };
+    return new OffsetFetchResponse.OffsetFetchResponseTopic(topic.name(), partitions, List.of());
   }
 
   private static OffsetFetchResponse.OffsetFetchResponsePartition asSingle(

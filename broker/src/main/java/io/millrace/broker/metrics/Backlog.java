@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// @param recordsPerBatch in the next batches; 0 if there are none
 public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
   private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
-  private static final int SAMPLED_BYTES = 64 * 1024;
+  private static final int SAMPLED_BYTES = 16 * 1024;
 
   public static Backlog of(HostedPartition partition, long offset) {
     long end = partition.highWatermark();

@@ -1,6 +1,7 @@
 package io.millrace.broker.metrics;
 
 import java.io.IOException;
+import java.util.List;
 
 /// Takes metrics: a name with its type first, then the samples of it.
 ///
@@ -17,6 +18,11 @@ public interface Exposition {
 
   /// Begins a metric with quantiles, whose samples also have a count and a sum.
   void summary(String metric, String help) throws IOException;
+
+  /// The names under which a metric with many samples is to be written, one after the other.
+  default List<String> namesOf(String metric) {
+    return List.of(metric);
+  }
 
   default void sample(long value) throws IOException {
     sample(Labels.NONE, value);

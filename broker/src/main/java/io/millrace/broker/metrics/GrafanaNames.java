@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Writes some metrics twice, also under the names that the dashboards of Grafana's own integration
-/// ask for.
+/// ask for. The samples of a small metric are kept until it ends. The source of a large one writes
+/// it twice by itself ([#namesOf]).
 public final class GrafanaNames implements Exposition {
   private static final List<String> PER_SECOND =
       List.of(
@@ -41,10 +42,25 @@ public final class GrafanaNames implements Exposition {
     return Optional.ofNullable(OTHERS.get(metric));
   }
 
+  private static boolean isLarge(String metric) {
+    return metric.startsWith(Traffic.PREFIX) || metric.startsWith("kafka_consumergroup_");
+  }
+
+  @Override
+  public List<String> namesOf(String metric) {
+    return alias(metric)
+        .filter(_ -> isLarge(metric))
+        .map(name -> List.of(metric, name))
+        .orElse(List.of(metric));
+  }
+
   private void begin(String metric, String help, boolean isCounter) throws IOException {
     end();
     open =
-        alias(metric).map(name -> new Alias(name, help, isCounter, new ArrayList<>())).orElse(null);
+        alias(metric)
+            .filter(_ -> !isLarge(metric))
+            .map(name -> new Alias(name, help, isCounter, new ArrayList<>()))
+            .orElse(null);
   }
 
   /// Writes the last metric again, if it has another name.

@@ -1,206 +1,171 @@
 package io.millrace.broker.metrics;
 
-import io.millrace.coordinator.Answer;
 import io.millrace.coordinator.Coordinator;
-import io.millrace.coordinator.CoordinatorException;
-import io.millrace.coordinator.group.GroupCommand;
+import io.millrace.coordinator.group.GroupCounts;
 import io.millrace.coordinator.group.GroupMachine;
-import io.millrace.coordinator.group.GroupStanding;
-import io.millrace.coordinator.lag.LagVerdict;
-import io.millrace.coordinator.lag.Waiting;
 import io.millrace.host.Clock;
-import io.millrace.host.Deadline;
-import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// The groups that this broker coordinates: their members, how far behind they are, and why.
-public final class GroupMetrics implements MetricSource {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupMetrics.class);
-
-  /// How long a page waits for what is not committed yet, for all groups together. What a group
-  /// shows must not be lost with a leadership.
-  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(2);
+///
+/// A page lists each metric for all groups before the next one, so the values have to be kept while
+/// it is written. All pages share the latest [GroupSurvey] for that, and keep only their place in
+/// it: a client that takes its page slowly holds no memory.
+public final class GroupMetrics implements DetailedSource {
+  private static final String OFFSET = "kafka_consumergroup_current_offset";
+  private static final String LAG = "kafka_consumergroup_lag";
+  private static final String SUM = " Sum over the partitions of a topic.";
 
   private final Coordinator<GroupMachine> groups;
   private final Backlogs backlogs;
-  private final GroupSpeeds speeds;
   private final Clock clock;
+
+  /// Held during a survey, but not while a page is written.
+  private final ReentrantLock surveying = new ReentrantLock();
+
+  private final AtomicLong surveysBegun = new AtomicLong();
+  private volatile GroupSurvey.Result latest = GroupSurvey.Result.NONE;
 
   public GroupMetrics(Coordinator<GroupMachine> groups, Backlogs backlogs, Clock clock) {
     this.groups = groups;
     this.backlogs = backlogs;
-    this.speeds = new GroupSpeeds(clock);
     this.clock = clock;
   }
 
-  /// A partition with an offset of a group.
-  ///
-  /// @param waiting null if its leader has not answered
-  private record Cell(
-      TopicPartition partition, Labels labels, long committed, @Nullable Waiting waiting) {
-    OptionalLong behind() {
-      return waiting == null ? OptionalLong.empty() : OptionalLong.of(waiting.records());
-    }
+  private GroupSurvey survey(Exposition page) {
+    return new GroupSurvey(
+        groups, backlogs, clock, GroupRow.OF_PARTITION + page.namesOf(LAG).size() - 1);
   }
 
-  private record Row(GroupStanding group, Labels labels, List<Cell> cells) {
-    Map<TopicPartition, Waiting> waiting() {
-      Map<TopicPartition, Waiting> known = new HashMap<>();
-      for (Cell cell : cells) {
-        if (cell.waiting != null) {
-          known.put(cell.partition, cell.waiting);
-        }
+  @Override
+  public long countSeries(Exposition page) throws InterruptedException {
+    GroupSurvey survey = survey(page);
+    return survey.series(survey.count());
+  }
+
+  /// Runs a survey, unless one has begun and ended while this waited.
+  private void refresh(Exposition page, long maxSeries) throws InterruptedException {
+    long seen = surveysBegun.get();
+    surveying.lockInterruptibly();
+    try {
+      if (surveysBegun.compareAndSet(seen, seen + 1)) {
+        latest = survey(page).run(maxSeries, latest.rows());
       }
-      return known;
+    } finally {
+      surveying.unlock();
     }
   }
 
   @Override
-  public void writeTo(Exposition page) throws IOException, InterruptedException {
-    List<Row> rows = rows();
+  public long writeTo(Exposition page, long maxSeries) throws IOException, InterruptedException {
+    refresh(page, maxSeries);
+    writeTotals(page, latest.counts());
     page.gauge("kafka_consumergroup_members", "Members of a group.");
-    for (Row row : rows) {
-      page.sample(row.labels(), row.group.members());
-    }
-    write(
-        page,
-        "kafka_consumergroup_current_offset",
-        "Offset of the next record that a group reads.",
-        rows,
-        cell -> OptionalLong.of(cell.committed));
-    write(
-        page,
-        "kafka_consumergroup_lag",
-        "Records that a group has still to read.",
-        rows,
-        Cell::behind);
-    writeSeconds(page, rows);
-    writeCauses(page, rows);
-    writeRebalances(page, rows);
-  }
-
-  /// Writes a value for each partition, and its sum for each topic.
-  private static void write(
-      Exposition page, String name, String help, List<Row> rows, Function<Cell, OptionalLong> value)
-      throws IOException {
-    page.gauge(name, help);
-    List<Labels> topics = new ArrayList<>();
-    List<Long> sums = new ArrayList<>();
-    for (Row row : rows) {
-      TreeMap<String, Long> byTopic = new TreeMap<>();
-      for (Cell cell : row.cells) {
-        OptionalLong found = value.apply(cell);
-        if (found.isPresent()) {
-          page.sample(cell.labels, found.getAsLong());
-          byTopic.merge(cell.partition.topic(), found.getAsLong(), Long::sum);
-        }
-      }
-      byTopic.forEach(
-          (topic, sum) -> {
-            topics.add(row.labels().and("topic", topic));
-            sums.add(sum);
-          });
-    }
-    page.gauge(name + "_sum", help + " Sum over the partitions of a topic.");
-    for (int i = 0; i < topics.size(); i++) {
-      page.sample(topics.get(i), sums.get(i));
-    }
-  }
-
-  private static void writeSeconds(Exposition page, List<Row> rows) throws IOException {
-    page.gauge(
-        "millrace_group_lag_seconds",
-        "Age of the next record that a group reads, 0 if it has read all.");
-    for (Row row : rows) {
-      for (Cell cell : row.cells) {
-        if (cell.waiting != null && cell.waiting.seconds().isPresent()) {
-          page.sample(cell.labels, cell.waiting.seconds().getAsDouble());
-        }
-      }
-    }
-  }
-
-  private void writeCauses(Exposition page, List<Row> rows) throws IOException {
+    forEachGroup((row, labels) -> page.sample(labels, row.members));
+    writeOffsets(page);
+    writeLags(page);
     page.gauge(
         "millrace_group_lag_cause", "1 for the reason why a group lags; missing if it keeps up.");
-    for (Row row : rows) {
-      LagVerdict.Cause cause = speeds.explain(row.group, row.waiting()).cause();
-      if (cause != LagVerdict.Cause.NONE && cause != LagVerdict.Cause.NOT_KNOWN_YET) {
-        page.sample(row.labels().and("cause", cause.label()), 1);
-      }
-    }
-    speeds.forgetAllBut(rows.stream().map(row -> row.group.id()).toList());
-  }
-
-  private static void writeRebalances(Exposition page, List<Row> rows) throws IOException {
+    forEachGroup(
+        (row, labels) -> {
+          if (row.cause().isPresent()) {
+            page.sample(labels.and("cause", row.cause().get().label()), 1);
+          }
+        });
     page.counter(
         "millrace_group_rebalances_total",
         "Rebalances of a group by their causes, since this broker coordinates it.");
-    for (Row row : rows) {
-      for (var each : row.group.history().counts().entrySet()) {
-        page.sample(row.labels().and("cause", each.getKey().label()), each.getValue());
-      }
+    forEachGroup(
+        (row, labels) -> {
+          for (var each : row.rebalances.entrySet()) {
+            page.sample(labels.and("cause", each.getKey().label()), each.getValue());
+          }
+        });
+    return latest.leftOut();
+  }
+
+  private static void writeTotals(Exposition page, GroupCounts counts) throws IOException {
+    page.gauge("millrace_coordinator_groups", "Groups that this broker coordinates.");
+    page.sample(counts.groups());
+    page.gauge("millrace_coordinator_members", "Members of these groups.");
+    page.sample(counts.members());
+    page.gauge("millrace_coordinator_offsets", "Committed offsets of these groups.");
+    page.sample(counts.offsets());
+  }
+
+  private void writeOffsets(Exposition page) throws IOException {
+    String help = "Offset of the next record that a group reads.";
+    page.gauge(OFFSET, help);
+    forEachPartition((cells, i, labels) -> page.sample(labels, cells.committed(i)));
+    page.gauge(OFFSET + "_sum", help + SUM);
+    forEachTopic((topic, labels) -> page.sample(labels, topic.committed()));
+  }
+
+  private void writeLags(Exposition page) throws IOException {
+    String help = "Records that a group has still to read.";
+    for (String name : page.namesOf(LAG)) {
+      page.gauge(name, help);
+      forEachPartition(
+          (cells, i, labels) -> {
+            if (cells.lag(i) != GroupRow.UNKNOWN) {
+              page.sample(labels, cells.lag(i));
+            }
+          });
+    }
+    page.gauge(LAG + "_sum", help + SUM);
+    forEachTopic(
+        (topic, labels) -> {
+          if (topic.lag() != GroupRow.UNKNOWN) {
+            page.sample(labels, topic.lag());
+          }
+        });
+    page.gauge(
+        "millrace_group_lag_seconds",
+        "Age of the next record that a group reads, 0 if it has read all.");
+    forEachPartition(
+        (cells, i, labels) -> {
+          if (cells.seconds(i) >= 0) {
+            page.sample(labels, cells.seconds(i));
+          }
+        });
+  }
+
+  private interface Writer<T> {
+    void write(T row, Labels labels) throws IOException;
+  }
+
+  private interface CellWriter {
+    void write(GroupRow.Cells cells, int index, Labels labels) throws IOException;
+  }
+
+  private void forEachGroup(Writer<GroupRow> writer) throws IOException {
+    for (var next = latest.rows().firstEntry();
+        next != null;
+        next = latest.rows().higherEntry(next.getKey())) {
+      writer.write(next.getValue(), Labels.of("consumergroup", next.getKey()));
     }
   }
 
-  private List<Row> rows() throws InterruptedException {
-    List<GroupStanding> standings = standings();
-    Set<Backlogs.Position> positions = new HashSet<>();
-    for (GroupStanding group : standings) {
-      group.offsets().forEach((name, offset) -> positions.add(new Backlogs.Position(name, offset)));
-    }
-    Map<Backlogs.Position, Backlog> found = backlogs.of(positions);
-    return standings.stream().map(group -> row(group, found)).toList();
+  private void forEachTopic(Writer<GroupRow.TopicRow> writer) throws IOException {
+    forEachGroup(
+        (row, labels) -> {
+          for (GroupRow.TopicRow topic : row.topics) {
+            writer.write(topic, labels.and("topic", topic.name()));
+          }
+        });
   }
 
-  private Row row(GroupStanding group, Map<Backlogs.Position, Backlog> found) {
-    Labels labels = Labels.of("consumergroup", group.id());
-    List<Cell> cells = new ArrayList<>(group.offsets().size());
-    group
-        .offsets()
-        .forEach(
-            (partition, offset) -> {
-              Backlog backlog = found.get(new Backlogs.Position(partition, offset));
-              cells.add(
-                  new Cell(
-                      partition,
-                      labels.and(
-                          "topic",
-                          partition.topic(),
-                          "partition",
-                          String.valueOf(partition.partition())),
-                      offset,
-                      backlog == null ? null : backlog.from(offset, clock)));
-            });
-    return new Row(group, labels, cells);
-  }
-
-  private List<GroupStanding> standings() throws InterruptedException {
-    Deadline deadline = clock.deadlineIn(COMMIT_LIMIT);
-    List<GroupStanding> standings = new ArrayList<>();
-    for (Answer<List<GroupStanding>> answer : groups.submitToLoaded(new GroupCommand.LookAtAll())) {
-      try {
-        long left = Math.max(0, deadline.remainingNanos(clock.nanos()));
-        standings.addAll(answer.await(Duration.ofNanos(left)));
-      } catch (CoordinatorException e) {
-        LOG.debug("Not all groups have metrics: {}", e.error());
-      }
-    }
-    standings.sort(Comparator.comparing(GroupStanding::id));
-    return standings;
+  private void forEachPartition(CellWriter writer) throws IOException {
+    forEachTopic(
+        (topic, labels) -> {
+          for (int i = 0; i < topic.cells().size(); i++) {
+            writer.write(
+                topic.cells(),
+                i,
+                labels.and("partition", String.valueOf(topic.cells().partition(i))));
+          }
+        });
   }
 }

@@ -6,6 +6,7 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
+import io.millrace.replication.FollowedPartition;
 import io.millrace.replication.HostedPartition;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionRegistration;
@@ -15,15 +16,19 @@ import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogDirectory;
 import io.millrace.storage.PartitionLog;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// The metrics of the replicas on this broker. Metrics of a whole partition are written by its
 /// leader only, so that sums over all brokers are right.
-public final class ReplicaMetrics implements MetricSource, ImageListener {
+public final class ReplicaMetrics implements DetailedSource, ImageListener {
+  /// The series of each replica, and those that only its leader has.
+  private static final int OF_REPLICA = 3;
+
+  private static final int OF_LEADER = 11;
   private final int brokerId;
   private final Partitions partitions;
   private final LogDirectories directories;
@@ -68,7 +73,11 @@ public final class ReplicaMetrics implements MetricSource, ImageListener {
   }
 
   /// A partition that this broker leads, with what several metrics need of it.
-  private record Led(LedPartition partition, PartitionRegistration registration, Labels labels) {
+  private record Led(LedPartition partition, PartitionRegistration registration) {
+    Led(LedPartition partition) {
+      this(partition, partition.registration());
+    }
+
     boolean isUnderReplicated() {
       return registration.isr().size() < registration.replicas().size();
     }
@@ -83,16 +92,76 @@ public final class ReplicaMetrics implements MetricSource, ImageListener {
   }
 
   @Override
-  public void writeTo(Exposition page) throws IOException {
-    List<Led> led = new ArrayList<>();
-    for (LedPartition partition : partitions.led()) {
-      led.add(new Led(partition, partition.registration(), labels(partition)));
+  public long countSeries(Exposition page) {
+    return countSeries(partitions.led(), partitions.followed());
+  }
+
+  private static long countSeries(List<LedPartition> led, List<FollowedPartition> followed) {
+    long count = (long) OF_REPLICA * followed.size();
+    for (LedPartition partition : led) {
+      count += seriesOf(partition) + (hasOpenTransaction(partition) ? 1 : 0);
     }
-    writeCounts(page, led);
-    writeTopics(page, led);
-    writeLeaders(page, led);
-    writeLogs(page);
-    writeTransactions(page, led);
+    return count;
+  }
+
+  private static int seriesOf(LedPartition partition) {
+    return OF_REPLICA + OF_LEADER + (partition.name().partition() == 0 ? 1 : 0);
+  }
+
+  private static boolean hasOpenTransaction(LedPartition partition) {
+    return partition.log().firstUnstableOffset() != Long.MAX_VALUE;
+  }
+
+  /// The partitions that have series on a page, and the totals of all.
+  private record Shown(
+      List<LedPartition> open,
+      List<LedPartition> led,
+      List<FollowedPartition> followed,
+      long leftOut,
+      Totals totals) {}
+
+  private record Totals(
+      long led, long hosted, long underReplicated, long underMinIsr, long bytes) {}
+
+  /// A partition has all of its series or none. Open transactions come first, because no total
+  /// tells of them, then the partitions that are led here, by name.
+  private Shown choose(long maxSeries) {
+    List<LedPartition> led = partitions.led();
+    List<FollowedPartition> followed = partitions.followed();
+    List<LedPartition> open =
+        led.stream().filter(ReplicaMetrics::hasOpenTransaction).limit(maxSeries).toList();
+    long shown = open.size();
+    int ledCount = 0;
+    while (ledCount < led.size() && shown + seriesOf(led.get(ledCount)) <= maxSeries) {
+      shown += seriesOf(led.get(ledCount++));
+    }
+    int followedCount = (int) Math.min(followed.size(), (maxSeries - shown) / OF_REPLICA);
+    shown += (long) OF_REPLICA * followedCount;
+    boolean isWhole = ledCount == led.size() && followedCount == followed.size();
+    return new Shown(
+        open,
+        List.copyOf(led.subList(0, ledCount)),
+        List.copyOf(followed.subList(0, followedCount)),
+        isWhole ? 0 : Math.max(0, countSeries(led, followed) - shown),
+        new Totals(
+            led.size(),
+            (long) led.size() + followed.size(),
+            led.stream().map(Led::new).filter(Led::isUnderReplicated).count(),
+            led.stream().map(Led::new).filter(Led::isUnderMinIsr).count(),
+            Stream.<HostedPartition>concat(led.stream(), followed.stream())
+                .mapToLong(each -> each.log().sizeInBytes())
+                .sum()));
+  }
+
+  @Override
+  public long writeTo(Exposition page, long maxSeries) throws IOException {
+    Shown shown = choose(maxSeries);
+    writeCounts(page, shown.totals);
+    writeTopics(page, shown.led);
+    writeLeaders(page, shown.led);
+    writeLogs(page, shown);
+    writeTransactions(page, shown.open);
+    return shown.leftOut;
   }
 
   private static Labels labels(HostedPartition partition) {
@@ -103,20 +172,22 @@ public final class ReplicaMetrics implements MetricSource, ImageListener {
         String.valueOf(partition.name().partition()));
   }
 
-  private void writeCounts(Exposition page, List<Led> led) throws IOException {
+  private void writeCounts(Exposition page, Totals totals) throws IOException {
+    page.gauge("millrace_log_bytes", "Bytes of all replicas on this broker.");
+    page.sample(totals.bytes);
     String prefix = "kafka_server_replicamanager_";
     page.gauge(prefix + "leadercount", "Partitions that this broker leads.");
-    page.sample(led.size());
+    page.sample(totals.led);
     page.gauge(prefix + "partitioncount", "Partitions with a replica on this broker.");
-    page.sample((long) led.size() + partitions.followed().size());
+    page.sample(totals.hosted);
     page.gauge(
         prefix + "underreplicatedpartitions",
         "Partitions led here of which not all replicas are in sync.");
-    page.sample(led.stream().filter(Led::isUnderReplicated).count());
+    page.sample(totals.underReplicated);
     page.gauge(
         prefix + "underminisrpartitioncount",
         "Partitions led here with fewer replicas in sync than min.insync.replicas.");
-    page.sample(led.stream().filter(Led::isUnderMinIsr).count());
+    page.sample(totals.underMinIsr);
     page.counter(prefix + "isrshrinks_total", "Times that a replica was no longer in sync.");
     page.sample(shrinks.get());
     page.counter(prefix + "isrexpands_total", "Times that a replica was in sync again.");
@@ -153,21 +224,19 @@ public final class ReplicaMetrics implements MetricSource, ImageListener {
   }
 
   /// The leader of the first partition writes what is known of its topic.
-  private void writeTopics(Exposition page, List<Led> led) throws IOException {
+  private void writeTopics(Exposition page, List<LedPartition> led) throws IOException {
     page.gauge("kafka_topic_partitions", "Partitions of a topic, from the leader of the first.");
-    for (Led each : led) {
-      String name = each.partition.name().topic();
+    for (LedPartition each : led) {
+      String name = each.name().topic();
       Topic topic =
-          each.partition.name().partition() == 0
-              ? metadata.committed().topic(name).orElse(null)
-              : null;
+          each.name().partition() == 0 ? metadata.committed().topic(name).orElse(null) : null;
       if (topic != null) {
         page.sample(Labels.of("topic", name), topic.partitionCount());
       }
     }
   }
 
-  private void writeLeaders(Exposition page, List<Led> led) throws IOException {
+  private void writeLeaders(Exposition page, List<LedPartition> led) throws IOException {
     String ofExporter = "kafka_topic_partition_";
     write(
         page,
@@ -229,61 +298,47 @@ public final class ReplicaMetrics implements MetricSource, ImageListener {
   }
 
   private static void write(
-      Exposition page, String name, String help, List<Led> led, ToLongFunction<Led> value)
+      Exposition page, String name, String help, List<LedPartition> led, ToLongFunction<Led> value)
       throws IOException {
     page.gauge(name, help);
-    for (Led each : led) {
-      page.sample(each.labels, value.applyAsLong(each));
+    for (LedPartition each : led) {
+      page.sample(labels(each), value.applyAsLong(new Led(each)));
     }
   }
 
-  private void writeLogs(Exposition page) throws IOException {
-    List<HostedPartition> hosted = new ArrayList<>(partitions.led());
-    hosted.addAll(partitions.followed());
-    List<Labels> labels = hosted.stream().map(ReplicaMetrics::labels).toList();
-    writeLogs(page, "size", "Bytes of a replica.", hosted, labels, PartitionLog::sizeInBytes);
+  private static void writeLogs(Exposition page, Shown shown) throws IOException {
+    writeLogs(page, "size", "Bytes of a replica.", shown, PartitionLog::sizeInBytes);
     writeLogs(
-        page,
-        "logstartoffset",
-        "First offset of a replica.",
-        hosted,
-        labels,
-        PartitionLog::logStartOffset);
+        page, "logstartoffset", "First offset of a replica.", shown, PartitionLog::logStartOffset);
     writeLogs(
         page,
         "logendoffset",
         "Offset that the next record of a replica gets.",
-        hosted,
-        labels,
+        shown,
         PartitionLog::logEndOffset);
   }
 
   private static void writeLogs(
-      Exposition page,
-      String name,
-      String help,
-      List<HostedPartition> hosted,
-      List<Labels> labels,
-      ToLongFunction<PartitionLog> value)
+      Exposition page, String name, String help, Shown shown, ToLongFunction<PartitionLog> value)
       throws IOException {
     page.gauge("kafka_log_log_" + name, help);
-    for (int i = 0; i < hosted.size(); i++) {
-      page.sample(labels.get(i), value.applyAsLong(hosted.get(i).log()));
+    for (List<? extends HostedPartition> some : List.of(shown.led, shown.followed)) {
+      for (HostedPartition each : some) {
+        page.sample(labels(each), value.applyAsLong(each.log()));
+      }
     }
   }
 
-  private void writeTransactions(Exposition page, List<Led> led) throws IOException {
+  private void writeTransactions(Exposition page, List<LedPartition> led) throws IOException {
     page.gauge(
         "millrace_partition_oldest_open_transaction_seconds",
         "Age of the transaction that readers of committed records wait for, where there is one.");
-    for (Led each : led) {
-      long first = each.partition.log().firstUnstableOffset();
+    for (LedPartition each : led) {
+      long first = each.log().firstUnstableOffset();
       OptionalDouble seconds =
-          first == Long.MAX_VALUE
-              ? OptionalDouble.empty()
-              : Backlog.of(each.partition, first).age(clock);
+          first == Long.MAX_VALUE ? OptionalDouble.empty() : Backlog.of(each, first).age(clock);
       if (seconds.isPresent()) {
-        page.sample(each.labels, seconds.getAsDouble());
+        page.sample(labels(each), seconds.getAsDouble());
       }
     }
   }

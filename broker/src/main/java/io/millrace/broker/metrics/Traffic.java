@@ -5,16 +5,16 @@ import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /// Counts the writes and reads of clients, for each topic and altogether: Kafka's
 /// `BrokerTopicMetrics`. Replication is not counted.
-public final class Traffic implements MetricSource {
-  private static final String PREFIX = "kafka_server_brokertopicmetrics_";
+public final class Traffic implements DetailedSource {
+  static final String PREFIX = "kafka_server_brokertopicmetrics_";
+  private static final int METRICS = 7;
 
   private final CommittedMetadata metadata;
   private final Counts all = new Counts();
@@ -71,26 +71,54 @@ public final class Traffic implements MetricSource {
     if (known != null) {
       return known;
     }
+    forgetDeletedIfMany();
     return metadata.committed().topic(name).isPresent()
         ? byName.computeIfAbsent(name, _ -> new Counts())
         : new Counts();
   }
 
+  /// Topics come and go also where nobody asks for the metrics.
+  private void forgetDeletedIfMany() {
+    if (byName.size() + byId.size() > 4L * metadata.committed().topics().names().size() + 100) {
+      forgetDeleted();
+    }
+  }
+
+  private void forgetDeleted() {
+    ClusterImage now = metadata.committed();
+    byName.keySet().removeIf(name -> now.topic(name).isEmpty());
+    byId.keySet().removeIf(id -> now.topic(id).isEmpty());
+  }
+
   private Counts byIdOf(Uuid id) {
+    forgetDeletedIfMany();
     return metadata
         .committed()
         .topic(id)
         .map(Topic::name)
-        .map(name -> byId.computeIfAbsent(id, _ -> of(name, id)))
+        .map(name -> of(name, id))
+        .map(counts -> byId.computeIfAbsent(id, _ -> counts))
         .orElseGet(Counts::new);
   }
 
   @Override
-  public void writeTo(Exposition page) throws IOException {
-    ClusterImage now = metadata.committed();
-    byName.keySet().removeIf(name -> now.topic(name).isEmpty());
-    byId.keySet().removeIf(id -> now.topic(id).isEmpty());
-    Map<String, Counts> topics = new TreeMap<>(byName);
+  public long countSeries(Exposition page) {
+    forgetDeleted();
+    return (long) byName.size() * seriesOfTopic(page);
+  }
+
+  private static int seriesOfTopic(Exposition page) {
+    return METRICS * page.namesOf(PREFIX + "bytesin_total").size();
+  }
+
+  @Override
+  public long writeTo(Exposition page, long maxSeries) throws IOException {
+    long wanted = countSeries(page);
+    List<String> topics =
+        metadata.committed().topics().names().stream()
+            .filter(byName::containsKey)
+            .limit(maxSeries / seriesOfTopic(page))
+            .toList();
     write(page, topics, "bytesin", "Bytes of records from producers.", each -> each.bytesIn);
     write(page, topics, "messagesin", "Records from producers.", each -> each.messagesIn);
     write(page, topics, "bytesout", "Bytes of records to consumers.", each -> each.bytesOut);
@@ -118,19 +146,25 @@ public final class Traffic implements MetricSource {
         "failedfetchrequests",
         "Requests of consumers that were refused or failed.",
         each -> each.failedFetchRequests);
+    return wanted <= maxSeries ? 0 : wanted - (long) topics.size() * seriesOfTopic(page);
   }
 
   private void write(
       Exposition page,
-      Map<String, Counts> topics,
+      List<String> topics,
       String name,
       String help,
       Function<Counts, LongAdder> count)
       throws IOException {
-    page.counter(PREFIX + name + "_total", help);
-    page.sample(count.apply(all).sum());
-    for (Map.Entry<String, Counts> topic : topics.entrySet()) {
-      page.sample(Labels.of("topic", topic.getKey()), count.apply(topic.getValue()).sum());
+    for (String metric : page.namesOf(PREFIX + name + "_total")) {
+      page.counter(metric, help);
+      page.sample(count.apply(all).sum());
+      for (String topic : topics) {
+        Counts counts = byName.get(topic);
+        if (counts != null) {
+          page.sample(Labels.of("topic", topic), count.apply(counts).sum());
+        }
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.broker.pages;
 
+import io.millrace.broker.metrics.BoundedMetrics;
 import io.millrace.broker.metrics.Exposition;
 import io.millrace.broker.metrics.GrafanaNames;
 import io.millrace.broker.metrics.MetricSource;
@@ -27,6 +28,7 @@ public final class NodePages implements Pages, MetricSource {
 
   private final MetricSource process;
   private final boolean hasGrafanaNames;
+  private final int maxSeries;
 
   /// Present while the parts of the node run.
   private volatile Optional<Serving> serving = Optional.empty();
@@ -35,9 +37,16 @@ public final class NodePages implements Pages, MetricSource {
   private record Serving(
       List<MetricSource> metrics, PageAccess access, Supplier<Optional<String>> obstacle) {}
 
+  /// Pages with any number of series.
+  public NodePages(MetricSource process, boolean hasGrafanaNames) {
+    this(process, hasGrafanaNames, Integer.MAX_VALUE);
+  }
+
   /// @param process the metrics of the process
   /// @param hasGrafanaNames whether some metrics are written under a second name
-  public NodePages(MetricSource process, boolean hasGrafanaNames) {
+  /// @param maxSeries `metrics.max.series`
+  public NodePages(MetricSource process, boolean hasGrafanaNames, int maxSeries) {
+    this.maxSeries = maxSeries;
     this.process = process;
     this.hasGrafanaNames = hasGrafanaNames;
   }
@@ -117,8 +126,6 @@ public final class NodePages implements Pages, MetricSource {
   private void writeTo(Exposition page, Optional<Serving> now)
       throws IOException, InterruptedException {
     process.writeTo(page);
-    for (MetricSource source : now.map(Serving::metrics).orElse(List.of())) {
-      source.writeTo(page);
-    }
+    new BoundedMetrics(now.map(Serving::metrics).orElse(List.of()), maxSeries).writeTo(page);
   }
 }

@@ -66,11 +66,18 @@ public final class MetricPusher {
   }
 
   private void push() throws IOException, InterruptedException {
-    OtlpExposition page = new OtlpExposition(resource, startMs, host.clock().wallMs());
-    metrics.writeTo(page);
     Map<String, String> headers = new TreeMap<>(settings.headers());
     headers.put("Content-Type", "application/x-protobuf");
-    var _ = new WebCall(host, settings.collector()).post(headers, page.toBytes());
+    OtlpExposition page =
+        new OtlpExposition(
+            resource,
+            startMs,
+            host.clock().wallMs(),
+            message -> {
+              var _ = new WebCall(host, settings.collector()).post(headers, message);
+            });
+    metrics.writeTo(page);
+    page.send();
   }
 
   public void stop() {

@@ -2,10 +2,12 @@ package io.millrace.broker.telemetry;
 
 import io.millrace.broker.metrics.Exposition;
 import io.millrace.broker.metrics.Labels;
+import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Metrics as a collector of OpenTelemetry takes them: an `ExportMetricsServiceRequest`.
+/// Metrics as a collector of OpenTelemetry takes them: as messages `ExportMetricsServiceRequest`. A
+/// message is sent as soon as it is large.
 final class OtlpExposition implements Exposition {
   // Fields of the messages.
   private static final int RESOURCE_METRICS = 1;
@@ -32,10 +34,19 @@ final class OtlpExposition implements Exposition {
 
   private static final int CUMULATIVE = 2;
 
+  /// The size from which on a message is sent.
+  private static final int MESSAGE_BYTES = 512 << 10;
+
+  /// Takes the messages.
+  interface Collector {
+    void send(byte[] message) throws IOException;
+  }
+
+  private final Collector collector;
   private final Map<String, String> resource;
   private final long startNs;
   private final long nowNs;
-  private final ProtoWriter scope = new ProtoWriter();
+  private ProtoWriter scope = newScope();
   private @Nullable Metric open;
 
   /// @param isSum whether it only grows
@@ -50,11 +61,15 @@ final class OtlpExposition implements Exposition {
 
   /// @param resource who pushes
   /// @param startMs when counters began at 0, in milliseconds since the epoch
-  OtlpExposition(Map<String, String> resource, long startMs, long nowMs) {
+  OtlpExposition(Map<String, String> resource, long startMs, long nowMs, Collector collector) {
+    this.collector = collector;
     this.resource = resource;
     this.startNs = startMs * 1_000_000;
     this.nowNs = nowMs * 1_000_000;
-    scope.message(SCOPE, new ProtoWriter().text(NAME, "io.millrace"));
+  }
+
+  private static ProtoWriter newScope() {
+    return new ProtoWriter().message(SCOPE, new ProtoWriter().text(NAME, "io.millrace"));
   }
 
   @Override
@@ -118,38 +133,44 @@ final class OtlpExposition implements Exposition {
     return new ProtoWriter().text(KEY, key).message(VALUE, new ProtoWriter().text(STRING, value));
   }
 
-  private Metric open() {
+  /// The metric for the next sample. It goes on in another message if this one is large.
+  private Metric open() throws IOException {
     Metric metric = open;
     if (metric == null) {
       throw new IllegalStateException("a sample without a metric");
     }
-    return metric;
+    if (scope.size() + metric.points.size() < MESSAGE_BYTES) {
+      return metric;
+    }
+    send();
+    begin(metric.name, metric.help, metric.isSum);
+    return open();
   }
 
   @Override
-  public void sample(Labels labels, long value) {
+  public void sample(Labels labels, long value) throws IOException {
     open().points.message(DATA_POINTS, point(labels).fixed64(AS_INT, value));
   }
 
   @Override
-  public void sample(Labels labels, double value) {
+  public void sample(Labels labels, double value) throws IOException {
     open().points.message(DATA_POINTS, point(labels).real(AS_DOUBLE, value));
   }
 
   @Override
-  public void total(Labels labels, long count, double sum) {
+  public void total(Labels labels, long count, double sum) throws IOException {
     open().sums.message(DATA_POINTS, point(labels).real(AS_DOUBLE, sum));
     open().counts.message(DATA_POINTS, point(labels).fixed64(AS_INT, count));
   }
 
-  byte[] toBytes() {
+  /// Sends what was written since the last message.
+  void send() throws IOException {
     end();
     ProtoWriter attributes = new ProtoWriter();
     resource.forEach((key, value) -> attributes.message(ATTRIBUTES, attribute(key, value)));
-    return new ProtoWriter()
-        .message(
-            RESOURCE_METRICS,
-            new ProtoWriter().message(RESOURCE, attributes).message(SCOPE_METRICS, scope))
-        .toBytes();
+    ProtoWriter ofResource =
+        new ProtoWriter().message(RESOURCE, attributes).message(SCOPE_METRICS, scope);
+    scope = newScope();
+    collector.send(new ProtoWriter().message(RESOURCE_METRICS, ofResource).toBytes());
   }
 }

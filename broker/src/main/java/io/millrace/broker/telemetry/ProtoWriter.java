@@ -58,6 +58,10 @@ final class ProtoWriter {
     return bytes(field, value.toBytes());
   }
 
+  int size() {
+    return message.size();
+  }
+
   boolean isEmpty() {
     return message.size() == 0;
   }

@@ -11,6 +11,9 @@ final class PushedMetrics {
   private static final int MOST_SAMPLES = 2_000;
   private static final int MOST_LABELS = 30;
 
+  /// Longer names and values are cut: a common label is repeated in each line of its client.
+  private static final int LONGEST_TEXT = 256;
+
   private final List<Sample> samples = new ArrayList<>();
 
   private PushedMetrics() {}
@@ -57,7 +60,7 @@ final class PushedMetrics {
     String name = "";
     while (metric.next()) {
       switch (metric.field()) {
-        case 1 -> name = metric.text();
+        case 1 -> name = cut(metric.text());
         case 5, 7 -> readPoints(metric.message(), name, labels); // a gauge or a sum
         default -> {}
       }
@@ -105,8 +108,12 @@ final class PushedMetrics {
       }
     }
     if (labels.size() < MOST_LABELS) {
-      labels.put(key, value);
+      labels.put(cut(key), cut(value));
     }
+  }
+
+  static String cut(String text) {
+    return text.length() <= LONGEST_TEXT ? text : text.substring(0, LONGEST_TEXT);
   }
 
   private static String value(ProtoReader any) {

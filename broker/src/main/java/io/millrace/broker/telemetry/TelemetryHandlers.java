@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class TelemetryHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryHandlers.class);
 
+  /// The metrics of clients take at most this part of the heap.
+  private static final int HEAP_SHARE = 32;
+
   private final Host host;
   private final ClusterMetadata metadata;
   private final int maxBytes;
@@ -37,7 +40,7 @@ public final class TelemetryHandlers {
     this.host = host;
     this.metadata = metadata;
     this.maxBytes = maxBytes;
-    this.received = new ClientMetrics(host.clock());
+    this.received = new ClientMetrics(host.clock(), Runtime.getRuntime().maxMemory() / HEAP_SHARE);
   }
 
   public List<ApiHandler<?>> all() {

@@ -4,6 +4,7 @@ import io.millrace.coordinator.Command;
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.Now;
+import io.millrace.coordinator.StateBudget;
 import io.millrace.coordinator.group.consumer.ClassicProtocolMembers;
 import io.millrace.coordinator.group.consumer.ConsumerGroup;
 import io.millrace.coordinator.group.context.Caller;
@@ -32,6 +33,7 @@ import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.protocol.message.SyncGroupResponse;
 import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import io.millrace.protocol.message.TxnOffsetCommitResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -53,6 +55,12 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
       } else if (machine.offsets.removal().isDeleting(request.groupId())) {
         return ClassicProtocolMembers.refuseJoin(
             request.memberId(), ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+      }
+      StateBudget budget = machine.context.budget();
+      if (!JoinChecks.hasRoom(budget, machine.groups.find(request.groupId()), request, caller)) {
+        return ClassicProtocolMembers.refuseJoin(
+                request.memberId(), ErrorCode.GROUP_MAX_SIZE_REACHED)
+            .changing(() -> budget.noteRefusal("a member of group " + request.groupId(), now));
       }
       ConsumerGroup group = machine.consumers.find(request.groupId());
       if (group == null) {
@@ -172,14 +180,36 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
-  /// Says where all groups are.
-  record LookAtAll() implements GroupCommand<List<GroupStanding>> {
+  /// Counts the groups, and what they have.
+  record Count() implements GroupCommand<GroupCounts> {
+    @Override
+    public Decision<GroupCounts> decide(GroupMachine machine, Now now) {
+      return Decision.reply(GroupCounts.of(machine));
+    }
+  }
+
+  /// Says where the next few groups are, in the order of their ids. Empty after the last one.
+  ///
+  /// @param from the least id
+  /// @param withMembers whether to look at the groups that have members, or at the others
+  record LookAtNext(String from, boolean withMembers) implements GroupCommand<List<GroupStanding>> {
+    /// The groups and offsets at which an answer ends.
+    private static final int ENOUGH = 2_000;
+
     @Override
     public Decision<List<GroupStanding>> decide(GroupMachine machine, Now now) {
-      return Decision.reply(
-          machine.groups.all().stream()
-              .map(group -> GroupStanding.of(machine, group, now))
-              .toList());
+      List<GroupStanding> found = new ArrayList<>();
+      long size = 0;
+      for (Group group : machine.groups.from(from)) {
+        if (size >= ENOUGH) {
+          break;
+        }
+        if (group.size() > 0 == withMembers) {
+          found.add(GroupStanding.of(machine, group, now));
+          size += 1 + found.getLast().offsetCount();
+        }
+      }
+      return Decision.reply(found);
     }
   }
 

@@ -122,7 +122,8 @@ public final class GroupMachine implements Machine {
         timeouts,
         context.answers(),
         computation -> context.computations().start(() -> decided(part, computation.get())),
-        context.limit());
+        context.limit(),
+        context.budget());
   }
 
   /// The command that has a part decide about its timeout.
@@ -195,6 +196,20 @@ public final class GroupMachine implements Machine {
               announced = delta.after();
               parts.forEach(part -> part.onMetadata(delta));
             });
+  }
+
+  @Override
+  public long heapBytes() {
+    return groups.heapBytes() + classic.heapBytes() + offsets.heapBytes();
+  }
+
+  /// Committed offsets stay until their retention is over, and members until they leave.
+  @Override
+  public Decision<?> makeRoom(Now now) {
+    return offsets
+        .removal()
+        .removeUnused(now)
+        .changing(() -> groups.rebalances().limitDepartures(heapBytes() / 32));
   }
 
   @Override

@@ -3,8 +3,8 @@ package io.millrace.coordinator.group;
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.Rebalances;
-import io.millrace.protocol.TopicPartition;
-import java.util.SortedMap;
+import io.millrace.protocol.message.OffsetFetchResponse;
+import java.util.List;
 
 /// Where a group is: its members, its offsets, and what has happened to it.
 ///
@@ -14,9 +14,13 @@ public record GroupStanding(
     String id,
     String state,
     int members,
-    SortedMap<TopicPartition, Long> offsets,
+    List<OffsetFetchResponse.OffsetFetchResponseTopics> offsets,
     boolean isReadFromOutside,
     Rebalances.History history) {
+  public int offsetCount() {
+    return offsets.stream().mapToInt(topic -> topic.partitions().size()).sum();
+  }
+
   static GroupStanding of(GroupMachine machine, Group group, Now now) {
     return new GroupStanding(
         group.id(),

@@ -1,10 +1,16 @@
 package io.millrace.coordinator.group;
 
+import io.millrace.coordinator.StateBudget;
+import io.millrace.coordinator.group.classic.ClassicMember;
+import io.millrace.coordinator.group.context.Caller;
+import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.Groups;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.JoinGroupRequest;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Checks of a JoinGroup that do not depend on the group.
 final class JoinChecks {
@@ -30,5 +36,30 @@ final class JoinChecks {
       return ErrorCode.INVALID_REQUEST;
     }
     return ErrorCode.NONE;
+  }
+
+  /// Whether the budget has room for what a member brings beyond what it has already.
+  ///
+  /// @param group null if the member would create it
+  static boolean hasRoom(
+      StateBudget budget, @Nullable Group group, JoinGroupRequest request, Caller caller) {
+    String instanceId = request.groupInstanceId();
+    String memberId =
+        request.memberId().isEmpty()
+            ? Objects.requireNonNullElse(instanceId, caller.clientId()) + "-" + caller.freshId()
+            : request.memberId();
+    long bytes =
+        ClassicMember.heapBytes(
+            request.groupId(),
+            new ClassicMember.Identity(
+                memberId, instanceId, caller.clientId(), caller.clientHost()));
+    for (JoinGroupRequest.JoinGroupRequestProtocol protocol : request.protocols()) {
+      bytes += ClassicMember.heapBytes(protocol.name(), protocol.metadata().remaining());
+    }
+    bytes +=
+        group == null
+            ? Groups.heapBytesOfNew(request.groupId())
+            : -group.heapBytesOf(request.memberId(), instanceId);
+    return budget.hasRoom(Groups.claim(group, request.memberId(), instanceId), bytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.transaction;
 
+import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.transaction.record.TransactionLogKey;
 import io.millrace.coordinator.transaction.record.TransactionLogValue;
@@ -116,6 +117,12 @@ record Transaction(
     }
   }
 
+  /// An estimate of the heap that the id takes. Most of it is the timer of its last transaction,
+  /// whose name has the id, too.
+  long heapBytes() {
+    return 400 + 2 * HeapSizes.of(id) + (partitions.isEmpty() ? 0 : 80 + 80L * partitions.size());
+  }
+
   Transaction withLastEpoch(short lastEpoch) {
     return new Transaction(
         id,
@@ -163,9 +170,8 @@ record Transaction(
     List<TransactionLogValue.PartitionsSchema> schemas = value.transactionPartitions();
     if (schemas != null) {
       for (TransactionLogValue.PartitionsSchema schema : schemas) {
-        schema
-            .partitionIds()
-            .forEach(index -> partitions.add(new TopicPartition(schema.topic(), index)));
+        String topic = schema.topic().intern();
+        schema.partitionIds().forEach(index -> partitions.add(new TopicPartition(topic, index)));
       }
     }
     return new Transaction(
@@ -178,7 +184,7 @@ record Transaction(
             ProducerIdentity.NO_EPOCH),
         value.transactionTimeoutMs(),
         TransactionState.of(value.transactionStatus()),
-        Collections.unmodifiableSortedSet(partitions),
+        partitions.isEmpty() ? NO_PARTITIONS : Collections.unmodifiableSortedSet(partitions),
         value.transactionStartTimestampMs(),
         value.transactionLastUpdateTimestampMs(),
         value.clientTransactionVersion());

@@ -6,6 +6,7 @@ import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.MachineFactory;
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.RecordSchemas;
+import io.millrace.coordinator.StateBudget;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.transaction.TransactionFollowUps.Ending;
 import io.millrace.coordinator.transaction.TransactionFollowUps.TimedOut;
@@ -20,7 +21,9 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -64,6 +67,10 @@ public final class TransactionMachine implements Machine {
 
   private static final String EXPIRY_TIMER = "expiry";
 
+  /// The least time for which an id is unused before it may go to make room. Its producer fails if
+  /// it comes back, and has to be created again.
+  private static final long MIN_IDLE_MS = Duration.ofHours(1).toMillis();
+
   private final MachineFactory.Context<TransactionMachine> context;
   private final Supplier<TransactionSettings> settings;
   private final TransactionFollowUps followUps;
@@ -73,6 +80,11 @@ public final class TransactionMachine implements Machine {
   private final TreeMap<String, Short> lastEpochs = new TreeMap<>();
 
   private final TreeMap<String, WaitingRequests> waiting = new TreeMap<>();
+
+  private long heapBytes;
+
+  /// No unused id has changed before this time, so that a search for old ones can be left out.
+  private long oldestIdleMs = Long.MIN_VALUE;
 
   public TransactionMachine(
       MachineFactory.Context<TransactionMachine> context,
@@ -95,11 +107,59 @@ public final class TransactionMachine implements Machine {
     String id = ((TransactionLogKey) record.key()).transactionalId();
     if (record.value() instanceof TransactionLogValue value) {
       short lastEpoch = lastEpochs.getOrDefault(id, ProducerIdentity.NO_EPOCH);
-      byId.put(id, Transaction.read(id, value).withLastEpoch(lastEpoch));
+      Transaction before = byId.get(id);
+      Transaction after =
+          Transaction.read(before == null ? id : before.id(), value).withLastEpoch(lastEpoch);
+      byId.put(id, after);
+      heapBytes += after.heapBytes() - heapBytesOf(before);
     } else {
-      byId.remove(id);
+      heapBytes -= heapBytesOf(byId.remove(id));
       lastEpochs.remove(id);
+      context.timers().cancel(timeoutTimer(id));
     }
+  }
+
+  private static long heapBytesOf(@Nullable Transaction known) {
+    return known == null ? 0 : known.heapBytes();
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /// Removes the fiftieth of the ids that was unused for the longest time, as far as no request of
+  /// their producers can be under way any more.
+  @Override
+  public Decision<?> makeRoom(Now now) {
+    long horizonMs = now.wallMs() - Math.max(MIN_IDLE_MS, settings.get().maxTimeoutMs());
+    if (oldestIdleMs > horizonMs) {
+      return Decision.none();
+    }
+    int count = Math.clamp(byId.size() / 50, 1, MAX_EXPIRED_AT_ONCE);
+    PriorityQueue<Transaction> oldest =
+        new PriorityQueue<>(Comparator.comparingLong(Transaction::updatedMs).reversed());
+    long firstMs = now.wallMs();
+    for (Transaction known : byId.values()) {
+      firstMs = known.state().isIdle() ? Math.min(firstMs, known.updatedMs()) : firstMs;
+      if (known.state().isIdle() && known.updatedMs() <= horizonMs) {
+        oldest.add(known);
+      }
+      if (oldest.size() > count) {
+        oldest.remove();
+      }
+    }
+    long foundMs = firstMs;
+    return Decision.write(
+            oldest.stream()
+                .map(known -> StateRecord.tombstone(Transaction.key(known.id())))
+                .toList())
+        .cutAnywhere()
+        .changing(
+            () -> {
+              oldestIdleMs = foundMs;
+              context.budget().noteEvictions(oldest.size(), "unused transactional ids", now);
+            });
   }
 
   @Override
@@ -182,7 +242,30 @@ public final class TransactionMachine implements Machine {
   /// Decides about a request that changes a transaction. The answer is `CONCURRENT_TRANSACTIONS` if
   /// the request has waited too long for the end of another transaction.
   Decision<Outcome> change(String id, WaitingRequests.Rule<Outcome> rule, Now now) {
-    return decide(id, rule, CONCURRENT, now);
+    return decide(
+        id,
+        (known, later) -> withinBudget(known, rule.decide(known, later), later),
+        CONCURRENT,
+        now);
+  }
+
+  /// Refuses a new id or more partitions if there is no room. No client retries the error in
+  /// silence. The refusal is counted at once, because it has no records that could fail to be
+  /// taken.
+  private Step<Outcome> withinBudget(@Nullable Transaction known, Step<Outcome> step, Now now) {
+    if (step instanceof Step.Changed<Outcome>(Transaction next, Outcome _)) {
+      StateBudget.Claim claim = known == null ? StateBudget.Claim.NEW : StateBudget.Claim.ESSENTIAL;
+      if (!context.budget().hasRoom(claim, next.heapBytes() - heapBytesOf(known))) {
+        context
+            .budget()
+            .noteRefusal(
+                (known == null ? "the transactional id " : "more partitions for transactional id ")
+                    + next.id(),
+                now);
+        return new Step.Answered<>(new Outcome.Refused(ErrorCode.POLICY_VIOLATION));
+      }
+    }
+    return step;
   }
 
   /// Decides about a request, which may have to wait for the end of a transaction.

@@ -272,7 +272,8 @@ class RefusedCommandTest {
     example(
         GroupCommand.ListAll.class,
         _ -> new GroupCommand.ListAll(ListGroupsRequest.builder().build()));
-    example(GroupCommand.LookAtAll.class, _ -> new GroupCommand.LookAtAll());
+    example(GroupCommand.Count.class, _ -> new GroupCommand.Count());
+    example(GroupCommand.LookAtNext.class, _ -> new GroupCommand.LookAtNext("", true));
     example(GroupCommand.LookAt.class, _ -> new GroupCommand.LookAt("consumers"));
     example(
         GroupCommand.Delete.class,

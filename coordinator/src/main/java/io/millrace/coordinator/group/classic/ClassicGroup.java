@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.classic;
 
+import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.embedded.EmbeddedProtocol;
@@ -56,6 +57,12 @@ public final class ClassicGroup implements Group {
 
   private boolean hasNewMember;
 
+  /// The heap of the members and of the pending ids.
+  private long memberBytes;
+
+  /// The heap of [#subscribedTopics].
+  private long topicBytes;
+
   public ClassicGroup(String id) {
     this.id = id;
   }
@@ -77,6 +84,8 @@ public final class ClassicGroup implements Group {
     this.awaitingJoins = other.awaitingJoins;
     this.subscribedTopics = other.subscribedTopics;
     this.hasNewMember = other.hasNewMember;
+    this.memberBytes = other.memberBytes;
+    this.topicBytes = other.topicBytes;
   }
 
   /// A group that changes to the classic protocol: stable, with these members.
@@ -196,6 +205,26 @@ public final class ClassicGroup implements Group {
     return members.size();
   }
 
+  @Override
+  public long heapBytes() {
+    return memberBytes + topicBytes + HeapSizes.of(protocolType);
+  }
+
+  @Override
+  public long heapBytesOf(String memberId, @Nullable String instanceId) {
+    String known = instanceId == null ? memberId : memberIdOf(instanceId);
+    return known == null ? 0 : heapBytesOf(members.get(known));
+  }
+
+  private long heapBytesOf(@Nullable ClassicMember member) {
+    return member == null ? 0 : member.heapBytes(id);
+  }
+
+  /// The heap of an id with its timer, if the id is pending.
+  private long pendingBytes(String memberId) {
+    return isPending(memberId) ? 400 + HeapSizes.of(id) + 2 * HeapSizes.of(memberId) : 0;
+  }
+
   boolean hasMember(String memberId) {
     return members.containsKey(memberId);
   }
@@ -280,6 +309,7 @@ public final class ClassicGroup implements Group {
     ClassicGroup group = new ClassicGroup(this);
     ClassicMember before = members.get(member.id());
     group.members = members.plus(member.id(), member);
+    group.memberBytes += heapBytesOf(member) - heapBytesOf(before) - pendingBytes(member.id());
     if (before == null || !member.sharesProtocolsWith(before)) {
       ProtocolSupport others = before == null ? support : support.without(before.protocolNames());
       group.support = others.with(member.protocolNames());
@@ -304,6 +334,7 @@ public final class ClassicGroup implements Group {
   ClassicGroup without(String memberId) {
     ClassicGroup group = new ClassicGroup(this);
     ClassicMember removed = members.get(memberId);
+    group.memberBytes -= heapBytesOf(removed) + pendingBytes(memberId);
     if (removed != null) {
       group.members = members.minus(memberId);
       group.support = support.without(removed.protocolNames());
@@ -348,6 +379,7 @@ public final class ClassicGroup implements Group {
   ClassicGroup withPending(String memberId) {
     ClassicGroup group = new ClassicGroup(this);
     group.pendingJoins = pendingJoins.plus(memberId);
+    group.memberBytes += group.pendingBytes(memberId) - pendingBytes(memberId);
     return group;
   }
 
@@ -397,6 +429,12 @@ public final class ClassicGroup implements Group {
 
   private void readSubscriptions() {
     subscribedTopics = EmbeddedProtocol.CONSUMERS.equals(protocolType) ? readTopics() : null;
+    topicBytes =
+        subscribedTopics == null
+            ? 0
+            : subscribedTopics.stream()
+                .mapToLong(topic -> HeapSizes.ENTRY + HeapSizes.of(topic))
+                .sum();
   }
 
   /// The topics of all members; null if the subscription of one of them cannot be read.

@@ -4,6 +4,7 @@ import io.millrace.coordinator.Answer;
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.Now;
+import io.millrace.coordinator.StateBudget;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.GroupContext;
@@ -49,6 +50,8 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
   private final ClassicJoin joining;
   private final TreeMap<String, GroupMetadataValue> written = new TreeMap<>();
 
+  private long writtenBytes;
+
   /// Whether the log has been read: later records come from decisions made here.
   private boolean hasBegun;
 
@@ -65,18 +68,28 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
   public void apply(String groupId, StateRecord record, Machine.Provenance provenance) {
     ClassicGroup group = find(groupId);
     if (!(record.value() instanceof GroupMetadataValue value)) {
-      written.remove(groupId);
+      writtenBytes -= ClassicRecords.heapBytes(written.remove(groupId));
       if (group != null) {
         remove(group);
       }
     } else if (hasBegun && group != null) {
       // The decision with this record stores the group itself, which has more than the record says.
-      written.put(groupId, value);
+      remember(group.id(), value);
     } else {
       ClassicGroup loaded = ClassicGroup.load(groupId, value);
       context.groups().put(loaded);
-      written.put(groupId, ClassicRecords.value(loaded));
+      remember(groupId, ClassicRecords.value(loaded));
     }
+  }
+
+  private void remember(String groupId, GroupMetadataValue value) {
+    writtenBytes +=
+        ClassicRecords.heapBytes(value) - ClassicRecords.heapBytes(written.put(groupId, value));
+  }
+
+  /// The heap of the records. The groups themselves are counted with all others.
+  public long heapBytes() {
+    return writtenBytes;
   }
 
   /// Removes a group. If members wait for an answer, the group is changing to another protocol.
@@ -242,6 +255,8 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
   /// The leader has sent the assignments of all members. They are written down, and the members
   /// that wait for theirs get them.
   private void assign(ClassicDraft draft, SyncGroupRequest request, Now now) {
+    long before =
+        draft.group().heapBytes() + ClassicRecords.heapBytes(written.get(draft.group().id()));
     Map<String, byte[]> assignments = new TreeMap<>();
     for (SyncGroupRequest.SyncGroupRequestAssignment each : request.assignments()) {
       assignments.put(each.memberId(), Bytes.copy(each.assignment()));
@@ -258,6 +273,15 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
           context.limit().bytes());
       rebalance.cancelAssignment(draft, ErrorCode.UNKNOWN_SERVER_ERROR);
       rebalance.prepare(draft, new Reason(Cause.OTHER, "its assignment is too large"), now);
+      return;
+    }
+    long after =
+        draft.group().heapBytes() + ClassicRecords.heapBytes(ClassicRecords.value(draft.group()));
+    if (!context.budget().hasRoom(StateBudget.Claim.ESSENTIAL, after - before)) {
+      String what = "the assignment of group " + draft.group().id();
+      draft.afterwards(() -> context.budget().noteRefusal(what, now));
+      rebalance.cancelAssignment(draft, ErrorCode.GROUP_MAX_SIZE_REACHED);
+      rebalance.prepare(draft, new Reason(Cause.OTHER, "there is no room for its assignment"), now);
       return;
     }
     ClassicGroup group = draft.group().in(ClassicState.STABLE, now.wallMs());

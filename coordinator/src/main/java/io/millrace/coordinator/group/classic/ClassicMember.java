@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.classic;
 
 import io.millrace.coordinator.Answer;
+import io.millrace.coordinator.HeapSizes;
 import io.millrace.protocol.message.JoinGroupResponse;
 import io.millrace.protocol.message.SyncGroupResponse;
 import java.util.Arrays;
@@ -78,6 +79,35 @@ public final class ClassicMember {
     this.awaitingJoin = other.awaitingJoin;
     this.awaitingSync = other.awaitingSync;
     this.isNew = other.isNew;
+  }
+
+  /// The heap of a member without its names and bytes: it is in several maps, and has a timer.
+  private static final int MEMBER_BYTES = 900;
+
+  private static final int PROTOCOL_BYTES = 180;
+
+  /// An estimate of the heap that the member takes in a group with this id.
+  long heapBytes(String groupId) {
+    long bytes = heapBytes(groupId, identity) + assignment.length;
+    for (Protocol protocol : protocols.values()) {
+      bytes += heapBytes(protocol.name(), protocol.metadata().length);
+    }
+    return bytes;
+  }
+
+  /// The same without protocols and assignment. The name of its timer has both ids.
+  public static long heapBytes(String groupId, Identity identity) {
+    return MEMBER_BYTES
+        + HeapSizes.of(groupId)
+        + 2 * HeapSizes.of(identity.id())
+        + HeapSizes.of(identity.instanceId())
+        + HeapSizes.of(identity.clientId())
+        + HeapSizes.of(identity.clientHost());
+  }
+
+  /// The heap of a protocol of a member.
+  public static long heapBytes(String protocol, int metadataBytes) {
+    return PROTOCOL_BYTES + HeapSizes.of(protocol) + metadataBytes;
   }
 
   public Identity identity() {

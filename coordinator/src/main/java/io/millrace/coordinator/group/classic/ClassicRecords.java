@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.classic;
 
+import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.embedded.Bytes;
 import io.millrace.coordinator.group.record.GroupMetadataKey;
@@ -50,6 +51,22 @@ final class ClassicRecords {
         .currentStateTimestamp(group.stateSinceMs().orElse(-1))
         .members(members)
         .build();
+  }
+
+  /// An estimate of the heap that a record takes. Its members may have left, or sent other bytes.
+  static long heapBytes(@Nullable GroupMetadataValue value) {
+    if (value == null) {
+      return 0;
+    }
+    long bytes = 300 + HeapSizes.of(value.protocol());
+    for (GroupMetadataValue.MemberMetadata member : value.members()) {
+      bytes += 160 + member.subscription().remaining() + member.assignment().remaining();
+      bytes +=
+          HeapSizes.of(member.memberId())
+              + HeapSizes.of(member.groupInstanceId())
+              + HeapSizes.of(member.clientId());
+    }
+    return bytes;
   }
 
   /// The member that a record describes.

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.consumer;
 
+import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Group;
@@ -70,8 +71,10 @@ public record ConsumerGroup(
   /// @param epoch of the group for which it was computed
   /// @param computedMs when it was computed, in milliseconds since the Unix epoch; 0 if it never
   ///   was
-  public record Target(int epoch, long computedMs, PSortedMap<String, Assignment> byMember) {
-    static final Target NONE = new Target(0, 0, TreePMap.empty());
+  /// @param heapBytes an estimate of the heap that the assignments take
+  public record Target(
+      int epoch, long computedMs, PSortedMap<String, Assignment> byMember, long heapBytes) {
+    static final Target NONE = new Target(0, 0, TreePMap.empty(), 0);
   }
 
   /// A group without records. The first member takes it to epoch 2, as in Kafka.
@@ -189,7 +192,11 @@ public record ConsumerGroup(
       @Nullable ConsumerGroupTargetAssignmentMetadataValue value) {
     return value == null
         ? with(Target.NONE)
-        : with(new Target(value.assignmentEpoch(), value.assignmentTimestamp(), target.byMember()))
+        : with(new Target(
+                value.assignmentEpoch(),
+                value.assignmentTimestamp(),
+                target.byMember(),
+                target.heapBytes()))
             .withEpochOf(value.assignmentEpoch());
   }
 
@@ -199,7 +206,11 @@ public record ConsumerGroup(
         value == null
             ? target.byMember().minus(memberId)
             : target.byMember().plus(memberId, ConsumerRecords.assignment(value));
-    return with(new Target(target.epoch(), target.computedMs(), byMember));
+    long growth =
+        ConsumerSizes.of(byMember.get(memberId))
+            - ConsumerSizes.of(target.byMember().get(memberId));
+    return with(
+        new Target(target.epoch(), target.computedMs(), byMember, target.heapBytes() + growth));
   }
 
   private ConsumerGroup with(Target newTarget) {
@@ -336,6 +347,22 @@ public record ConsumerGroup(
   @Override
   public int size() {
     return members.size();
+  }
+
+  @Override
+  public long heapBytes() {
+    // The names of the timers of each member have the id of the group.
+    long bytes = ConsumerSizes.GROUP_BYTES + (2L + members.size()) * HeapSizes.of(id);
+    for (Map.Entry<String, ConsumerGroupRegularExpressionValue> regex : regexes.entrySet()) {
+      bytes += ConsumerSizes.of(regex.getKey(), regex.getValue());
+    }
+    return bytes + index.heapBytes() + target.heapBytes();
+  }
+
+  @Override
+  public long heapBytesOf(String memberId, @Nullable String instanceId) {
+    ConsumerMember member = instanceId == null ? member(memberId) : staticMember(instanceId);
+    return member == null ? 0 : ConsumerSizes.of(member) + HeapSizes.of(id);
   }
 
   @Override

@@ -3,11 +3,13 @@ package io.millrace.coordinator.group.consumer;
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.Now;
+import io.millrace.coordinator.StateBudget;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.GroupPart;
+import io.millrace.coordinator.group.context.Groups;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Rebalances.Reason;
 import io.millrace.coordinator.group.context.Refusal;
@@ -187,10 +189,39 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
       case Opened.Found(ConsumerDraft draft) ->
           request.memberEpoch() < 0
               ? leaving.leave(draft, request, now)
-              : new ConsumerHeartbeat(
-                      context, settings, timers, rebalance, targets, request, caller, now)
-                  .decide(draft);
+              : withinBudget(
+                  new ConsumerHeartbeat(
+                          context, settings, timers, rebalance, targets, request, caller, now)
+                      .decide(draft),
+                  draft,
+                  request,
+                  now);
     };
+  }
+
+  /// Returns the decision, or a refusal if the group would outgrow the budget with it.
+  private Decision<ConsumerGroupHeartbeatResponse> withinBudget(
+      Decision<ConsumerGroupHeartbeatResponse> decision,
+      ConsumerDraft draft,
+      ConsumerGroupHeartbeatRequest request,
+      Now now) {
+    if (decision.records().isEmpty()) {
+      return decision;
+    }
+    String groupId = request.groupId();
+    Group before = context.groups().find(groupId);
+    long growth =
+        draft.group().heapBytes()
+            + (before == null ? Groups.heapBytesOfNew(groupId) : -before.heapBytes());
+    StateBudget budget = context.budget();
+    if (budget.hasRoom(Groups.claim(before, request.memberId(), request.instanceId()), growth)) {
+      return decision;
+    }
+    return ConsumerHeartbeat.refuse(
+            new Refusal(
+                ErrorCode.GROUP_MAX_SIZE_REACHED,
+                "There is no room for the member: " + budget.explanation() + "."))
+        .changing(() -> budget.noteRefusal("a member of group " + groupId, now));
   }
 
   /// The group of a request, or the reason why there is none.

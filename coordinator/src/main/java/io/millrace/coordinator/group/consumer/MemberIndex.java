@@ -13,12 +13,14 @@ import org.pcollections.TreePMap;
 /// @param byInstance the ids of static members
 /// @param owners the member that has each partition, or may still read it
 /// @param subscriptions of all members
+/// @param heapBytes an estimate of the heap that the members take
 public record MemberIndex(
     PSortedMap<String, String> byInstance,
     PSortedMap<Uuid, PSortedMap<Integer, String>> owners,
-    SubscriptionCounts subscriptions) {
+    SubscriptionCounts subscriptions,
+    long heapBytes) {
   static final MemberIndex EMPTY =
-      new MemberIndex(TreePMap.empty(), TreePMap.empty(), SubscriptionCounts.NONE);
+      new MemberIndex(TreePMap.empty(), TreePMap.empty(), SubscriptionCounts.NONE, 0);
 
   @Nullable String ownerOf(Uuid topic, int partition) {
     PSortedMap<Integer, String> byPartition = owners.get(topic);
@@ -27,7 +29,10 @@ public record MemberIndex(
 
   MemberIndex changed(@Nullable ConsumerMember before, @Nullable ConsumerMember after) {
     return new MemberIndex(
-        instances(before, after), owners(before, after), subscriptions.changed(before, after));
+        instances(before, after),
+        owners(before, after),
+        subscriptions.changed(before, after),
+        heapBytes + ConsumerSizes.of(after) - ConsumerSizes.of(before));
   }
 
   private PSortedMap<String, String> instances(

@@ -24,6 +24,19 @@ public interface Group {
   /// The number of members.
   int size();
 
+  /// An estimate of the heap that the group takes beyond that of an empty one, without its offsets.
+  /// The same for every call.
+  default long heapBytes() {
+    return 0;
+  }
+
+  /// The part of that which a member takes; 0 if there is no such member.
+  ///
+  /// @param instanceId finds a static member that is back without its member id
+  default long heapBytesOf(String memberId, @Nullable String instanceId) {
+    return 0;
+  }
+
   /// Whether there are no members.
   boolean isEmpty();
 

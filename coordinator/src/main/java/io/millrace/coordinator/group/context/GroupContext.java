@@ -3,6 +3,7 @@ package io.millrace.coordinator.group.context;
 import io.millrace.coordinator.Answers;
 import io.millrace.coordinator.BatchLimit;
 import io.millrace.coordinator.Computations;
+import io.millrace.coordinator.StateBudget;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
 
@@ -11,6 +12,7 @@ import io.millrace.metadata.CommittedMetadata;
 /// @param groups of all kinds
 /// @param computations whose results come back through [GroupPart#onTimeout]
 /// @param limit of the records of one decision
+/// @param budget of all groups of the node
 /// @param <T> the timeouts of the part
 public record GroupContext<T>(
     GroupSettings settings,
@@ -19,7 +21,8 @@ public record GroupContext<T>(
     Timeouts<T> timeouts,
     Answers answers,
     Computations<T> computations,
-    BatchLimit limit) {
+    BatchLimit limit,
+    StateBudget budget) {
   /// More than the header of a batch and the lengths in its records take.
   private static final int BATCH_OVERHEAD = 256;
 

@@ -1,7 +1,11 @@
 package io.millrace.coordinator.group.context;
 
+import io.millrace.coordinator.HeapSizes;
+import io.millrace.coordinator.StateBudget;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// The groups of one partition of `__consumer_offsets`, of all kinds, in the order of their ids. An
 /// id belongs to one group.
 public final class Groups {
+  /// The heap of an empty group, with its entries in the tables here.
+  private static final int GROUP_BYTES = 220;
+
   private final TreeMap<String, Group> byId = new TreeMap<>();
+  private final Set<String> emptied = new LinkedHashSet<>();
+  private long heapBytes;
   private final Function<String, Group> simpleGroup;
   private final Rebalances rebalances = new Rebalances(byId::containsKey);
   private final OutsideCommits outsideCommits = new OutsideCommits(byId::containsKey);
@@ -38,16 +47,61 @@ public final class Groups {
 
   /// Adds a group, or puts it in the place of the one with its id.
   public void put(Group group) {
-    byId.put(group.id(), group);
+    heapBytes += heapBytesOf(group) - heapBytesOf(byId.put(group.id(), group));
+    if (group.isEmpty()) {
+      emptied.add(group.id());
+    }
   }
 
   /// Adds a group that only keeps offsets, unless there is one with this id.
   public void ensure(String id) {
-    byId.computeIfAbsent(id, simpleGroup);
+    if (!byId.containsKey(id)) {
+      Group group = simpleGroup.apply(id.intern()); // the offsets have the same instance
+      byId.put(group.id(), group);
+      heapBytes += heapBytesOf(group);
+    }
+  }
+
+  /// The heap of all groups and of what is remembered of them.
+  public long heapBytes() {
+    return heapBytes + rebalances.heapBytes();
+  }
+
+  /// The heap of a group without members and offsets.
+  public static long heapBytesOfNew(String id) {
+    return GROUP_BYTES + HeapSizes.of(id);
+  }
+
+  /// How much of the budget a member may use.
+  ///
+  /// @param group null if the member would create it
+  public static StateBudget.Claim claim(
+      @Nullable Group group, String memberId, @Nullable String instanceId) {
+    if (group == null) {
+      return StateBudget.Claim.NEW;
+    }
+    return group.heapBytesOf(memberId, instanceId) == 0
+        ? StateBudget.Claim.GROWTH
+        : StateBudget.Claim.ESSENTIAL;
+  }
+
+  private static long heapBytesOf(@Nullable Group group) {
+    return group == null ? 0 : heapBytesOfNew(group.id()) + group.heapBytes();
+  }
+
+  /// The groups that have lost their last member since [#noteSeen], the oldest first. They may have
+  /// members again.
+  public Collection<String> emptied() {
+    return emptied;
+  }
+
+  public void noteSeen(List<String> ids) {
+    ids.forEach(emptied::remove);
   }
 
   public void remove(String id) {
-    byId.remove(id);
+    heapBytes -= heapBytesOf(byId.remove(id));
+    emptied.remove(id);
     rebalances.forget(id);
     outsideCommits.forget(id);
   }

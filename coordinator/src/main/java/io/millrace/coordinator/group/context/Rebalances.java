@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.context;
 
+import io.millrace.coordinator.HeapSizes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class Rebalances {
   private static final int KEPT_DEPARTURES = 20;
 
+  /// The heap of the history of a group without departures.
+  private static final int PAST_BYTES = 320;
+
+  private long departureBytes;
   private final Predicate<String> exists;
   private final Map<String, Past> byGroup = new HashMap<>();
 
@@ -74,6 +79,10 @@ public final class Rebalances {
 
   public record Departure(
       String memberId, String clientId, String clientHost, Cause cause, long timeMs) {
+    private long heapBytes() {
+      return 40 + HeapSizes.of(memberId) + HeapSizes.of(clientId) + HeapSizes.of(clientHost);
+    }
+
     private boolean isLeaving(String member) {
       return cause == Cause.LEFT && memberId.equals(member);
     }
@@ -104,11 +113,33 @@ public final class Rebalances {
 
   /// A member has dropped out.
   public void note(String groupId, Departure departure) {
+    if (!exists.test(groupId)) {
+      return;
+    }
     ArrayDeque<Departure> departures = past(groupId).departures;
     departures.addLast(departure);
+    departureBytes += departure.heapBytes();
     if (departures.size() > KEPT_DEPARTURES) {
-      departures.removeFirst();
+      departureBytes -= departures.removeFirst().heapBytes();
     }
+  }
+
+  long heapBytes() {
+    return (long) byGroup.size() * PAST_BYTES + departureBytes;
+  }
+
+  /// Forgets all departures if they take more than `maxBytes`. The counts stay.
+  public void limitDepartures(long maxBytes) {
+    if (departureBytes > maxBytes) {
+      byGroup.values().forEach(past -> past.departures.clear());
+      departureBytes = 0;
+    }
+  }
+
+  /// The number of causes for which a group has rebalanced.
+  public int causeCount(String groupId) {
+    Past past = byGroup.get(groupId);
+    return past == null ? 0 : past.counts.size();
   }
 
   /// Whether a member with this id has left of its own accord.
@@ -135,6 +166,9 @@ public final class Rebalances {
   }
 
   void forget(String groupId) {
-    byGroup.remove(groupId);
+    Past past = byGroup.remove(groupId);
+    if (past != null) {
+      past.departures.forEach(gone -> departureBytes -= gone.heapBytes());
+    }
   }
 }

@@ -18,6 +18,9 @@ import java.util.TreeSet;
 public final class SubscribedTopics {
   private record Known(Topic topic, long hash) {}
 
+  /// Each partition of `__consumer_offsets` has such a cache.
+  private static final int MAX_KNOWN = 1_000;
+
   private final TreeMap<String, Known> known = new TreeMap<>();
 
   /// Whether the delta changes a property on which assignments depend.
@@ -74,7 +77,9 @@ public final class SubscribedTopics {
         hash = mix(hash, text(rack));
       }
     }
-    known.put(topic.name(), new Known(topic, hash));
+    if (found != null || known.size() < MAX_KNOWN) {
+      known.put(topic.name(), new Known(topic, hash));
+    }
     return hash;
   }
 

@@ -40,9 +40,12 @@ public final class OffsetCommits {
   static final long MAX_BYTES = 16 * 1024 * 1024;
 
   private final GroupContext<OffsetTimeout> context;
+  private final OffsetTable table;
   private final Verifications verifications;
 
-  OffsetCommits(GroupContext<OffsetTimeout> context, Verifications verifications) {
+  OffsetCommits(
+      GroupContext<OffsetTimeout> context, OffsetTable table, Verifications verifications) {
+    this.table = table;
     this.context = context;
     this.verifications = verifications;
   }
@@ -65,9 +68,11 @@ public final class OffsetCommits {
     final long expireMs;
     final int maxMetadata;
     final List<StateRecord> records = new ArrayList<>();
+    final CommitRoom room;
     long bytes;
 
-    Batch(String groupId, long nowMs, long expireMs) {
+    Batch(String groupId, long nowMs, long expireMs, boolean isTransactional) {
+      this.room = new CommitRoom(context, table, groupId, isTransactional);
       Config config = context.settings().broker();
       this.groupId = groupId;
       this.nowMs = nowMs;
@@ -87,6 +92,9 @@ public final class OffsetCommits {
       String metadata = commit.metadata() == null ? "" : commit.metadata();
       if (metadata.length() > maxMetadata) {
         return ErrorCode.OFFSET_METADATA_TOO_LARGE.code();
+      } else if (!room.take(topic.name(), commit.partition(), metadata, expireMs)) {
+        // No client retries this error.
+        return ErrorCode.INVALID_COMMIT_OFFSET_SIZE.code();
       }
       StateRecord record =
           CommittedOffset.record(
@@ -120,7 +128,10 @@ public final class OffsetCommits {
     long retentionMs = request.retentionTimeMs();
     Batch batch =
         new Batch(
-            request.groupId(), now.wallMs(), retentionMs < 0 ? -1 : now.wallMs() + retentionMs);
+            request.groupId(),
+            now.wallMs(),
+            retentionMs < 0 ? -1 : now.wallMs() + retentionMs,
+            false);
     List<OffsetCommitResponse.OffsetCommitResponseTopic> topics = new ArrayList<>();
     for (OffsetCommitRequest.OffsetCommitRequestTopic topic : request.topics()) {
       Named named = find(topic.name(), topic.topicId(), version >= IDS_VERSION);
@@ -143,8 +154,8 @@ public final class OffsetCommits {
     if (batch.isTooLarge()) {
       return Decision.reply(failed(request, ErrorCode.INVALID_COMMIT_OFFSET_SIZE));
     }
-    return Decision.of(batch.records, OffsetCommitResponse.builder().topics(topics).build())
-        .cutAnywhere();
+    OffsetCommitResponse response = OffsetCommitResponse.builder().topics(topics).build();
+    return batch.room.noting(Decision.of(batch.records, response).cutAnywhere(), now);
   }
 
   private ErrorCode check(OffsetCommitRequest request, short version) {
@@ -255,7 +266,7 @@ public final class OffsetCommits {
     if (error != ErrorCode.NONE) {
       return Decision.reply(failed(request, error));
     }
-    Batch batch = new Batch(request.groupId(), now.wallMs(), -1);
+    Batch batch = new Batch(request.groupId(), now.wallMs(), -1, true);
     List<TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic> topics = new ArrayList<>();
     for (TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic topic : request.topics()) {
       Named named = find(topic.name(), topic.topicId(), version >= TRANSACTIONAL_IDS_VERSION);
@@ -280,9 +291,11 @@ public final class OffsetCommits {
     }
     TxnOffsetCommitResponse response = TxnOffsetCommitResponse.builder().topics(topics).build();
     if (batch.records.isEmpty()) {
-      return Decision.reply(response);
+      return batch.room.noting(Decision.reply(response), now);
     }
-    return Decision.of(batch.records, response)
+    return batch
+        .room
+        .noting(Decision.of(batch.records, response), now)
         .cutAnywhere()
         .inTransaction(request.producerId(), request.producerEpoch());
   }

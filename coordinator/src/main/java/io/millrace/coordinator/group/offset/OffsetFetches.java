@@ -1,5 +1,7 @@
 package io.millrace.coordinator.group.offset;
 
+import static io.millrace.coordinator.group.offset.FetchedPartitions.none;
+
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.GroupContext;
@@ -14,10 +16,10 @@ import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Answers OffsetFetch requests.
@@ -63,16 +65,19 @@ public final class OffsetFetches {
   }
 
   /// The offsets of a group, without those of partitions that do not exist.
-  public SortedMap<TopicPartition, Long> committed(String groupId) {
-    TreeMap<TopicPartition, Long> found = new TreeMap<>();
-    for (OffsetFetchResponseTopics topic : all(groupId, false, false)) {
-      for (OffsetFetchResponsePartitions partition : topic.partitions()) {
-        found.put(
-            new TopicPartition(topic.name(), partition.partitionIndex()),
-            partition.committedOffset());
-      }
+  public List<OffsetFetchResponseTopics> committed(String groupId) {
+    return all(groupId, false, false);
+  }
+
+  /// The number of topics for which a group has offsets.
+  public int topicCount(String groupId) {
+    int count = 0;
+    String topic = "";
+    for (OffsetBlock block : offsets.blocksOf(groupId)) {
+      count += block.topic.equals(topic) ? 0 : 1;
+      topic = block.topic;
     }
-    return found;
+    return count;
   }
 
   /// The response that says `error` of a group.
@@ -86,55 +91,57 @@ public final class OffsetFetches {
   private List<OffsetFetchResponseTopics> all(String groupId, boolean requireStable, boolean byId) {
     ClusterImage image = context.image();
     List<OffsetFetchResponseTopics> topics = new ArrayList<>();
-    offsets
-        .of(groupId)
-        .forEach(
-            (name, committed) -> {
-              Topic topic = image.topic(name).orElse(null);
-              if (byId && topic == null) {
-                return;
-              }
-              List<OffsetFetchResponsePartitions> partitions = new ArrayList<>();
-              for (var entry : committed.entrySet()) {
-                int partition = entry.getKey();
-                if (isOfMissing(partition, entry.getValue(), topic)) {
-                  continue;
-                }
-                partitions.add(
-                    requireStable && offsets.isPending(groupId, name, partition)
-                        ? none(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT)
-                        : found(partition, entry.getValue()));
-              }
-              if (!partitions.isEmpty()) {
-                topics.add(topic(name, topic == null ? Uuid.ZERO : topic.id(), partitions));
-              }
-            });
+    String name = "";
+    Topic topic = null;
+    FetchedPartitions partitions = new FetchedPartitions();
+    for (OffsetTable.Entry entry : offsets.of(groupId)) {
+      if (!entry.topic().equals(name)) {
+        name = entry.topic();
+        topic = image.topic(name).orElse(null);
+        partitions = new FetchedPartitions();
+      }
+      if ((byId && topic == null) || isOfMissing(entry.partition(), entry.offset(), topic)) {
+        continue;
+      }
+      if (partitions.isEmpty()) {
+        // The builder would copy the list.
+        topics.add(
+            new OffsetFetchResponseTopics(
+                name, topic == null ? Uuid.ZERO : topic.id(), partitions, List.of()));
+      }
+      partitions.append(
+          entry.partition(),
+          entry.offset(),
+          requireStable && offsets.isPending(groupId, name, entry.partition()));
+    }
     return topics;
   }
 
   private List<OffsetFetchResponseTopics> some(
       String groupId, List<OffsetFetchRequestTopics> wanted, boolean requireStable, boolean byId) {
     ClusterImage image = context.image();
-    SortedMap<String, SortedMap<Integer, CommittedOffset>> committed = offsets.of(groupId);
+    // Metadata is sent once, however often its partition is named: it may have 4 KB.
+    Set<TopicPartition> withMetadata = new HashSet<>();
     boolean hasPending = requireStable && !offsets.pendingOf(groupId).isEmpty();
     List<OffsetFetchResponseTopics> topics = new ArrayList<>(wanted.size());
     for (OffsetFetchRequestTopics topic : wanted) {
       Optional<Topic> known = byId ? image.topic(topic.topicId()) : image.topic(topic.name());
       ErrorCode error = byId && known.isEmpty() ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.NONE;
       String name = known.map(Topic::name).orElse(topic.name());
-      SortedMap<Integer, CommittedOffset> ofTopic =
-          error == ErrorCode.NONE ? committed.get(name) : null;
+
       List<OffsetFetchResponsePartitions> partitions =
           new ArrayList<>(topic.partitionIndexes().size());
       for (int partition : topic.partitionIndexes()) {
-        CommittedOffset offset = ofTopic == null ? null : ofTopic.get(partition);
+        CommittedOffset offset =
+            error == ErrorCode.NONE ? offsets.find(groupId, name, partition) : null;
         if (error != ErrorCode.NONE) {
           partitions.add(none(partition, error));
         } else if (hasPending && offsets.isPending(groupId, name, partition)) {
           partitions.add(none(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT));
         } else if (offset == null || isOfMissing(partition, offset, known.orElse(null))) {
           partitions.add(none(partition, ErrorCode.NONE));
-        } else {
+        } else if (offset.metadata().isEmpty()
+            || withMetadata.add(new TopicPartition(name, partition))) {
           partitions.add(found(partition, offset));
         }
       }
@@ -165,16 +172,6 @@ public final class OffsetFetches {
         .committedOffset(offset.offset())
         .committedLeaderEpoch(offset.leaderEpoch())
         .metadata(offset.metadata())
-        .build();
-  }
-
-  private static OffsetFetchResponsePartitions none(int partition, ErrorCode error) {
-    return OffsetFetchResponsePartitions.builder()
-        .partitionIndex(partition)
-        .committedOffset(-1)
-        .committedLeaderEpoch(-1)
-        .metadata("")
-        .errorCode(error.code())
         .build();
   }
 }

@@ -21,7 +21,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -162,19 +161,20 @@ public final class OffsetRemoval {
     boolean isNothingLeft = offsets.pendingOf(group.id()).isEmpty();
     Config config = context.settings().broker();
     long retentionMs = config.get(BrokerKeys.OFFSETS_RETENTION_MINUTES).toMillis();
-    for (var topic : offsets.of(group.id()).entrySet()) {
-      if (group.isSubscribedTo(topic.getKey())) {
-        isNothingLeft = false;
-        continue;
+    String topic = "";
+    boolean isSubscribed = false;
+    for (OffsetTable.Entry entry : offsets.of(group.id())) {
+      if (!entry.topic().equals(topic)) {
+        topic = entry.topic();
+        isSubscribed = group.isSubscribedTo(topic);
       }
-      for (var entry : topic.getValue().entrySet()) {
-        if (!chunk.isFull()
-            && isExpired(group, entry.getValue(), now.wallMs(), retentionMs)
-            && !offsets.isPending(group.id(), topic.getKey(), entry.getKey())) {
-          chunk.add(CommittedOffset.tombstone(group.id(), topic.getKey(), entry.getKey()));
-        } else {
-          isNothingLeft = false;
-        }
+      if (!isSubscribed
+          && !chunk.isFull()
+          && isExpired(group, entry.offset(), now.wallMs(), retentionMs)
+          && !offsets.isPending(group.id(), topic, entry.partition())) {
+        chunk.add(CommittedOffset.tombstone(group.id(), topic, entry.partition()));
+      } else {
+        isNothingLeft = false;
       }
     }
     return isNothingLeft;
@@ -243,14 +243,11 @@ public final class OffsetRemoval {
     // Partitions may have been added to the topic since this work began.
     int partitionCount = context.image().topic(topic.id()).map(Topic::partitionCount).orElse(0);
     SortedSet<Integer> partitions = new TreeSet<>();
-    offsets
-        .of(groupId, topic.name())
-        .forEach(
-            (partition, offset) -> {
-              if (partition >= partitionCount && topic.isFor(offset)) {
-                partitions.add(partition);
-              }
-            });
+    for (OffsetTable.Entry entry : offsets.of(groupId, topic.name())) {
+      if (entry.partition() >= partitionCount && topic.isFor(entry.offset())) {
+        partitions.add(entry.partition());
+      }
+    }
     for (OffsetTable.Place place : offsets.pendingOf(groupId)) {
       if (place.topic().equals(topic.name())) {
         if (place.partition() >= partitionCount
@@ -266,6 +263,32 @@ public final class OffsetRemoval {
         chunk.add(CommittedOffset.tombstone(groupId, topic.name(), partition));
       }
     }
+  }
+
+  /// Removes groups that have neither members nor offsets, the oldest first, without waiting for
+  /// the next check of the retention.
+  public Decision<Void> removeUnused(Now now) {
+    Chunk chunk = new Chunk(context.maxStepBytes());
+    List<String> seen = new ArrayList<>();
+    int removed = 0;
+    for (String id : context.groups().emptied()) {
+      if (chunk.isFull() || removed == GROUPS_PER_STEP) {
+        break;
+      }
+      seen.add(id);
+      Group group = context.groups().find(id);
+      if (group != null && group.isEmpty() && !group.isExpectingMembers() && !offsets.has(id)) {
+        chunk.addGroup(group);
+        removed++;
+      }
+    }
+    int count = removed;
+    return Decision.write(chunk.records)
+        .changing(
+            () -> {
+              context.groups().noteSeen(seen);
+              context.budget().noteEvictions(count, "groups without members and offsets", now);
+            });
   }
 
   /// Whether a group is being deleted. Those who want to join it have to wait.
@@ -318,20 +341,17 @@ public final class OffsetRemoval {
   /// Adds tombstones for all offsets of a group. Returns false if the chunk has no room for all of
   /// them.
   private boolean addAll(String groupId, Chunk chunk) {
-    SortedMap<String, SortedMap<Integer, CommittedOffset>> committed = offsets.of(groupId);
-    for (var topic : committed.entrySet()) {
-      for (int partition : topic.getValue().keySet()) {
-        if (chunk.isFull()) {
-          return false;
-        }
-        chunk.add(CommittedOffset.tombstone(groupId, topic.getKey(), partition));
+    for (OffsetTable.Entry entry : offsets.of(groupId)) {
+      if (chunk.isFull()) {
+        return false;
       }
+      chunk.add(CommittedOffset.tombstone(groupId, entry.topic(), entry.partition()));
     }
     for (OffsetTable.Place place : offsets.pendingOf(groupId)) {
       if (chunk.isFull()) {
         return false;
       }
-      if (!offsets.of(groupId, place.topic()).containsKey(place.partition())) {
+      if (offsets.find(groupId, place.topic(), place.partition()) == null) {
         chunk.add(CommittedOffset.tombstone(groupId, place.topic(), place.partition()));
       }
     }
@@ -363,7 +383,7 @@ public final class OffsetRemoval {
         ErrorCode error =
             index < 0 || index >= partitionCount ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ofTopic;
         if (error == ErrorCode.NONE
-            && (offsets.of(groupId, topic.name()).containsKey(index)
+            && (offsets.find(groupId, topic.name(), index) != null
                 || offsets.isPending(groupId, topic.name(), index))) {
           StateRecord tombstone = CommittedOffset.tombstone(groupId, topic.name(), index);
           bytes += CommittedOffset.sizeOf(tombstone);

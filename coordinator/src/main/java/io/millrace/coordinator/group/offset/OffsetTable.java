@@ -1,12 +1,13 @@
 package io.millrace.coordinator.group.offset;
 
+import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
 import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The offsets that groups have committed: hard state.
 ///
@@ -21,8 +24,10 @@ import java.util.TreeSet;
 /// If there is another commit for the same partition, the later one in the log counts.
 final class OffsetTable {
 
-  private final TreeMap<String, TreeMap<String, SortedMap<Integer, CommittedOffset>>> byGroup =
-      new TreeMap<>();
+  /// The heap of a pending offset without metadata, with its share of a transaction.
+  private static final int PENDING_BYTES = 480;
+
+  private final TreeSet<OffsetBlock> blocks = new TreeSet<>(OffsetBlock.ORDER);
 
   /// The pending offsets, by producer id.
   private final TreeMap<Long, TreeMap<Place, CommittedOffset>> pending = new TreeMap<>();
@@ -32,6 +37,12 @@ final class OffsetTable {
 
   /// The producers that have pending offsets for a partition.
   private final TreeMap<Place, TreeSet<Long>> producers = new TreeMap<>();
+
+  private long heapBytes;
+  private long size;
+
+  /// The offset that a group has committed for a partition.
+  record Entry(String topic, int partition, CommittedOffset offset) {}
 
   /// A partition for which a group commits offsets.
   record Place(String groupId, String topic, int partition) implements Comparable<Place> {
@@ -54,32 +65,56 @@ final class OffsetTable {
     }
     CommittedOffset committed = CommittedOffset.of(value, provenance.offset());
     if (provenance.isTransactional()) {
-      pending.computeIfAbsent(provenance.producerId(), _ -> new TreeMap<>()).put(place, committed);
-      producers.computeIfAbsent(place, _ -> new TreeSet<>()).add(provenance.producerId());
+      Place kept = new Place(key.group().intern(), key.topic().intern(), key.partition());
+      CommittedOffset before =
+          pending
+              .computeIfAbsent(provenance.producerId(), _ -> new TreeMap<>())
+              .put(kept, committed);
+      heapBytes += pendingBytes(committed) - pendingBytes(before);
+      producers.computeIfAbsent(kept, _ -> new TreeSet<>()).add(provenance.producerId());
       epochs.put(provenance.producerId(), provenance.producerEpoch());
     } else {
       put(place, committed);
     }
   }
 
+  private static long pendingBytes(@Nullable CommittedOffset offset) {
+    return offset == null ? 0 : pendingBytes(offset.metadata());
+  }
+
+  static long pendingBytes(String metadata) {
+    return PENDING_BYTES + HeapSizes.of(metadata);
+  }
+
+  /// The block in which an offset belongs; null if there is none.
+  @Nullable OffsetBlock block(String groupId, String topic, int partition) {
+    OffsetBlock wanted = new OffsetBlock(groupId, topic, partition);
+    OffsetBlock found = blocks.floor(wanted);
+    return found != null && OffsetBlock.ORDER.compare(found, wanted) == 0 ? found : null;
+  }
+
   private void put(Place place, CommittedOffset committed) {
-    byGroup
-        .computeIfAbsent(place.groupId(), _ -> new TreeMap<>())
-        .computeIfAbsent(place.topic(), _ -> new TreeMap<>())
-        .put(place.partition(), committed);
+    OffsetBlock block = block(place.groupId(), place.topic(), place.partition());
+    if (block == null) {
+      // Each record has its own copies of the names.
+      block = new OffsetBlock(place.groupId().intern(), place.topic().intern(), place.partition());
+      blocks.add(block);
+      heapBytes += OffsetBlock.BLOCK_BYTES;
+    }
+    size -= block.size();
+    heapBytes += block.put(place.partition(), committed);
+    size += block.size();
   }
 
   private void remove(Place place) {
-    TreeMap<String, SortedMap<Integer, CommittedOffset>> topics = byGroup.get(place.groupId());
-    SortedMap<Integer, CommittedOffset> partitions =
-        topics == null ? null : topics.get(place.topic());
-    if (topics != null && partitions != null) {
-      partitions.remove(place.partition());
-      if (partitions.isEmpty()) {
-        topics.remove(place.topic());
-      }
-      if (topics.isEmpty()) {
-        byGroup.remove(place.groupId());
+    OffsetBlock block = block(place.groupId(), place.topic(), place.partition());
+    int index = block == null ? -1 : block.indexOf(place.partition());
+    if (block != null && index >= 0) {
+      heapBytes -= block.removeAt(index);
+      size--;
+      if (block.size() == 0) {
+        blocks.remove(block);
+        heapBytes -= OffsetBlock.BLOCK_BYTES;
       }
     }
     TreeSet<Long> open = producers.remove(place);
@@ -91,7 +126,7 @@ final class OffsetTable {
   private void removePending(long producerId, Place place) {
     TreeMap<Place, CommittedOffset> offsets = pending.get(producerId);
     if (offsets != null) {
-      offsets.remove(place);
+      heapBytes -= pendingBytes(offsets.remove(place));
       if (offsets.isEmpty()) {
         // Its epoch stays: the transaction is open in the log until its marker comes.
         pending.remove(producerId);
@@ -108,6 +143,7 @@ final class OffsetTable {
     }
     ended.forEach(
         (place, committed) -> {
+          heapBytes -= pendingBytes(committed);
           TreeSet<Long> open = producers.get(place);
           if (open != null) {
             open.remove(marker.producerId());
@@ -116,7 +152,7 @@ final class OffsetTable {
             }
           }
           if (marker.isCommit()) {
-            CommittedOffset earlier = of(place.groupId(), place.topic()).get(place.partition());
+            CommittedOffset earlier = find(place.groupId(), place.topic(), place.partition());
             if (earlier == null || earlier.recordOffset() < committed.recordOffset()) {
               put(place, committed);
             }
@@ -124,34 +160,75 @@ final class OffsetTable {
         });
   }
 
-  /// The groups that have offsets, committed or pending.
-  SortedSet<String> groupIds() {
-    TreeSet<String> ids = new TreeSet<>(byGroup.keySet());
-    producers.keySet().forEach(place -> ids.add(place.groupId()));
-    return ids;
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /// The number of committed offsets.
+  long size() {
+    return size;
+  }
+
+  /// Names each group that has offsets, committed or pending, at least once.
+  void forEachGroup(Consumer<String> action) {
+    blocks.forEach(block -> action.accept(block.groupId));
+    producers.keySet().forEach(place -> action.accept(place.groupId()));
+  }
+
+  @Nullable CommittedOffset find(String groupId, String topic, int partition) {
+    OffsetBlock block = block(groupId, topic, partition);
+    int index = block == null ? -1 : block.indexOf(partition);
+    return block == null || index < 0 ? null : block.at(index);
+  }
+
+  /// The blocks of a group, in order.
+  SortedSet<OffsetBlock> blocksOf(String groupId) {
+    return blocks.subSet(
+        new OffsetBlock(groupId, "", Integer.MIN_VALUE),
+        new OffsetBlock(groupId + "\0", "", Integer.MIN_VALUE));
   }
 
   /// The offsets of a group, by topic and partition.
-  SortedMap<String, SortedMap<Integer, CommittedOffset>> of(String groupId) {
-    TreeMap<String, SortedMap<Integer, CommittedOffset>> found = byGroup.get(groupId);
-    return found == null ? Collections.emptySortedMap() : found;
+  Iterable<Entry> of(String groupId) {
+    return entries(blocksOf(groupId));
   }
 
-  SortedMap<Integer, CommittedOffset> of(String groupId, String topic) {
-    SortedMap<Integer, CommittedOffset> found = of(groupId).get(topic);
-    return found == null ? Collections.emptySortedMap() : found;
+  Iterable<Entry> of(String groupId, String topic) {
+    return entries(
+        blocks.subSet(
+            new OffsetBlock(groupId, topic, Integer.MIN_VALUE),
+            new OffsetBlock(groupId, topic + "\0", Integer.MIN_VALUE)));
+  }
+
+  /// Unpacks one offset at a time.
+  private static Iterable<Entry> entries(SortedSet<OffsetBlock> some) {
+    return () ->
+        new Iterator<>() {
+          private final Iterator<OffsetBlock> rest = some.iterator();
+          private OffsetBlock block = new OffsetBlock("", "", 0);
+          private int index;
+
+          @Override
+          public boolean hasNext() {
+            return index < block.size() || rest.hasNext();
+          }
+
+          @Override
+          public Entry next() {
+            if (index == block.size()) {
+              block = rest.next();
+              index = 0;
+            }
+            index++;
+            return new Entry(block.topic, block.partitionAt(index - 1), block.at(index - 1));
+          }
+        };
   }
 
   /// The names of all topics with offsets, by topic id where that is known.
   Map<Uuid, String> topicIds() {
     Map<Uuid, String> found = new TreeMap<>();
-    byGroup
-        .values()
-        .forEach(
-            topics ->
-                topics.forEach(
-                    (name, offsets) ->
-                        offsets.values().forEach(offset -> found.put(offset.topicId(), name))));
+    entries(blocks).forEach(entry -> found.put(entry.offset().topicId(), entry.topic()));
     pending
         .values()
         .forEach(
@@ -164,11 +241,8 @@ final class OffsetTable {
   /// The last partition of each topic that has offsets.
   SortedMap<String, Integer> lastPartitions() {
     TreeMap<String, Integer> last = new TreeMap<>();
-    byGroup
-        .values()
-        .forEach(
-            topics ->
-                topics.forEach((name, offsets) -> last.merge(name, offsets.lastKey(), Math::max)));
+    blocks.forEach(
+        block -> last.merge(block.topic, block.partitionAt(block.size() - 1), Math::max));
     producers.keySet().forEach(place -> last.merge(place.topic(), place.partition(), Math::max));
     return last;
   }
@@ -204,11 +278,17 @@ final class OffsetTable {
 
   /// Whether the group has offsets, committed or pending.
   boolean has(String groupId) {
-    return byGroup.containsKey(groupId) || !pendingOf(groupId).isEmpty();
+    return !blocksOf(groupId).isEmpty() || !pendingOf(groupId).isEmpty();
   }
 
   /// The committed and the pending offsets.
   List<Object> hardState() {
-    return List.of(byGroup, pending);
+    TreeMap<Place, CommittedOffset> committed = new TreeMap<>();
+    for (OffsetBlock block : blocks) {
+      for (int i = 0; i < block.size(); i++) {
+        committed.put(new Place(block.groupId, block.topic, block.partitionAt(i)), block.at(i));
+      }
+    }
+    return List.of(committed, pending);
   }
 }

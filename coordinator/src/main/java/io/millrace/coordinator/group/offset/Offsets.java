@@ -23,7 +23,7 @@ public final class Offsets implements GroupPart<OffsetTimeout> {
 
   public Offsets(GroupContext<OffsetTimeout> context) {
     this.context = context;
-    this.commits = new OffsetCommits(context, verifications);
+    this.commits = new OffsetCommits(context, table, verifications);
     this.fetches = new OffsetFetches(context, table);
     this.removal = new OffsetRemoval(context, table);
   }
@@ -66,7 +66,7 @@ public final class Offsets implements GroupPart<OffsetTimeout> {
   @Override
   public void begin(Now now) {
     hasBegun = true;
-    table.groupIds().forEach(context.groups()::ensure);
+    table.forEachGroup(context.groups()::ensure);
     removal.begin();
   }
 
@@ -83,6 +83,15 @@ public final class Offsets implements GroupPart<OffsetTimeout> {
   @Override
   public Object hardState() {
     return table.hardState();
+  }
+
+  public long heapBytes() {
+    return table.heapBytes();
+  }
+
+  /// The number of committed offsets.
+  public long size() {
+    return table.size();
   }
 
   OffsetTable table() {

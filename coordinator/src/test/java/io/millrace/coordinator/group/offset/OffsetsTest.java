@@ -144,7 +144,9 @@ final class OffsetsTest {
     assertThat(fetch(null, 10).getFirst().partitions()).hasSize(1);
     group.shard.reload();
     group.shard.advance(Duration.ZERO);
-    assertThat(offsets().of(GROUP, TOPIC)).containsOnlyKeys(3);
+    assertThat(offsets().of(GROUP, TOPIC))
+        .extracting(OffsetTable.Entry::partition)
+        .containsExactly(3);
   }
 
   private void writeForMissing(int partition) {
@@ -164,7 +166,9 @@ final class OffsetsTest {
     group.growTopic(TOPIC, 6);
     assertThat(group.commit(committing(GROUP, 5, 43))).isEqualTo(ErrorCode.NONE);
     group.shard.advance(Duration.ZERO);
-    assertThat(offsets().of(GROUP, TOPIC)).containsOnlyKeys(3, 5);
+    assertThat(offsets().of(GROUP, TOPIC))
+        .extracting(OffsetTable.Entry::partition)
+        .containsExactly(3, 5);
   }
 
   private static OffsetCommitRequest.Builder of(

@@ -1,0 +1,31 @@
+package io.millrace.broker.metrics;
+
+import io.millrace.coordinator.StateBudget;
+import java.io.IOException;
+import java.util.function.ToLongFunction;
+
+/// How much of their [StateBudget]s the coordinators use, and what did not fit.
+public record BudgetMetrics(StateBudget groups, StateBudget transactions) implements MetricSource {
+  private static final String PREFIX = "millrace_coordinator_";
+
+  @Override
+  public void writeTo(Exposition page) throws IOException {
+    page.gauge(PREFIX + "state_bytes", "Estimated heap of the state of a coordinator.");
+    write(page, StateBudget::usedBytes);
+    page.gauge(
+        PREFIX + "state_max_bytes",
+        "Limit of that: group.state.max.bytes or transaction.state.max.bytes.");
+    write(page, StateBudget::limitBytes);
+    page.counter(PREFIX + "refusals_total", "Requests that were refused because of the limit.");
+    write(page, StateBudget::refusals);
+    page.counter(
+        PREFIX + "evictions_total",
+        "Unused groups or transactional ids that were removed early to make room.");
+    write(page, StateBudget::evictions);
+  }
+
+  private void write(Exposition page, ToLongFunction<StateBudget> value) throws IOException {
+    page.sample(Labels.of("coordinator", "group"), value.applyAsLong(groups));
+    page.sample(Labels.of("coordinator", "transaction"), value.applyAsLong(transactions));
+  }
+}
