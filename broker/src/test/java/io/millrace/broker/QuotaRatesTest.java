@@ -12,8 +12,6 @@ import io.millrace.protocol.message.CreatePartitionsRequest;
 import io.millrace.protocol.message.CreatePartitionsResponse;
 import io.millrace.protocol.message.CreateTopicsRequest;
 import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopic;
-/// Clients that take all they can get for a simulated minute, and ignore throttle times. Each quota
-/// holds within 20 %, whatever the size of the requests and the number of connections.
 import io.millrace.protocol.message.CreateTopicsResponse;
 import io.millrace.protocol.message.DeleteTopicsRequest;
 import io.millrace.protocol.message.DeleteTopicsResponse;
@@ -39,6 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Clients that take all they can get for a simulated minute, and ignore throttle times. Each quota
+/// holds within 20 %, whatever the size of the requests and the number of connections.
 @Timeout(120)
 final class QuotaRatesTest {
   private static final Net.Endpoint ADDRESS = new Net.Endpoint("server", 9092);

@@ -42,6 +42,8 @@ public final class StateBudget {
   @GuardedBy("this")
   private final Map<String, Long> loggedNanos = new HashMap<>();
 
+  /// Sets the limit.
+  ///
   /// @param name of the setting, for messages
   public void limitTo(String name, long bytes) {
     setting = name;

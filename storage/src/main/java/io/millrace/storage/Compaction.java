@@ -195,7 +195,7 @@ final class Compaction {
 
   private long firstRecordMs(Segment segment) throws IOException, InterruptedException {
     return DirtyPart.hasRetention(config)
-        ? SegmentAges.of(segment, lastOffset, pace).firstRecordMs()
+        ? AgeScan.of(segment, lastOffset, pace).firstRecordMs()
         : SegmentAges.NEVER;
   }
 

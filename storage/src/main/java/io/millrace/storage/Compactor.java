@@ -164,7 +164,8 @@ final class Compactor {
     long from = log.reshaping().compactedTo();
     try {
       Segment active = log.view().segments().active();
-      if (DirtyPart.isWorthRolling(log, from) || DirtyPart.mustRoll(active, log.config(), nowMs)) {
+      if (DirtyPart.isWorthRolling(log, from)
+          || LogRetention.isLagging(active, log.config(), nowMs)) {
         log.reshaping().roll(nowMs);
       }
     } catch (IOException e) {
@@ -235,7 +236,7 @@ final class Compactor {
   private void readAges(DirtyPart part, Deadline end, Compaction.Pace pace)
       throws IOException, InterruptedException {
     for (Segment segment : part.unread()) {
-      SegmentAges.of(segment, part.lastOffset(), pace);
+      AgeScan.of(segment, part.lastOffset(), pace);
       if (clock.isPast(end)) {
         return;
       }

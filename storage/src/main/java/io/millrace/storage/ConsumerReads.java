@@ -81,14 +81,6 @@ public final class ConsumerReads {
     return bound;
   }
 
-  /// Whether the header at `at` leaves open that its batch has no record at or after `offset`.
-  static boolean mayLackRecords(ByteBuffer header, int at, long offset) {
-    int count = BatchHeader.recordCount(header, at);
-    return count == 0
-        || (BatchHeader.baseOffset(header, at) < offset
-            && count <= BatchHeader.lastOffsetDelta(header, at));
-  }
-
   /// The batches of a slice that have a record at or after an offset.
   private static final class Batches {
     private final LogSlice slice;
@@ -124,7 +116,7 @@ public final class ConsumerReads {
       last = new LogSlice.Range(position, size);
       lastBaseOffset = BatchHeader.baseOffset(window, at);
       nextOffset = BatchHeader.lastOffset(window, at) + 1;
-      if (mayLackRecords(window, at, offset)
+      if (LogReader.mayLackRecords(window, at, offset)
           && (BatchHeader.recordCount(window, at) == 0 || !hasRecord(last))) {
         isFull = ranges.size() == MAX_RANGES;
         return !isFull;

@@ -25,10 +25,6 @@ record DirtyPart(
   /// The least size of the active segment for which it is worth to begin another one.
   private static final int LEAST_BYTES_TO_ROLL = 128 << 10;
 
-  /// The least age of a segment that is rolled because its records were old when they came. A copy
-  /// of old data would else be compacted over and over.
-  private static final long LEAST_MS_TO_ROLL = 60_000;
-
   /// What may be compacted of a log that is compacted up to `compactedTo`. Empty if nothing may.
   ///
   /// @param revision that of the log before it was asked how far it is compacted
@@ -106,7 +102,7 @@ record DirtyPart(
 
   /// The clean segments whose [SegmentAges] have to be read for [#expired].
   List<Segment> unread() {
-    return clean().stream().filter(each -> SegmentAges.known(each, lastOffset) == null).toList();
+    return clean().stream().filter(each -> AgeScan.known(each, lastOffset) == null).toList();
   }
 
   /// The clean segments up to the last one with a record that has to go because of its age: a
@@ -118,7 +114,7 @@ record DirtyPart(
     int count = 0;
     boolean isFirst = hasRetention(config);
     for (int i = 0; i < clean.size(); i++) {
-      SegmentAges ages = SegmentAges.known(clean.get(i), lastOffset);
+      SegmentAges ages = AgeScan.known(clean.get(i), lastOffset);
       if (ages != null && nowMs >= ages.horizonMs()) {
         count = i + 1;
       }
@@ -159,19 +155,6 @@ record DirtyPart(
   /// so the oldest outlives `retention.ms` by up to this time.
   static long spanMs(LogConfig config) {
     return Math.min(config.segments().ms(), config.retention().ms());
-  }
-
-  /// Whether the active segment has to be sealed to keep `max.compaction.lag.ms`. That happens
-  /// early enough for its last record to wait out `min.compaction.lag.ms`, as far as the two leave
-  /// room.
-  static boolean mustRoll(Segment active, LogConfig config, long nowMs) {
-    if (!config.retention().isCompacting() || active.sizeInBytes() == 0) {
-      return false;
-    }
-    long maxLagMs = config.compaction().maxLagMs();
-    long ms = Math.max(maxLagMs - config.compaction().minLagMs(), maxLagMs / 10);
-    return nowMs - active.oldestMs() > ms
-        && nowMs - active.createdMs() > Math.min(ms, LEAST_MS_TO_ROLL);
   }
 
   /// Whether the active segment holds so much that a log would be due if it were sealed. A log with

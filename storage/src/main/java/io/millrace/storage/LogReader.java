@@ -127,7 +127,7 @@ final class LogReader {
               segment.baseOffset(),
               true,
               (window, at, position, size) -> {
-                isSparse[0] |= ConsumerReads.mayLackRecords(window, at, offset);
+                isSparse[0] |= mayLackRecords(window, at, offset);
                 return true;
               });
       if (stop == start) {
@@ -137,6 +137,14 @@ final class LogReader {
           ? new Cut(range.size(), range.endOffset(), isSparse[0])
           : new Cut(stop - start, scanner.expectedOffset(), isSparse[0]);
     }
+  }
+
+  /// Whether the header at `at` leaves open that its batch has no record at or after `offset`.
+  static boolean mayLackRecords(ByteBuffer header, int at, long offset) {
+    int count = BatchHeader.recordCount(header, at);
+    return count == 0
+        || (BatchHeader.baseOffset(header, at) < offset
+            && count <= BatchHeader.lastOffsetDelta(header, at));
   }
 
   /// The whole batches from `start` on that fit into `maxBytes`.

@@ -11,6 +11,10 @@ import org.slf4j.LoggerFactory;
 final class LogRetention {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
 
+  /// The least age of a segment that is rolled because its records were old when they came. A copy
+  /// of old data would else be compacted over and over.
+  private static final long LEAST_MS_TO_ROLL = 60_000;
+
   private LogRetention() {}
 
   /// Deletes the segments that have outlived their retention. Returns how many. The active one
@@ -73,9 +77,22 @@ final class LogRetention {
       throws LogDirectoryFailedException {
     Segment active = state.segments().active();
     boolean isOld = nowMs - active.createdMs() > state.config().segments().ms();
-    if (isOld || DirtyPart.mustRoll(active, state.config(), nowMs)) {
+    if (isOld || isLagging(active, state.config(), nowMs)) {
       roll(state, home, nowMs);
     }
+  }
+
+  /// Whether the active segment has to be sealed to keep `max.compaction.lag.ms`. That happens
+  /// early enough for its last record to wait out `min.compaction.lag.ms`, as far as the two leave
+  /// room.
+  static boolean isLagging(Segment active, LogConfig config, long nowMs) {
+    if (!config.retention().isCompacting() || active.sizeInBytes() == 0) {
+      return false;
+    }
+    long maxLagMs = config.compaction().maxLagMs();
+    long ms = Math.max(maxLagMs - config.compaction().minLagMs(), maxLagMs / 10);
+    return nowMs - active.oldestMs() > ms
+        && nowMs - active.createdMs() > Math.min(ms, LEAST_MS_TO_ROLL);
   }
 
   /// Begins another segment if the active one has records and there is room.

@@ -10,7 +10,6 @@ import io.millrace.coordinator.lag.Waiting;
 import io.millrace.host.Clock;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
-/// What the metrics show of one group at one moment. It takes less heap than the group does.
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+/// What the metrics show of one group at one moment. It takes less heap than the group does.
 final class GroupRow {
   /// The series of a partition, and those of a topic.
   static final int OF_PARTITION = 3;

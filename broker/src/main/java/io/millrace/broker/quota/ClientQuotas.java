@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the quota of a client, and keeps the [Meter] of the clients that share it.
@@ -48,7 +48,7 @@ public final class ClientQuotas implements MetricSource {
   private final QuotaAddresses addresses;
   private final Notices notices;
   private final Map<Subject, Meter> meters = new ConcurrentHashMap<>();
-  private final AtomicLongArray throttled = new AtomicLongArray(QuotaKey.values().length);
+  private final Map<QuotaKey, LongAdder> throttled = new ConcurrentHashMap<>();
   private volatile Deadline nextSweep;
 
   /// The clients that share a quota. A change of the quota resets their debt, which was measured
@@ -176,7 +176,11 @@ public final class ClientQuotas implements MetricSource {
   }
 
   void noteThrottled(QuotaKey key) {
-    throttled.incrementAndGet(key.ordinal());
+    throttled(key).increment();
+  }
+
+  private LongAdder throttled(QuotaKey key) {
+    return throttled.computeIfAbsent(key, _ -> new LongAdder());
   }
 
   /// Logs a refusal of which the client may not learn the reason.
@@ -194,7 +198,7 @@ public final class ClientQuotas implements MetricSource {
         "millrace_quota_throttled_total",
         "Requests and connections that a quota has delayed or refused.");
     for (QuotaKey key : QuotaKey.values()) {
-      page.sample(Labels.of("quota", key.text()), throttled.get(key.ordinal()));
+      page.sample(Labels.of("quota", key.text()), throttled(key).sum());
     }
   }
 }

@@ -55,6 +55,12 @@ final class MeteredRequest implements Usage {
   /// something, such as the controller, and that is not the fault of its client.
   private static final long MAX_HANDLING_NANOS = 1_000_000_000;
 
+  /// About what it takes to wake a task and read a request, which ends before its time is measured.
+  private static final long RECEIVE_NANOS = 10_000;
+
+  /// A pause after each small request would take more time than the requests do.
+  private static final Duration MIN_PAUSE = Duration.ofMillis(10);
+
   private static final short FIRST_ADD_PARTITIONS_OF_BROKERS = 4;
 
   private final ClientQuotas quotas;
@@ -233,8 +239,11 @@ final class MeteredRequest implements Usage {
   public Reply finish(Reply reply) {
     Meter meter = time;
     if (meter != null) {
-      meter.take(percentSeconds(Math.min(clock.nanos() - beginNanos, MAX_HANDLING_NANOS)));
-      throttle(QuotaKey.REQUEST_PERCENTAGE, meter, SHORT_PAUSE);
+      meter.take(
+          percentSeconds(RECEIVE_NANOS + Math.min(clock.nanos() - beginNanos, MAX_HANDLING_NANOS)));
+      if (meter.debt().compareTo(MIN_PAUSE) >= 0) {
+        throttle(QuotaKey.REQUEST_PERCENTAGE, meter, SHORT_PAUSE);
+      }
     }
     return reply.map(response -> meter == null ? told(response) : new Timed(told(response), meter));
   }

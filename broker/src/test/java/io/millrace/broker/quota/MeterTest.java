@@ -30,7 +30,7 @@ class MeterTest {
   void debtIsNotForgiven() {
     meter.take(100_100);
     simulation.runFor(Duration.ofSeconds(400));
-    assertThat(meter.debt()).isEqualTo(Duration.ofSeconds(600));
+    assertThat(meter.debt()).isEqualTo(Duration.ofMinutes(10));
     meter.take(Double.MAX_VALUE);
     meter.take(Double.MAX_VALUE);
     assertThat(meter.debt()).isGreaterThan(Duration.ofDays(365));

@@ -8,7 +8,6 @@ import io.millrace.coordinator.TestShard;
 import io.millrace.coordinator.group.classic.ClassicShard;
 import io.millrace.coordinator.group.consumer.ConsumerShard;
 import io.millrace.coordinator.group.context.Caller;
-/// Groups at the limit of their heap.
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.protocol.message.ErrorCode;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Groups at the limit of their heap.
 class GroupBudgetTest {
   private static final long LIMIT = 200_000;
   private static final ErrorCode FULL = ErrorCode.INVALID_COMMIT_OFFSET_SIZE;

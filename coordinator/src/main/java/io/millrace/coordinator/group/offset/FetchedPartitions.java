@@ -2,14 +2,14 @@ package io.millrace.coordinator.group.offset;
 
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
-/// The offsets of a topic in a response. The elements are made when they are read, so that a
-/// response with all offsets takes less heap than the offsets do.
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
+/// The offsets of a topic in a response. The elements are made when they are read, so that a
+/// response with all offsets takes less heap than the offsets do.
 final class FetchedPartitions extends AbstractList<OffsetFetchResponsePartitions>
     implements RandomAccess {
   /// In place of the metadata of an offset that a transaction is about to replace.
