@@ -276,12 +276,12 @@ final class Segment {
   }
 
   private static boolean isCompacted(ByteBuffer batches) {
-    for (int at = batches.position();
-        at < batches.limit();
-        at += (int) BatchHeader.sizeInBytes(batches, at)) {
+    int at = batches.position();
+    while (at <= batches.limit() - BatchHeader.SIZE && BatchHeader.isPlausible(batches, at, 0)) {
       if (BatchHeader.recordCount(batches, at) <= BatchHeader.lastOffsetDelta(batches, at)) {
         return true;
       }
+      at += (int) BatchHeader.sizeInBytes(batches, at);
     }
     return false;
   }
