@@ -105,7 +105,10 @@ public final class BrokerServer {
       MetricSource process,
       Pages console) {
     this.pages =
-        new NodePages(process, config.settings().get(BrokerKeys.METRICS_NAMES).equals("grafana"));
+        new NodePages(
+            process,
+            config.settings().get(BrokerKeys.METRICS_NAMES).equals("grafana"),
+            config.settings().get(BrokerKeys.METRICS_MAX_SERIES));
     this.console = console;
     this.host = host;
     this.net = new SecureNet(host);

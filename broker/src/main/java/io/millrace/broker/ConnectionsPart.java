@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// The connections of a node. Other nodes are let in first, and clients when all parts have
@@ -49,7 +50,7 @@ final class ConnectionsPart implements Part {
     this.controller = controller;
     this.listeners = listeners;
     this.settings = new ConnectionSettings(node.config().network(), node.settings());
-    this.quotas = new ClientQuotas(controller.metadata(), node.host().clock());
+    this.quotas = new ClientQuotas(controller.metadata(), node.host());
     this.rate =
         new ConnectionRate(
             () ->
@@ -73,7 +74,8 @@ final class ConnectionsPart implements Part {
   /// Connections of other nodes do not count, if clients have another listener.
   private Duration pauseFor(String listener, String address) {
     Duration byAddress = quotas.chargeConnection(address);
-    if (settings.limits().admission().exempt().contains(listener)) {
+    if (byAddress.equals(ConnectionRate.REFUSED)
+        || settings.limits().admission().exempt().contains(listener)) {
       return byAddress;
     }
     Duration byAll = rate.charge();
@@ -82,7 +84,7 @@ final class ConnectionsPart implements Part {
 
   @Override
   public List<MetricSource> metrics() {
-    return List.of(this::writeConnections, observer.traffic(), observer.times());
+    return List.of(this::writeConnections, observer.traffic(), observer.times(), quotas);
   }
 
   private void writeConnections(Exposition page) throws IOException {
@@ -111,7 +113,7 @@ final class ConnectionsPart implements Part {
   public void start() {
     List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
     controller.controllerHandlers().forEach(handler -> handlers.add(observer.over(handler)));
-    serve(listeners.controllers(), handlers, UnaryOperator.identity());
+    serve(listeners.controllers(), handlers, UnaryOperator.identity(), ApiRegistry::new);
   }
 
   /// Lets clients and other brokers in.
@@ -121,20 +123,26 @@ final class ConnectionsPart implements Part {
     for (Part part : parts) {
       part.handlers().forEach(handler -> handlers.add(gate.apply(observer.over(handler))));
     }
-    Metering metering = new Metering(quotas, controller.metadata(), node.host().clock());
-    serve(listeners.clients(), handlers.stream().<ApiHandler<?>>map(metering::over).toList(), gate);
+    Metering metering =
+        new Metering(quotas, controller.metadata(), node.host().clock(), node.config().topics());
+    serve(
+        listeners.clients(),
+        handlers.stream().<ApiHandler<?>>map(metering::over).toList(),
+        gate,
+        all -> new ApiRegistry(all, metering));
   }
 
   private void serve(
       List<Listeners.Bound> bound,
       List<ApiHandler<?>> handlers,
-      UnaryOperator<ApiHandler<?>> gate) {
+      UnaryOperator<ApiHandler<?>> gate,
+      Function<List<ApiHandler<?>>, ApiRegistry> registry) {
     List<ApiHandler<?>> all = new ArrayList<>(controller.guarded(handlers));
     all.add(
         gate.apply(
             ApiVersionsHandler.announcing(
                 all, node.clusterId(), node.id(), controller.metadata())));
-    ApiRegistry apis = new ApiRegistry(all);
+    ApiRegistry apis = registry.apply(all);
     for (Listeners.Bound listener : bound) {
       server.serve(
           listener.name(),
@@ -152,6 +160,7 @@ final class ConnectionsPart implements Part {
   @Override
   public void onImage(ImageDelta delta) {
     settings.follow(delta, server);
+    quotas.refresh();
   }
 
   @Override

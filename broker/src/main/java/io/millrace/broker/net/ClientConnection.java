@@ -114,6 +114,11 @@ public final class ClientConnection {
       }
 
       @Override
+      public boolean awaitPause() throws IOException, InterruptedException {
+        return !isClosedInPause();
+      }
+
+      @Override
       public DeferredFlushes flushes() {
         return burst.flushes();
       }

@@ -2,6 +2,7 @@ package io.millrace.broker.net;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.quota.ConnectionRate;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.Notices;
 import io.millrace.host.Host;
@@ -208,7 +209,9 @@ public final class SocketServer {
             shared,
             limits.maxRequestBytes(name));
     Duration pause = welcome.pauseFor(name, socket.remote().host());
-    if (!pause.isZero()) {
+    if (pause.equals(ConnectionRate.REFUSED)) {
+      connection.close();
+    } else if (!pause.isZero()) {
       connection.pauseFor(pause);
     }
     connections.put(
