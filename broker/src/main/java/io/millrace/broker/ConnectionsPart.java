@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// The connections of a node. Other nodes are let in first, and clients when all parts have
@@ -57,7 +58,7 @@ final class ConnectionsPart implements Part {
     this.controller = controller;
     this.listeners = listeners;
     this.settings = new ConnectionSettings(node.config().network(), node.settings());
-    this.quotas = new ClientQuotas(controller.metadata(), node.host().clock());
+    this.quotas = new ClientQuotas(controller.metadata(), node.host());
     this.rate =
         new ConnectionRate(
             () ->
@@ -88,17 +89,21 @@ final class ConnectionsPart implements Part {
   /// Connections of other nodes do not count for the limit of the whole node, if clients have
   /// another listener.
   private Duration pauseFor(String listener, String address) {
+    Duration pause = quotas.chargeConnection(address);
+    if (!pause.equals(ConnectionRate.REFUSED)) {
+      pause = longer(pause, Objects.requireNonNull(listenerRates.get(listener)).charge());
+    }
     boolean isExempt = settings.limits().admission().exempt().contains(listener);
-    return Collections.max(
-        List.of(
-            quotas.chargeConnection(address),
-            Objects.requireNonNull(listenerRates.get(listener)).charge(),
-            isExempt ? Duration.ZERO : rate.charge()));
+    return isExempt || pause.equals(ConnectionRate.REFUSED) ? pause : longer(pause, rate.charge());
+  }
+
+  private static Duration longer(Duration one, Duration other) {
+    return one.compareTo(other) >= 0 ? one : other;
   }
 
   @Override
   public List<MetricSource> metrics() {
-    return List.of(this::writeConnections, observer.traffic(), observer.times());
+    return List.of(this::writeConnections, observer.traffic(), observer.times(), quotas);
   }
 
   private void writeConnections(Exposition page) throws IOException {
@@ -128,7 +133,7 @@ final class ConnectionsPart implements Part {
     authentication.start();
     List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
     controller.controllerHandlers().forEach(handler -> handlers.add(observer.over(handler)));
-    serve(listeners.controllers(), checked(handlers, true), UnaryOperator.identity());
+    serve(listeners.controllers(), checked(handlers, true), UnaryOperator.identity(), ApiRegistry::new);
   }
 
   /// Closes the connections of clients and other brokers, which connect again.
@@ -143,9 +148,9 @@ final class ConnectionsPart implements Part {
     for (Part part : parts) {
       part.handlers().forEach(handler -> handlers.add(gate.apply(observer.over(handler))));
     }
-    Metering metering = new Metering(quotas, controller.metadata(), node.host().clock());
+    Metering metering = new Metering(quotas, controller.metadata(), node.host().clock(), node.config().topics());
     handlers.replaceAll(metering::over);
-    serve(listeners.clients(), checked(handlers, false), gate);
+    serve(listeners.clients(), checked(handlers, false), gate, all -> new ApiRegistry(all, metering));
   }
 
   /// The handlers behind what this node does before the controller or its metadata are asked.
@@ -171,13 +176,14 @@ final class ConnectionsPart implements Part {
   private void serve(
       List<Listeners.Bound> bound,
       List<ApiHandler<?>> handlers,
-      UnaryOperator<ApiHandler<?>> gate) {
+      UnaryOperator<ApiHandler<?>> gate,
+      Function<List<ApiHandler<?>>, ApiRegistry> registry) {
     List<ApiHandler<?>> all = new ArrayList<>(controller.guarded(handlers));
     all.add(
         gate.apply(
             ApiVersionsHandler.announcing(
                 all, node.clusterId(), node.id(), controller.metadata())));
-    ApiRegistry apis = new ApiRegistry(all);
+    ApiRegistry apis = registry.apply(all);
     for (Listeners.Bound listener : bound) {
       server.serve(listener.name(), listener.socket(), authentication.at(listener.name()), apis);
     }
@@ -191,6 +197,7 @@ final class ConnectionsPart implements Part {
     if (delta.changedConfigs().contains(self)) {
       listeners.stores().follow(delta.before().config(self), delta.after().config(self));
     }
+    quotas.refresh();
   }
 
   @Override
