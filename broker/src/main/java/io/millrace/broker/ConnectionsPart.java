@@ -30,7 +30,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -133,7 +132,11 @@ final class ConnectionsPart implements Part {
     authentication.start();
     List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
     controller.controllerHandlers().forEach(handler -> handlers.add(observer.over(handler)));
-    serve(listeners.controllers(), checked(handlers, true), UnaryOperator.identity(), ApiRegistry::new);
+    serve(
+        listeners.controllers(),
+        checked(handlers, true),
+        UnaryOperator.identity(),
+        ApiRegistry::new);
   }
 
   /// Closes the connections of clients and other brokers, which connect again.
@@ -148,9 +151,11 @@ final class ConnectionsPart implements Part {
     for (Part part : parts) {
       part.handlers().forEach(handler -> handlers.add(gate.apply(observer.over(handler))));
     }
-    Metering metering = new Metering(quotas, controller.metadata(), node.host().clock(), node.config().topics());
+    Metering metering =
+        new Metering(quotas, controller.metadata(), node.host().clock(), node.config().topics());
     handlers.replaceAll(metering::over);
-    serve(listeners.clients(), checked(handlers, false), gate, all -> new ApiRegistry(all, metering));
+    serve(
+        listeners.clients(), checked(handlers, false), gate, all -> new ApiRegistry(all, metering));
   }
 
   /// The handlers behind what this node does before the controller or its metadata are asked.

@@ -1,13 +1,14 @@
 package io.millrace.broker;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.net.InetAddress;
-import java.util.Objects;
-import java.nio.file.Path;
 import java.net.ServerSocket;
-import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The identity of a cluster does not follow from its settings.
 @Timeout(60)

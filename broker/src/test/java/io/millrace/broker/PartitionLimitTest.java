@@ -1,19 +1,21 @@
 package io.millrace.broker;
 
-import io.millrace.protocol.message.ErrorCode;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.protocol.message.ErrorCode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// `max.partitions.per.broker`, by each way in which clients add partitions.
 @Timeout(60)
@@ -36,10 +38,10 @@ final class PartitionLimitTest {
     try (TestBroker broker = TestBroker.start(directory, "max.partitions.per.broker", "10");
         BrokerClient client = broker.connect();
         Admin admin = Admin.create(Map.of("bootstrap.servers", broker.endpoint().toString()))) {
-      Map<String, KafkaFuture<Void>> both =
-          admin.createTopics(List.of(topic("a", 6), topic("b", 6))).values();
-      String created = succeeds(both.get("a")) ? "a" : "b";
-      assertRefused(both.get(created.equals("a") ? "b" : "a"));
+      assertRefused(admin.createTopics(List.of(topic("a", 6), topic("b", 6))).all());
+      Set<String> names = admin.listTopics().names().get();
+      assertThat(names).as("the topics of one request count together").hasSize(1);
+      String created = names.iterator().next();
 
       assertRefused(admin.createPartitions(Map.of(created, NewPartitions.increaseTo(11))).all());
       admin.createPartitions(Map.of(created, NewPartitions.increaseTo(10))).all().get();
@@ -53,9 +55,5 @@ final class PartitionLimitTest {
           .as("the internal topics are created on a full broker")
           .isEmpty();
     }
-  }
-
-  private static boolean succeeds(KafkaFuture<Void> result) {
-    return result.toCompletionStage().handle((_, e) -> e == null).toCompletableFuture().join();
   }
 }

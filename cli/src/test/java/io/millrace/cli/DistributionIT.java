@@ -1,18 +1,18 @@
 package io.millrace.cli;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,7 +98,7 @@ final class DistributionIT {
     assertThat(mistake(Map.of(), "server", "--heap")).startsWith("millrace: --heap needs a size");
   }
 
-    @Test
+  @Test
   void theHeapFollowsTheMemoryAndTheCollectorTheHeap() throws Exception {
     long memory =
         ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
@@ -116,8 +116,7 @@ final class DistributionIT {
     return output(Map.of("MILLRACE_JAVA_OPTS", "-XX:+PrintCommandLineFlags"), command);
   }
 
-
-@Test
+  @Test
   void worksFromAnyShell() throws Exception {
     String expected = output(Map.of(), List.of(LAUNCHER.toString(), "--version"));
     assertThat(expected).startsWith("millrace ");

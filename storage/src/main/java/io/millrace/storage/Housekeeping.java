@@ -28,6 +28,8 @@ final class Housekeeping {
 
   private static final Duration KAFKA_CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
   private static final Duration IDLE_FILE_INTERVAL = Duration.ofMinutes(1);
+
+  private static final Duration FIRST_RETENTION_CHECK = Duration.ofSeconds(30);
   private static final int LOGS_PER_CHECKPOINT_INTERVAL = 25_000;
 
   private final LogHome home;
@@ -68,7 +70,12 @@ final class Housekeeping {
     this.expiryDue = clock.deadlineIn(options.producerCheckInterval());
   }
 
-  void start() {
+  /// @param hasOldLogs whether there are logs from before this start. A node that is restarted more
+  ///   often than retention is checked must still delete their expired segments
+  void start(boolean hasOldLogs) {
+    if (hasOldLogs) {
+      retentionDue = retentionDue.earlier(clock.deadlineIn(FIRST_RETENTION_CHECK));
+    }
     task = home.host().tasks().start("log-housekeeping", this::run);
   }
 

@@ -183,7 +183,9 @@ public final class LogDirectory implements Closeable {
     closingEpoch = cleanShutdownEpoch;
     // The last process may have been killed before it made its changes durable.
     disk.forceDirectory(path);
+    boolean holdsPartitions = false;
     for (String name : disk.list(path)) {
+      holdsPartitions = holdsPartitions || LogNames.partition(name).isPresent();
       if (name.endsWith(LogNames.DELETED_DIRECTORY)) {
         home.deletions().addDirectory(path.resolve(name), 0);
       } else if (name.endsWith(LogNames.FUTURE_DIRECTORY)) {
@@ -195,7 +197,7 @@ public final class LogDirectory implements Closeable {
       }
     }
     home.producers().addDirectory(() -> logs().stream().map(PartitionLog::producerHolder).toList());
-    housekeeping.start();
+    housekeeping.start(holdsPartitions);
   }
 
   /// Whether there are partitions in a directory. The directory need not be open, nor exist.

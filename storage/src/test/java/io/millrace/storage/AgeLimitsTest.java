@@ -55,6 +55,18 @@ class AgeLimitsTest {
     assertThat(log().view().segments().count()).as("segments are still joined").isLessThan(12);
   }
 
+  @Test
+  void retentionTakesEffectOnANodeThatRestartsMoreOftenThanItIsChecked() {
+    options = options.withRetentionCheckInterval(Duration.ofMinutes(5));
+    start(retention(60_000, 10_000));
+    put("once", "personal");
+    stayBusy(80);
+    assertThat(contents()).containsKey("once");
+    restart(retention(60_000, 10_000));
+    pass(35);
+    assertThat(contents()).doesNotContainKey("once");
+  }
+
   /// An earlier version joined segments of any age, and so does a topic without `retention.ms`.
   @Test
   void retentionTakesEffectInASegmentThatWasJoinedBefore() {

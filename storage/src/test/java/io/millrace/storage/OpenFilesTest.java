@@ -29,6 +29,8 @@ final class OpenFilesTest {
   private final SimulatedHost host = simulation.host("node");
   private final OpenFiles files = new OpenFiles(() -> LIMIT);
   private final List<PartitionLog> logs = new ArrayList<>();
+
+  @SuppressWarnings("NullAway.Init") // set by a task of the simulation
   private LogDirectory directory;
 
   @BeforeEach

@@ -65,7 +65,6 @@ final class AdmissionTest {
     return new Admission(limits, Admission.addresses(host.net(), limits));
   }
 
-
   @Test
   void aFullNodeRefusesClientsAndStillLetsOtherNodesIn() {
     Admission admission = admission(limits(ANY, ANY, ""));
@@ -79,5 +78,4 @@ final class AdmissionTest {
     admission.leave("B", "10.0.0.2");
     assertThat(admission.enter("A", "10.0.0.3")).isEmpty();
   }
-
 }
