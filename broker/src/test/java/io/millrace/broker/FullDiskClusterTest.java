@@ -43,7 +43,7 @@ class FullDiskClusterTest {
       create(simulation, admin, "b");
       simulation.runFor(Duration.ofSeconds(10));
       assertThat(node.isServing()).isTrue();
-      assertThat(leads(node, "a")).isTrue();
+      assertThat(leads(node, "a")).as("handed to replicas with room").isFalse();
       assertThat(leads(node, "b")).isFalse();
       assertThat(cluster.isWhole()).isFalse();
 

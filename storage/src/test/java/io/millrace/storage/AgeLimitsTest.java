@@ -58,11 +58,13 @@ class AgeLimitsTest {
   @Test
   void retentionTakesEffectOnANodeThatRestartsMoreOftenThanItIsChecked() {
     options = options.withRetentionCheckInterval(Duration.ofMinutes(5));
-    start(retention(60_000, 10_000));
+    LogConfig config =
+        ConfigBuilder.from(retention(60_000, 10_000)).cleanupPolicy(true, false).build();
+    start(config);
     put("once", "personal");
-    stayBusy(80);
+    pass(80);
     assertThat(contents()).containsKey("once");
-    restart(retention(60_000, 10_000));
+    restart(config);
     pass(35);
     assertThat(contents()).doesNotContainKey("once");
   }

@@ -289,8 +289,9 @@ public final class BrokerLifecycle implements ImageListener {
         case NOT_CONTROLLER, REQUEST_TIMED_OUT -> pause(REGISTRATION_RETRY);
         case INVALID_REGISTRATION -> {
           if (!registration.disks().acceptOlderMetadata()) {
-            refuse(registration.disks().olderMetadata());
+            refuse(error + ": " + registration.disks().olderMetadata());
           }
+          pause(REGISTRATION_RETRY);
         }
         // These do not pass before somebody changes something.
         case INCONSISTENT_CLUSTER_ID, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED ->
