@@ -7,6 +7,7 @@ import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.LoginHandlers;
 import io.millrace.broker.api.NodeSecurityChecks;
 import io.millrace.broker.api.NodeUserCheck;
+import io.millrace.broker.config.Budgets;
 import io.millrace.broker.listeners.Listeners;
 import io.millrace.broker.metrics.Exposition;
 import io.millrace.broker.metrics.Labels;
@@ -14,6 +15,7 @@ import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.metrics.Observer;
 import io.millrace.broker.metrics.RequestTimes;
 import io.millrace.broker.metrics.Traffic;
+import io.millrace.broker.net.ConnectionCapacity;
 import io.millrace.broker.net.RequestMemory;
 import io.millrace.broker.net.SocketServer;
 import io.millrace.broker.quota.ClientQuotas;
@@ -34,9 +36,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The connections of a node. Other nodes are let in first, and clients when all parts have
 /// started.
@@ -82,7 +87,18 @@ final class ConnectionsPart implements Part {
             settings.limits(),
             new RequestMemory(node.config().network().requests().queuedMaxBytes()),
             this::pauseFor);
-    server.limitTo(node.resources().maxConnections(), node.resources()::noteConnections);
+    server.limitTo(capacity(), node.resources()::noteConnections);
+  }
+
+  private ConnectionCapacity capacity() {
+    Budgets budgets = node.config().node().budgets();
+    Set<String> encrypted =
+        Stream.concat(listeners.clients().stream(), listeners.controllers().stream())
+            .filter(listener -> listener.tls().isPresent())
+            .map(Listeners.Bound::name)
+            .collect(Collectors.toUnmodifiableSet());
+    return new ConnectionCapacity(
+        budgets.descriptors().maxConnections(), budgets.connectionBytes(), encrypted);
   }
 
   /// Connections of other nodes do not count for the limit of the whole node, if clients have

@@ -11,19 +11,22 @@ import io.millrace.metadata.config.Config;
 /// @param transactionBytes `transaction.state.max.bytes`: transactional ids
 /// @param producerBytes `producer.state.max.bytes`: producer state in all partitions
 /// @param partitions `max.partitions.per.broker`
-/// @param connections the most connections of clients that the heap and the descriptors allow
+/// @param connectionBytes the heap for connections
 public record Budgets(
     long groupBytes,
     long transactionBytes,
     long producerBytes,
     int partitions,
     Descriptors descriptors,
-    int connections) {
+    long connectionBytes) {
+
   /// The heap that a partition replica with a few segments takes, its metadata included.
   static final int PARTITION_BYTES = 5 << 10;
 
   /// The heap that an idle connection takes.
-  static final int CONNECTION_BYTES = 8 << 10;
+  public static final int CONNECTION_BYTES = 8 << 10;
+
+  public static final int TLS_CONNECTION_BYTES = 64 << 10;
 
   /// The file descriptors of a node.
   ///
@@ -42,7 +45,7 @@ public record Budgets(
     }
 
     /// Connections leave an eighth to the files, up to what the work of a busy node needs.
-    int maxConnections() {
+    public int maxConnections() {
       return shared - Math.min(shared / 8, 1024);
     }
   }
@@ -58,6 +61,11 @@ public record Budgets(
             .find(BrokerKeys.MAX_PARTITIONS_PER_BROKER)
             .orElse((int) (heap * 3 / 10 / PARTITION_BYTES)),
         descriptors,
-        (int) Math.min(descriptors.maxConnections(), heap / 8 / CONNECTION_BYTES));
+        heap / 8);
+  }
+
+  /// The most connections of clients without TLS that the heap and the descriptors allow.
+  public int connections() {
+    return (int) Math.min(descriptors.maxConnections(), connectionBytes / CONNECTION_BYTES);
   }
 }

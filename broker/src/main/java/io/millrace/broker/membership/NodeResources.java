@@ -8,13 +8,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The resources that the parts of a node share within its [Budgets]. Connections and segment files
 /// share the file descriptors: files are closed to make room for connections.
 public final class NodeResources {
-  private final Budgets budgets;
   private final AtomicInteger connections = new AtomicInteger();
   private final OpenFiles openFiles;
   private final ProducerBudget producers;
 
   public NodeResources(Budgets budgets) {
-    this.budgets = budgets;
     this.openFiles = new OpenFiles(() -> budgets.descriptors().openFiles(connections.get()));
     this.producers = new ProducerBudget(budgets.producerBytes());
   }
@@ -25,11 +23,6 @@ public final class NodeResources {
 
   public ProducerBudget producers() {
     return producers;
-  }
-
-  /// The most connections of clients.
-  public int maxConnections() {
-    return budgets.connections();
   }
 
   /// Notes how many connections there are now, and closes idle files if they have to give way.

@@ -25,10 +25,12 @@ final class Admission {
   /// The number of connections that count for `max.connections`.
   private int count;
 
-  /// The number of all connections, and how many the node has room for.
+  /// The number of all connections, and the heap that they take.
   private int total;
 
-  private int capacity = Integer.MAX_VALUE;
+  private long totalBytes;
+
+  private ConnectionCapacity capacity = ConnectionCapacity.UNLIMITED;
 
   private AdmissionLimits limits;
   private Map<String, Integer> maxByAddress;
@@ -71,17 +73,23 @@ final class Admission {
     maxByAddress = newMaxByAddress;
   }
 
-  void setCapacity(int connections) {
-    capacity = connections;
+  /// Called before the first connection.
+  void setCapacity(ConnectionCapacity value) {
+    capacity = value;
   }
 
   /// Lets a connection in and counts it. Otherwise returns the reason for a refusal.
   Optional<String> enter(String listener, String address) {
-    if (total - (limits.exempt().contains(listener) ? FOR_NODES : 0) >= capacity) {
+    int allowance = limits.exempt().contains(listener) ? FOR_NODES : 0;
+    if (total - allowance >= capacity.count()) {
       return Optional.of(
-          "there are %d, which is all that the limit of open files (ulimit -n) and the heap (--heap) have room for"
-              .formatted(total));
+          "there are " + total + ", which is all that the limit of open files allows (ulimit -n)");
     }
+    int bytes = capacity.bytesOf(listener);
+    if (totalBytes - (long) allowance * bytes >= capacity.heapBytes()) {
+      return Optional.of("there are " + total + ", which is all that the heap allows (--heap)");
+    }
+
     if (count >= limits.max() && !limits.exempt().contains(listener)) {
       return Optional.of("there are " + count + " (max.connections)");
     }
@@ -97,6 +105,7 @@ final class Admission {
       count++;
     }
     total++;
+    totalBytes += bytes;
     countByListener.put(listener, ofListener + 1);
     countByAddress.put(address, ofAddress + 1);
     return Optional.empty();
@@ -113,6 +122,7 @@ final class Admission {
       count--;
     }
     total--;
+    totalBytes -= capacity.bytesOf(listener);
     countByListener.merge(listener, -1, Admission::sumOrNone);
     countByAddress.merge(address, -1, Admission::sumOrNone);
   }

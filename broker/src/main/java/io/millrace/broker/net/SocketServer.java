@@ -87,7 +87,7 @@ public final class SocketServer {
   /// allow.
   ///
   /// @param onCount is told the number of connections whenever it changes
-  public void limitTo(int capacity, IntConsumer onCount) {
+  public void limitTo(ConnectionCapacity capacity, IntConsumer onCount) {
     this.onCount = onCount;
     lock.lock();
     try {

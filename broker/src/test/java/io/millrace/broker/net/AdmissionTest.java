@@ -68,7 +68,7 @@ final class AdmissionTest {
   @Test
   void aFullNodeRefusesClientsAndStillLetsOtherNodesIn() {
     Admission admission = admission(limits(ANY, ANY, ""));
-    admission.setCapacity(2);
+    admission.setCapacity(new ConnectionCapacity(2, Long.MAX_VALUE, Set.of()));
     assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
     assertThat(admission.enter("B", "10.0.0.2")).isEmpty();
     assertThat(admission.enter("A", "10.0.0.3").orElseThrow()).contains("there are 2", "ulimit -n");
@@ -77,5 +77,19 @@ final class AdmissionTest {
     admission.leave("CONTROLLER", "10.0.0.4");
     admission.leave("B", "10.0.0.2");
     assertThat(admission.enter("A", "10.0.0.3")).isEmpty();
+  }
+
+  @Test
+  void aConnectionWithTlsTakesTheHeapOfEightWithout() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(new ConnectionCapacity(ANY, 64 << 10, Set.of("SSL")));
+    assertThat(admission.enter("SSL", "10.0.0.1")).isEmpty();
+    assertThat(admission.enter("A", "10.0.0.1").orElseThrow()).contains("--heap");
+
+    admission.leave("SSL", "10.0.0.1");
+    for (int i = 0; i < 8; i++) {
+      assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
+    }
+    assertThat(admission.enter("A", "10.0.0.1")).isPresent();
   }
 }
