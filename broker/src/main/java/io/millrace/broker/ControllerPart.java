@@ -129,7 +129,13 @@ final class ControllerPart implements Part {
         new OwnRequests(
             new ApiRegistry(handlers),
             node.config().settings().get(BrokerKeys.CONTROLLER_LISTENER_NAMES).getFirst());
-    channel = new QuorumChannel(clock, network, runtime, own::answer);
+    channel =
+        new QuorumChannel(
+            clock,
+            network,
+            runtime,
+            own::answer,
+            () -> node.directories().metadata().state().hangs());
   }
 
   /// The users as which nodes log in at each other.

@@ -46,7 +46,12 @@ final class DisksPart implements Part {
     this.partitions = partitions;
     this.closeClients = closeClients;
     this.monitor =
-        new DiskMonitor(node.host(), node.directories(), disks::nextStamp, this::onChange);
+        new DiskMonitor(
+            node.host(),
+            node.directories(),
+            disks::nextStamp,
+            disks::recordedStamp,
+            this::onChange);
   }
 
   @Override

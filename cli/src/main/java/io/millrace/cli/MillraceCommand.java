@@ -36,7 +36,7 @@ final class MillraceCommand implements Callable<Integer> {
   private static final String[] FOOTER = {
     "",
     "Environment:",
-    "  MILLRACE_HEAP       maximum heap of the server, as --heap (default 512m)",
+    "  MILLRACE_HEAP       maximum heap of the server, as --heap (default: 1/4 of memory)",
     "  MILLRACE_DATA       data directory when neither --data nor log.dirs names one",
     "  MILLRACE_JAVA_OPTS  more JVM flags; they come last and win",
     "  MILLRACE_BOOTSTRAP  the cluster that commands work with (default 127.0.0.1:9092)",

@@ -40,7 +40,8 @@ final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--heap",
       paramLabel = "SIZE",
-      description = "Maximum heap, such as 512m or 2g (read by bin/millrace). Default: 512m.")
+      description =
+          "Maximum heap, such as 512m or 2g (read by bin/millrace). Default: a quarter of the memory.")
   private @Nullable String heap;
 
   @Override

@@ -12,6 +12,7 @@ import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.record.NativeCodecs;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,12 @@ import org.slf4j.LoggerFactory;
 /// failed, the shutdown hook that a signal has come.
 final class ServerProcess {
   private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
+
+  private static final byte[] OUT_OF_HEAP =
+      ("millrace: the heap of "
+              + (Runtime.getRuntime().maxMemory() >> 20)
+              + " MB is too small for what this node holds, and the process ends. No data is harmed. Start it with a larger --heap (docs/limits.md)\n")
+          .getBytes(StandardCharsets.UTF_8);
 
   private enum State {
     STARTING,
@@ -68,6 +75,10 @@ final class ServerProcess {
   }
 
   private static int explain(Throwable failure) {
+    if (isOutOfHeap(failure)) {
+      reportOutOfHeap();
+      Runtime.getRuntime().halt(Millrace.BUG);
+    }
     return StartFailure.explain(failure)
         .map(
             line -> {
@@ -193,7 +204,7 @@ final class ServerProcess {
 
   /// For threads that are not tasks, such as those of the consensus engine.
   private static void threadFailed(Thread thread, Throwable failure) {
-    if (failure instanceof VirtualMachineError) {
+    if (failure instanceof VirtualMachineError || isOutOfHeap(failure)) {
       taskFailed(thread.getName(), failure);
     }
     LOG.error("Thread {} failed", thread.getName(), failure);
@@ -202,13 +213,33 @@ final class ServerProcess {
   /// What a failed task was responsible for is done by nobody any more: the process ends at once,
   /// as if the machine had failed, which the data is safe against.
   private static void taskFailed(String task, Throwable failure) {
-    if (failure instanceof IOException) {
-      LOG.error("Task {} cannot go on, and the process ends: {}", task, failure.getMessage());
-      LOG.debug("The failure of task {}", task, failure);
-    } else {
-      LOG.error(
-          "Task {} failed; the process ends. This is a bug; please report it.", task, failure);
+    try {
+      if (isOutOfHeap(failure)) {
+        reportOutOfHeap();
+      } else if (failure instanceof IOException) {
+        LOG.error("Task {} cannot go on, and the process ends: {}", task, failure.getMessage());
+        LOG.debug("The failure of task {}", task, failure);
+      } else {
+        LOG.error(
+            "Task {} failed; the process ends. This is a bug; please report it.", task, failure);
+      }
+    } finally {
+      Runtime.getRuntime().halt(Millrace.BUG);
     }
-    Runtime.getRuntime().halt(Millrace.BUG);
+  }
+
+  private static boolean isOutOfHeap(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof OutOfMemoryError && "Java heap space".equals(cause.getMessage())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Allocates nothing.
+  private static void reportOutOfHeap() {
+    System.err.write(OUT_OF_HEAP, 0, OUT_OF_HEAP.length);
+    System.err.flush();
   }
 }

@@ -36,7 +36,10 @@ public enum OwnField {
   TRUNCATED(10_008),
   /// A text in the response to a registration: the ids of the broker's log directories that are
   /// older than the cluster has seen them.
-  WENT_BACK(10_009);
+  WENT_BACK(10_009),
+  /// Bytes in a broker's registration: for each log directory its id, and the last stamp that the
+  /// broker has seen recorded.
+  RECORDED_STAMPS(10_010);
 
   /// The value of a missing field. It is not written.
   public static final long ABSENT = -1;

@@ -89,7 +89,11 @@ public final class RatisMetadataLog implements MetadataLog {
             settings.self().nodeId(),
             witnessFile,
             this.transport,
-            new WitnessedEngine(settings.self(), shadow, this::division));
+            new WitnessedEngine(
+                settings.self(),
+                shadow,
+                this::division,
+                reason -> Objects.requireNonNull(handOver).fail(reason)));
     this.leaderProbe = new LeaderProbe(host, this.transport, this::division);
     this.membership = new Membership(host, this.transport, settings.self(), callbacks);
     this.notes = new ProgressNotes(host.clock(), callbacks);

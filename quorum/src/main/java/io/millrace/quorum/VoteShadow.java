@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.log.MetadataLogException;
@@ -255,7 +256,16 @@ final class VoteShadow {
       bytes.putLong(group.getMostSignificantBits()).putLong(group.getLeastSignificantBits());
       bytes.putLong(vote.term).putLong(Math.max(vote.committedIndex, last.committedIndex));
       bytes.putInt(votedFor.length).put(votedFor).flip();
-      CheckedFile.write(disk, directory, NAME, bytes);
+      try {
+        CheckedFile.write(disk, directory, NAME, bytes);
+      } catch (DiskFullException e) {
+        if (!vote.isSameVoteAs(last)) {
+          throw e;
+        }
+        // Nobody depends on the committed index. It is noted again when there is room.
+        isFailed = false;
+        return;
+      }
       last = new Vote(vote.term, vote.votedFor, Math.max(vote.committedIndex, last.committedIndex));
       isFailed = false;
     } finally {

@@ -2,13 +2,20 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.log.Quorum.Voter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
 /// Tells [Witnesses] where the engine of this node stands.
-record WitnessedEngine(Voter self, VoteShadow shadow, Source source) implements Witnesses.Engine {
+record WitnessedEngine(
+    Voter self, VoteShadow shadow, Source source, Consumer<IOException> onFailure)
+    implements Witnesses.Engine {
   /// Throws `IOException` while the engine does not run.
   interface Source {
     RaftServer.Division division() throws IOException;
@@ -36,5 +43,28 @@ record WitnessedEngine(Voter self, VoteShadow shadow, Source source) implements 
     return Peers.voters(source.division().getRaftConf().getCurrentPeers()).stream()
         .filter(voter -> voter.nodeId() != self.nodeId())
         .toList();
+  }
+
+  @Override
+  public long checksum(long index) throws IOException {
+    RaftLog log = source.division().getRaftLog();
+    LogEntryProto entry;
+    try {
+      entry = index < Math.max(0, log.getStartIndex()) ? null : log.get(index);
+    } catch (IllegalStateException e) {
+      throw new IOException("the metadata log is closed", e);
+    }
+    if (entry == null) {
+      return Witnesses.NO_CHECKSUM;
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, entry.getTerm()));
+    crc.update(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+    return crc.getValue();
+  }
+
+  @Override
+  public void fail(IOException reason) {
+    onFailure.accept(reason);
   }
 }

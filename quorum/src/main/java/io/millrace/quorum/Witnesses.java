@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -33,6 +34,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// A voter takes part in an election with another one only after they have compared notes. A backup
 /// that is newer than all that the running voters have heard cannot be noticed.
+///
+/// A majority that was restored while the others were down goes on from the backup, and commits
+/// other entries than these have. So notes also carry a checksum of the last committed entry. A
+/// voter whose log differs from that of the majority ends.
 final class Witnesses {
   private static final Logger LOG = LoggerFactory.getLogger(Witnesses.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -40,7 +45,9 @@ final class Witnesses {
   /// The time for which the end of another voter's log counts as known.
   private static final Duration FRESH = Duration.ofSeconds(3);
 
-  private static final int NOTE_BYTES = 4 + 1 + 3 * 16;
+  private static final int NOTE_BYTES = 4 + 1 + 3 * 16 + 8 + 1;
+
+  static final long NO_CHECKSUM = -1;
 
   /// The term and the committed index that a voter has made durable ([VoteShadow]).
   record Progress(long term, long committedIndex) {
@@ -63,6 +70,12 @@ final class Witnesses {
     /// The last entry of the log.
     TermIndex logEnd() throws IOException;
 
+    /// A checksum of an entry; [#NO_CHECKSUM] if the log does not have it.
+    long checksum(long index) throws IOException;
+
+    /// Ends the node.
+    void fail(IOException reason);
+
     /// The other voters.
     List<Voter> peers() throws IOException;
   }
@@ -72,14 +85,23 @@ final class Witnesses {
   /// @param hasRecovered whether the sender was behind and has caught up, so that its progress
   ///   replaces what is known of it
   /// @param yours what the sender knows of the receiver
+  /// @param checksum of the sender's entry at its committed index
+  /// @param differs whether the sender has found another committed entry in the receiver's note
   private record Note(
-      int nodeId, boolean hasRecovered, Progress own, TermIndex logEnd, Progress yours) {
+      int nodeId,
+      boolean hasRecovered,
+      Progress own,
+      TermIndex logEnd,
+      Progress yours,
+      long checksum,
+      boolean differs) {
     ByteBuffer encode() {
       ByteBuffer bytes = ByteBuffer.allocate(NOTE_BYTES);
       bytes.putInt(nodeId).put((byte) (hasRecovered ? 1 : 0));
       bytes.putLong(own.term).putLong(own.committedIndex);
       bytes.putLong(logEnd.getTerm()).putLong(logEnd.getIndex());
-      return bytes.putLong(yours.term).putLong(yours.committedIndex).flip();
+      bytes.putLong(yours.term).putLong(yours.committedIndex);
+      return bytes.putLong(checksum).put((byte) (differs ? 1 : 0)).flip();
     }
 
     static Note decode(ByteBuffer bytes) throws IOException {
@@ -91,7 +113,9 @@ final class Witnesses {
           bytes.get() != 0,
           new Progress(bytes.getLong(), bytes.getLong()),
           TermIndex.valueOf(bytes.getLong(), bytes.getLong()),
-          new Progress(bytes.getLong(), bytes.getLong()));
+          new Progress(bytes.getLong(), bytes.getLong()),
+          bytes.getLong(),
+          bytes.get() != 0);
     }
   }
 
@@ -113,6 +137,14 @@ final class Witnesses {
 
   @GuardedBy("lock")
   private final Map<Integer, LogEnd> logEnds = new HashMap<>();
+
+  /// The voters in whose last note this one has found another committed entry.
+  @GuardedBy("lock")
+  private final Set<Integer> foundDifferent = new HashSet<>();
+
+  /// These, and the voters that have found the same in this one's.
+  @GuardedBy("lock")
+  private final Set<Integer> diverged = new TreeSet<>();
 
   @GuardedBy("lock")
   private boolean hasRecovered;
@@ -189,16 +221,56 @@ final class Witnesses {
 
   private Note noteFor(int peer) throws IOException {
     TermIndex logEnd = engine.logEnd();
+    Progress own = engine.progress();
+    long checksum = engine.checksum(own.committedIndex());
     lock.lock();
     try {
       return new Note(
-          nodeId, hasRecovered, engine.progress(), logEnd, known.getOrDefault(peer, Progress.NONE));
+          nodeId,
+          hasRecovered,
+          own,
+          logEnd,
+          known.getOrDefault(peer, Progress.NONE),
+          checksum,
+          foundDifferent.contains(peer));
     } finally {
       lock.unlock();
     }
   }
 
-  private void take(Note note) {
+  private void compareLogs(Note note) throws IOException {
+    long index = note.own().committedIndex();
+    long own = index <= engine.progress().committedIndex() ? engine.checksum(index) : NO_CHECKSUM;
+    boolean differs =
+        own != NO_CHECKSUM && note.checksum() != NO_CHECKSUM && own != note.checksum();
+    int voters = engine.peers().size() + 1;
+    lock.lock();
+    try {
+      if (differs) {
+        foundDifferent.add(note.nodeId());
+      } else {
+        foundDifferent.remove(note.nodeId());
+      }
+      if (!differs && !note.differs()) {
+        diverged.remove(note.nodeId());
+      } else if (diverged.add(note.nodeId())) {
+        LOG.error(
+            "Voter {} has committed other metadata than this one: a majority of the voters was restored from a backup, and has gone on without the rest",
+            note.nodeId());
+      }
+      if (diverged.size() > voters / 2) {
+        engine.fail(
+            new IOException(
+                "voters %s have gone on from a backup, and this node has the history that they lack. Nothing was changed here. Records that were acknowledged after the backup are in this node's directories only: keep a copy of them. Then replace this voter as one that lost its disk (docs/cluster.md)"
+                    .formatted(diverged)));
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void take(Note note) throws IOException {
+    compareLogs(note);
     lock.lock();
     try {
       Progress own = engine.progress();
@@ -243,6 +315,9 @@ final class Witnesses {
     try {
       if (!hasAskedAll || !compared.contains(peer)) {
         throw new IOException("voter " + nodeId + " has not compared notes with the others yet");
+      }
+      if (diverged.contains(peer)) {
+        throw new IOException("voters " + nodeId + " and " + peer + " have different logs");
       }
       if (isBehind && !isLongest(candidate, peers)) {
         throw new IOException("voter " + nodeId + " has lost entries, and waits for a leader");

@@ -151,4 +151,28 @@ class WitnessesTest {
           .containsExactly("yesterday", "today", "next");
     }
   }
+
+  @Test
+  void aVoterEndsIfTheMajorityHasGoneOnFromABackup() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      backUpAndGoOn(quorum);
+      for (int id = 1; id <= 3; id++) {
+        quorum.kill(id);
+      }
+      copy("backup2", "node2");
+      copy("backup3", "node3");
+      quorum.startAll(new int[] {2, 3}, ALL);
+      quorum.awaitEverywhere(quorum.commit("another day"));
+      quorum.awaitEverywhere(quorum.commit("and another"));
+
+      quorum.start(1, ALL);
+      while (quorum.failures.isEmpty()) {
+        Thread.sleep(10);
+      }
+      assertThat(quorum.failures.removeFirst())
+          .hasMessageContaining("voters [2, 3] have gone on from a backup");
+      quorum.kill(1);
+      quorum.commit("without 1");
+    }
+  }
 }

@@ -14,11 +14,13 @@ import java.util.zip.CRC32C;
 ///
 /// The stamp is an offset of the metadata log. The broker raises it when it registers and while it
 /// writes to the directory, and reports it once it is durable. The controller records the report.
-/// So a directory whose stamp is below the recorded one has gone back in time. If the stamp is
-/// beyond the end of the metadata log, the metadata have.
+/// So a directory whose stamp is below the recorded one has gone back in time. The file also keeps
+/// the last stamp that the broker has seen recorded. If the metadata have a lower one, or end
+/// before the stamp, they have gone back.
 ///
 /// The file has two slots, a disk block apart, that are overwritten in turn: magic "MRST", sequence
-/// number, stamp, CRC32C. A torn write damages only a stamp that was not reported yet.
+/// number, stamp, recorded stamp, CRC32C. A torn write damages only a stamp that was not reported
+/// yet.
 final class DirectoryStamp {
   static final String FILE = "millrace-stamp";
 
@@ -26,7 +28,7 @@ final class DirectoryStamp {
   static final long NONE = -1;
 
   private static final int MAGIC = 0x4d525354;
-  private static final int SLOT_BYTES = 4 + 8 + 8 + 4;
+  private static final int SLOT_BYTES = 4 + 8 + 8 + 8 + 4;
   private static final int SLOT_DISTANCE = 4096;
 
   private final Disk disk;
@@ -41,8 +43,10 @@ final class DirectoryStamp {
   private boolean isNameDurable;
 
   private volatile long stamp;
+  private volatile long recorded;
 
-  private DirectoryStamp(Disk disk, Path directory, long sequence, long stamp) {
+  private DirectoryStamp(Disk disk, Path directory, long sequence, long stamp, long recorded) {
+    this.recorded = recorded;
     this.disk = disk;
     this.directory = directory;
     this.sequence = sequence;
@@ -54,6 +58,7 @@ final class DirectoryStamp {
     ByteBuffer bytes = SmallFile.read(disk, path).orElse(ByteBuffer.allocate(0));
     long sequence = 0;
     long stamp = NONE;
+    long recorded = NONE;
     for (int at = 0; at <= SLOT_DISTANCE && at + SLOT_BYTES <= bytes.limit(); at += SLOT_DISTANCE) {
       ByteBuffer slot = bytes.slice(at, SLOT_BYTES);
       if (slot.getInt(0) == MAGIC
@@ -61,6 +66,7 @@ final class DirectoryStamp {
           && slot.getLong(4) > sequence) {
         sequence = slot.getLong(4);
         stamp = slot.getLong(12);
+        recorded = slot.getLong(20);
       }
     }
     if (sequence > 0) {
@@ -69,7 +75,7 @@ final class DirectoryStamp {
         file.force();
       }
     }
-    return new DirectoryStamp(disk, directory, sequence, stamp);
+    return new DirectoryStamp(disk, directory, sequence, stamp, recorded);
   }
 
   private static int checksum(ByteBuffer slot) {
@@ -83,13 +89,19 @@ final class DirectoryStamp {
     return stamp;
   }
 
+  /// The last stamp that was seen in the metadata.
+  long recorded() {
+    return recorded;
+  }
+
   /// Sets the stamp to `change` of the current one, durably. Writes even if that is the same.
-  void write(LongUnaryOperator change) throws IOException {
+  void write(LongUnaryOperator change, LongUnaryOperator recordedChange) throws IOException {
     lock.lock();
     try (Disk.File file = disk.open(directory.resolve(FILE), Disk.OpenMode.CREATE_IF_MISSING)) {
       long next = change.applyAsLong(stamp);
+      long nextRecorded = recordedChange.applyAsLong(recorded);
       ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
-      slot.putInt(MAGIC).putLong(sequence + 1).putLong(next);
+      slot.putInt(MAGIC).putLong(sequence + 1).putLong(next).putLong(nextRecorded);
       slot.putInt(checksum(slot)).flip();
       file.write(slot, (sequence + 1) % 2 * SLOT_DISTANCE);
       file.force();
@@ -99,6 +111,7 @@ final class DirectoryStamp {
       }
       sequence++;
       stamp = next;
+      recorded = nextRecorded;
     } finally {
       lock.unlock();
     }

@@ -55,7 +55,8 @@ final class DirectoryWatch {
   /// Returns whether the state or the stamp has changed.
   ///
   /// @param metadataOffset what to raise the stamp to if the directory has changed
-  boolean tick(long metadataOffset) {
+  /// @param recorded the stamp that the metadata have for it; negative if that is not known
+  boolean tick(long metadataOffset, long recorded) {
     disk.forces().tick();
     disk.others().tick();
     ticksSinceWrite = Math.min(ticksSinceWrite + 1, timeoutTicks + TICKS_BETWEEN_WRITES);
@@ -67,13 +68,18 @@ final class DirectoryWatch {
     boolean hasNewState = enter(judge(isWriting, oldest));
     long changes = home.checkpoints().changes();
     boolean isStale = changes != stampedChanges && metadataOffset > stamp.get();
-    if (!isWriting && ticksSinceWrite >= TICKS_BETWEEN_WRITES && (isStale || oldest > 0)) {
+    if (!isWriting
+        && ticksSinceWrite >= TICKS_BETWEEN_WRITES
+        && (isStale || oldest > 0 || recorded > stamp.recorded())) {
       stampedChanges = isStale ? changes : stampedChanges;
       ticksSinceWrite = 0;
+      long next = isStale ? metadataOffset : DirectoryStamp.NONE;
       write =
           home.host()
               .tasks()
-              .startDedicated("log-stamp", () -> setStamp(old -> Math.max(old, metadataOffset)));
+              .startDedicated(
+                  "log-stamp",
+                  () -> setStamp(old -> Math.max(old, next), old -> Math.max(old, recorded)));
     }
     long before = reportedStamp;
     reportedStamp = stamp.get();
@@ -118,10 +124,10 @@ final class DirectoryWatch {
   }
 
   /// Writes the stamp on the calling task. Without room for the file the old stamp stays.
-  void setStamp(LongUnaryOperator change) {
+  void setStamp(LongUnaryOperator change, LongUnaryOperator recordedChange) {
     try {
       home.failure().throwIfHappened();
-      stamp.write(change);
+      stamp.write(change, recordedChange);
     } catch (DiskFullException e) {
       LOG.debug("no room for the stamp of {}", path, e);
     } catch (IOException e) {

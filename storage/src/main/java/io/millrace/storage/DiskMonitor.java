@@ -3,10 +3,12 @@ package io.millrace.storage;
 import io.millrace.host.Host;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
+import io.millrace.protocol.Uuid;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The task that has the log directories of a node watched ([DirectoryWatch]). It has a thread of
@@ -15,6 +17,7 @@ public final class DiskMonitor implements Closeable {
   private final Host host;
   private final List<LogDirectory> directories;
   private final LongSupplier metadataOffset;
+  private final ToLongFunction<Uuid> recordedStamps;
   private final Runnable onChange;
   private final StopSignal stop;
   private Tasks.@Nullable Task task;
@@ -22,10 +25,16 @@ public final class DiskMonitor implements Closeable {
 
   /// @param metadataOffset what the stamp of a directory is raised to when the directory has
   ///   changed; negative to leave the stamps as they are
+  /// @param recordedStamps the stamp that the metadata have for a directory; negative if unknown
   /// @param onChange called when the state or the stamp of a directory has changed. Must not wait
   ///   for a disk
   public DiskMonitor(
-      Host host, LogDirectories directories, LongSupplier metadataOffset, Runnable onChange) {
+      Host host,
+      LogDirectories directories,
+      LongSupplier metadataOffset,
+      ToLongFunction<Uuid> recordedStamps,
+      Runnable onChange) {
+    this.recordedStamps = recordedStamps;
     this.host = host;
     this.directories = directories.all();
     this.metadataOffset = metadataOffset;
@@ -43,7 +52,8 @@ public final class DiskMonitor implements Closeable {
       boolean hasChanged = false;
       int blocked = 0;
       for (LogDirectory directory : directories) {
-        hasChanged |= directory.watch().tick(offset);
+        hasChanged |=
+            directory.watch().tick(offset, recordedStamps.applyAsLong(directory.directoryId()));
         blocked += directory.watch().blockedTasks();
       }
       if (blocked != blockedTasks) {

@@ -152,10 +152,36 @@ final class Flusher {
     if (settling != null && !settling.isDone()) {
       return false;
     }
-    List<Helpers.Job> jobs = new ArrayList<>();
-    journal.get().turn().forEach(log -> jobs.add(() -> flush(log)));
-    settling = helpers.begin(jobs, MOST_SETTLING);
+    settle(journal.get().turn());
     return true;
+  }
+
+  private void settle(List<FlushedLog> logs) {
+    List<Helpers.Job> jobs = new ArrayList<>();
+    logs.forEach(log -> jobs.add(() -> flush(log)));
+    settling = helpers.begin(jobs, MOST_SETTLING);
+  }
+
+  /// Erases the older half of the journal. Without this, records that retention or compaction has
+  /// deleted would stay in the journal of a quiet node. Returns false if it has to be tried again.
+  boolean eraseJournal() throws IOException {
+    if (journal.isEmpty() || !journal.get().isUsed()) {
+      return true;
+    }
+    if (!queue.tryTakeTurn()) {
+      return false;
+    }
+    try {
+      if (settling != null && !settling.isDone()) {
+        return false;
+      }
+      // A force that has failed leaves the journal as the only durable copy.
+      failure.throwIfHappened();
+      settle(journal.get().eraseAndTurn());
+      return true;
+    } finally {
+      queue.endTurn();
+    }
   }
 
   /// Returns the jobs for what the journal has not taken.

@@ -30,6 +30,8 @@ final class Housekeeping {
   private static final Duration IDLE_FILE_INTERVAL = Duration.ofMinutes(1);
 
   private static final Duration FIRST_RETENTION_CHECK = Duration.ofSeconds(30);
+
+  private static final Duration JOURNAL_INTERVAL = Duration.ofMinutes(1);
   private static final int LOGS_PER_CHECKPOINT_INTERVAL = 25_000;
 
   private final LogHome home;
@@ -46,7 +48,9 @@ final class Housekeeping {
   private Deadline kafkaCheckpointDue;
   private Deadline retentionDue;
   private Deadline idleFilesDue;
+  private Deadline journalDue;
   private Deadline expiryDue;
+  private volatile boolean isRetentionSuspended;
 
   Housekeeping(
       LogHome home,
@@ -66,6 +70,7 @@ final class Housekeeping {
     this.checkpointDue = clock.deadlineIn(options.checkpointInterval());
     this.kafkaCheckpointDue = clock.deadlineIn(KAFKA_CHECKPOINT_INTERVAL);
     this.retentionDue = clock.deadlineIn(options.retentionCheckInterval());
+    this.journalDue = clock.deadlineIn(JOURNAL_INTERVAL);
     this.idleFilesDue = clock.deadlineIn(IDLE_FILE_INTERVAL);
     this.expiryDue = clock.deadlineIn(options.producerCheckInterval());
   }
@@ -77,6 +82,10 @@ final class Housekeeping {
       retentionDue = retentionDue.earlier(clock.deadlineIn(FIRST_RETENTION_CHECK));
     }
     task = home.host().tasks().start("log-housekeeping", this::run);
+  }
+
+  void suspendRetention() {
+    isRetentionSuspended = true;
   }
 
   void stop() throws IOException {
@@ -104,14 +113,17 @@ final class Housekeeping {
   private void tick() throws IOException {
     home.failure().throwIfHappened();
     long nowMs = clock.wallMs();
+    int sealedSegments = 0;
     for (PartitionLog log : logs.get()) {
+      sealedSegments += log.view().segments().count() - 1;
       if (log.config().flushing().ms() != Long.MAX_VALUE) {
         log.flushIfOld();
       }
     }
+    home.segments().note(path, sealedSegments, clock);
     home.reserve().review();
     boolean isShort = home.reserve().missingBytes() > 0;
-    if (isShort || clock.isPast(retentionDue)) {
+    if (!isRetentionSuspended && (isShort || clock.isPast(retentionDue))) {
       retentionDue = clock.deadlineIn(options.retentionCheckInterval());
       applyRetention(nowMs);
     }
@@ -134,6 +146,9 @@ final class Housekeeping {
     if (clock.isPast(kafkaCheckpointDue)) {
       kafkaCheckpointDue = clock.deadlineIn(KAFKA_CHECKPOINT_INTERVAL);
       OffsetCheckpoint.writeAll(home.host().disk(), path, logs.get());
+    }
+    if (clock.isPast(journalDue) && home.flusher().eraseJournal()) {
+      journalDue = clock.deadlineIn(JOURNAL_INTERVAL);
     }
     if (clock.isPast(idleFilesDue)) {
       idleFilesDue = clock.deadlineIn(IDLE_FILE_INTERVAL);

@@ -66,6 +66,9 @@ final class Journal {
     private long size;
     private long position;
 
+    /// Up to where the file may hold records, of this pass or an earlier one.
+    private long used;
+
     /// The logs whose segments have to be forced before the file is written again.
     private final Set<FlushedLog> logs = new LinkedHashSet<>();
 
@@ -78,12 +81,29 @@ final class Journal {
 
     void append(ByteBuffer bytes) throws IOException {
       long end = position + bytes.remaining();
+      used = Math.max(used, end);
       file.write(bytes, position);
       file.force();
       if (position == 0) {
         directories.clear(); // what the file held before cannot be read any more
       }
       position = end;
+    }
+
+    /// The first frame goes first. With that one left and a later one gone, a crash would replay
+    /// entries that were made void.
+    void erase() throws IOException {
+      for (long from = 0; from < used; ) {
+        long to = from == 0 ? Math.min(used, ZEROS.capacity() / 16) : used;
+        while (from < to) {
+          int count = (int) Math.min(ZEROS.capacity(), to - from);
+          file.write(ZEROS.slice(0, count), from);
+          from += count;
+        }
+        file.force();
+      }
+      used = 0;
+      directories.clear();
     }
 
     /// Sees to it that there is room for `bytes` more, and grows by a large step if not.
@@ -140,6 +160,31 @@ final class Journal {
       current = (current + 1) % FILES;
       halves.get(current).position = 0;
       return logs;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Whether the files hold any records.
+  boolean isUsed() {
+    lock.lock();
+    try {
+      return halves.stream().anyMatch(half -> half.used > 0);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Like [#turn], and overwrites what the other file holds with zeros.
+  List<FlushedLog> eraseAndTurn() throws IOException {
+    lock.lock();
+    try {
+      // The older file first: after a turn that is the current one, until its first frame.
+      if (halves.get(current).position == 0) {
+        halves.get(current).erase();
+      }
+      halves.get((current + 1) % FILES).erase();
+      return turn();
     } finally {
       lock.unlock();
     }

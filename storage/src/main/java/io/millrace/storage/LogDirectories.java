@@ -256,9 +256,9 @@ public final class LogDirectories implements Closeable {
 
   /// Changes the stamps of the online directories ([DirectoryStamp]), durably. A directory that
   /// cannot be written fails.
-  public void stamp(LongUnaryOperator change) {
+  public void stamp(LongUnaryOperator change, LongUnaryOperator recordedChange) {
     for (LogDirectory directory : online()) {
-      directory.watch().setStamp(change);
+      directory.watch().setStamp(change, recordedChange);
     }
   }
 

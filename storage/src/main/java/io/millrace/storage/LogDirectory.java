@@ -93,7 +93,7 @@ public final class LogDirectory implements Closeable {
             new Deletions(host),
             new Flusher(host, names, failure, journal(options)),
             checkpoints,
-            options.budgets().producers(),
+            options.budgets(),
             new TruncatedRecords(host, path));
     this.watch =
         new DirectoryWatch(home, path, disks.watched(), stamp, options.limits().stallTimeout());
@@ -243,6 +243,16 @@ public final class LogDirectory implements Closeable {
   /// The durable stamp of the directory ([DirectoryStamp]); -1 if it has none.
   public long stamp() {
     return stamp.get();
+  }
+
+  /// The last stamp that was seen in the metadata; -1 if none was.
+  public long recordedStamp() {
+    return stamp.recorded();
+  }
+
+  /// Deletes nothing for its age or size from now on, until the next start.
+  public void suspendRetention() {
+    housekeeping.suspendRetention();
   }
 
   /// Whether the directory can take records, as [DiskMonitor] found last.

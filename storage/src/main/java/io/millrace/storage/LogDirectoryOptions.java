@@ -40,7 +40,7 @@ public record LogDirectoryOptions(
       int producersPerPartition, Optional<Budgets> budgets, Duration stallTimeout) {}
 
   /// What all directories of a node share.
-  public record Budgets(ProducerBudget producers, OpenFiles openFiles) {}
+  public record Budgets(ProducerBudget producers, SegmentBudget segments, OpenFiles openFiles) {}
 
   /// The defaults for a node.
   public static LogDirectoryOptions of(int nodeId, Optional<String> clusterId) {
@@ -120,11 +120,12 @@ public record LogDirectoryOptions(
   }
 
   /// Sets the budgets that all directories of the node share.
-  public LogDirectoryOptions withBudgets(ProducerBudget producers, OpenFiles openFiles) {
+  public LogDirectoryOptions withBudgets(
+      ProducerBudget producers, SegmentBudget segments, OpenFiles openFiles) {
     return withLimits(
         new Limits(
             limits.producersPerPartition(),
-            Optional.of(new Budgets(producers, openFiles)),
+            Optional.of(new Budgets(producers, segments, openFiles)),
             limits.stallTimeout()));
   }
 
@@ -132,7 +133,8 @@ public record LogDirectoryOptions(
   LogDirectoryOptions withBudgets() {
     return limits.budgets().isPresent()
         ? this
-        : withBudgets(new ProducerBudget(64 << 20), new OpenFiles(() -> 1024));
+        : withBudgets(
+            new ProducerBudget(64 << 20), new SegmentBudget(64 << 20), new OpenFiles(() -> 1024));
   }
 
   /// Only after [#withBudgets()].

@@ -8,7 +8,7 @@ import io.millrace.host.Host;
 /// @param deletions removes renamed files after a while
 /// @param flusher makes appended records durable
 /// @param checkpoints say after a restart how far each log is durable
-/// @param producers bounds the producer state of all logs of the node
+/// @param budgets bound the state of all logs of the node
 /// @param truncated keeps what followers cut off
 record LogHome(
     Host host,
@@ -17,8 +17,16 @@ record LogHome(
     Deletions deletions,
     Flusher flusher,
     Checkpoints checkpoints,
-    ProducerBudget producers,
+    LogDirectoryOptions.Budgets budgets,
     TruncatedRecords truncated) {
+  ProducerBudget producers() {
+    return budgets.producers();
+  }
+
+  SegmentBudget segments() {
+    return budgets.segments();
+  }
+
   /// A failed write or fsync of one log takes all logs offline.
   DirectoryFailure failure() {
     return health.failure();

@@ -98,7 +98,9 @@ final class LogRetention {
   /// Begins another segment if the active one has records and there is room.
   static void roll(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
     try {
-      if (state.segments().active().sizeInBytes() > 0 && !isRolled(state, nowMs)) {
+      if (state.segments().active().sizeInBytes() > 0
+          && home.segments().allowsEarlyRoll(state.segments().count())
+          && !isRolled(state, nowMs)) {
         LOG.debug("no room for another segment of {}", state);
       }
     } catch (IOException e) {

@@ -24,6 +24,7 @@ final class LogState implements LogView {
   private final Host host;
   private final DirectoryFailure failure;
   private final DiskReserve reserve;
+  private final SegmentBudget segmentBudget;
   private final Path path;
   private final ProducerStates producers;
   private final UndecidedTransactions undecided;
@@ -60,6 +61,7 @@ final class LogState implements LogView {
     this.host = home.host();
     this.failure = home.failure();
     this.reserve = home.reserve();
+    this.segmentBudget = home.segments();
     this.path = path;
     this.config = config;
     this.rollJitterMs = jitter(config);
@@ -184,7 +186,13 @@ final class LogState implements LogView {
     }
     if (segments
         .active()
-        .mustRoll(config.segments(), rollJitterMs, end - begin, lastOffset, maxTimestamp, nowMs)) {
+        .mustRoll(
+            segmentBudget.limit(config.segments(), segments.count()),
+            rollJitterMs,
+            end - begin,
+            lastOffset,
+            maxTimestamp,
+            nowMs)) {
       // After compaction, a leader's batches may have a gap before them. Unless it is too large for
       // an index, it belongs to the new segment, so that no offset is missing between the two.
       boolean isGapSmall = lastOffset - endOffset <= Integer.MAX_VALUE;
@@ -240,6 +248,7 @@ final class LogState implements LogView {
     int count = segments.count();
     Segment next = Segment.create(host.disk(), path, baseOffset, nowMs);
     segments = segments.replace(count, count, next);
+    segmentBudget.noteSealed();
     flush.request();
   }
 

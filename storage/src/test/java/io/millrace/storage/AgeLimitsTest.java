@@ -2,6 +2,7 @@ package io.millrace.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.host.Disk;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordBatchBuilder;
@@ -282,5 +283,73 @@ class AgeLimitsTest {
           }
         });
     return found;
+  }
+
+  @Test
+  void theJournalOfAQuietNodeIsErasedAndItsRecordsStayDurable() {
+    options = Fixture.withJournal();
+    start(COMPACT);
+    put("first", "forced with its segment");
+    simulation.run(
+        host,
+        "append",
+        () ->
+            Fixture.append(
+                log(),
+                new RecordBatchBuilder()
+                    .append(
+                        host.clock().wallMs(),
+                        new byte[] {'k'},
+                        "personal".getBytes(StandardCharsets.UTF_8))
+                    .build()));
+    pass(1);
+    assertThat(journal()).contains("personal");
+    pass(125);
+    assertThat(journal()).doesNotContain("personal");
+
+    host.crash();
+    host.restart();
+    start(COMPACT);
+    assertThat(contents()).containsEntry("k", "personal");
+  }
+
+  private String journal() {
+    StringBuilder text = new StringBuilder();
+    simulation.run(
+        host,
+        "read journal",
+        () -> {
+          for (int i = 0; i < Journal.FILES; i++) {
+            try (Disk.File file = host.disk().openReadOnly(PATH.resolve(Journal.FILE + i))) {
+              ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+              while (bytes.hasRemaining()) {
+                file.read(bytes, bytes.position());
+              }
+              text.append(new String(bytes.array(), StandardCharsets.ISO_8859_1));
+            }
+          }
+        });
+    return text.toString();
+  }
+
+  @Test
+  void pastTheirBoundSegmentsGrowInsteadOfMultiplying() {
+    options =
+        options
+            .withRetentionCheckInterval(Duration.ofSeconds(10))
+            .withBudgets(
+                new ProducerBudget(1 << 20),
+                new SegmentBudget(10 * SegmentBudget.SEGMENT_BYTES),
+                new OpenFiles(() -> 100));
+    start(ConfigBuilder.from(retention(600_000, 1)).cleanupPolicy(true, false).build());
+    for (int i = 0; i < 100; i++) {
+      put("key " + i, "value");
+      pass(1);
+    }
+    assertThat(log().view().segments().count()).isEqualTo(11);
+    assertThat(contents()).hasSize(100);
+
+    pass(1000);
+    assertThat(contents()).as("retention goes on").isEmpty();
   }
 }

@@ -20,18 +20,19 @@ final class DirectoryStampTest {
   void theFileHasTheseBytes() throws IOException {
     DirectoryStamp stamp = DirectoryStamp.read(disk, directory);
     assertThat(stamp.get()).isEqualTo(DirectoryStamp.NONE);
-    stamp.write(_ -> 0x1234);
+    stamp.write(_ -> 0x1234, _ -> 0x56);
 
     byte[] bytes = Files.readAllBytes(directory.resolve(DirectoryStamp.FILE));
     assertThat(HexFormat.of().formatHex(bytes, 4096, bytes.length))
-        .isEqualTo("4d525354" + "0000000000000001" + "0000000000001234" + "011581d1");
+        .isEqualTo(
+            "4d525354" + "0000000000000001" + "0000000000001234" + "0000000000000056" + "205287b4");
   }
 
   @Test
   void aTornWriteLeavesTheStampBeforeIt() throws IOException {
     DirectoryStamp stamp = DirectoryStamp.read(disk, directory);
     for (long value : List.of(50L, 70L, 60L)) {
-      stamp.write(_ -> value);
+      stamp.write(_ -> value, old -> old);
     }
     assertThat(DirectoryStamp.read(disk, directory).get()).isEqualTo(60);
 

@@ -19,7 +19,7 @@ import java.util.function.LongConsumer;
 /// method: a call without a result, or an assignment to a field.
 enum JournalBug {
   ACKNOWLEDGES_BEFORE_THE_FORCE("Journal$Half", "append", "force"),
-  RECYCLES_BEFORE_SEGMENTS_ARE_FORCED("Flusher", "mayJournal", "forEach"),
+  RECYCLES_BEFORE_SEGMENTS_ARE_FORCED("Flusher", "settle", "forEach"),
   REPLAYS_IN_THE_WRONG_ORDER("JournalReplay", "run", "sort"),
   REPLAYS_OVER_NEWER_BYTES("Journal", "forgetSegments", "putForgotten"),
   /// Replay ends at the first frame whose number does not follow.

@@ -41,7 +41,8 @@ final class OpenFilesTest {
               LogDirectory.open(
                   host.with(new PatientDisk(host.disk(), host.clock(), files)),
                   DATA,
-                  Fixture.withJournal().withBudgets(new ProducerBudget(1 << 20), files));
+                  Fixture.withJournal()
+                      .withBudgets(new ProducerBudget(1 << 20), new SegmentBudget(1 << 20), files));
           for (int i = 0; i < LOGS; i++) {
             logs.add(
                 directory.openLog(new TopicPartition("t", i), Fixture.TOPIC_ID, Fixture.CONFIG));

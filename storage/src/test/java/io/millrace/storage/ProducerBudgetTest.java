@@ -30,7 +30,10 @@ final class ProducerBudgetTest {
     ProducerBudget budget = new ProducerBudget((long) maxEntries * ProducerBudget.ENTRY_BYTES);
     LogDirectory directory =
         LogDirectory.open(
-            host, DATA, Fixture.OPTIONS.withBudgets(budget, new OpenFiles(() -> 100)));
+            host,
+            DATA,
+            Fixture.OPTIONS.withBudgets(
+                budget, new SegmentBudget(1 << 20), new OpenFiles(() -> 100)));
     List<PartitionLog> logs = new ArrayList<>();
     for (int i = 0; i < LOGS; i++) {
       logs.add(directory.openLog(new TopicPartition("t", i), Fixture.TOPIC_ID, Fixture.CONFIG));

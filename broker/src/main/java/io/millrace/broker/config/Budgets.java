@@ -4,18 +4,20 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 
 /// How the heap and the file descriptors of a node are divided among the things that clients can
-/// create. The shares of the heap add up to seven eighths, and are hardly ever all used; the rest
-/// is for requests and for the garbage collector.
+/// create. The shares add up to about the whole heap. They are hardly ever all used, which leaves
+/// room for requests and for the garbage collector.
 ///
 /// @param groupBytes `group.state.max.bytes`: consumer groups, their members and offsets
 /// @param transactionBytes `transaction.state.max.bytes`: transactional ids
 /// @param producerBytes `producer.state.max.bytes`: producer state in all partitions
+/// @param segmentBytes sealed segments
 /// @param partitions `max.partitions.per.broker`
 /// @param connectionBytes the heap for connections
 public record Budgets(
     long groupBytes,
     long transactionBytes,
     long producerBytes,
+    long segmentBytes,
     int partitions,
     Descriptors descriptors,
     long connectionBytes) {
@@ -57,6 +59,7 @@ public record Budgets(
         config.find(BrokerKeys.GROUP_STATE_MAX_BYTES).orElse(heap / 4),
         config.find(BrokerKeys.TRANSACTION_STATE_MAX_BYTES).orElse(heap / 16),
         config.find(BrokerKeys.PRODUCER_STATE_MAX_BYTES).orElse(heap / 8),
+        heap / 8,
         config
             .find(BrokerKeys.MAX_PARTITIONS_PER_BROKER)
             .orElse((int) (heap * 3 / 10 / PARTITION_BYTES)),

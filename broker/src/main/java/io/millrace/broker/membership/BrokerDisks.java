@@ -6,16 +6,20 @@ import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.BrokerStorage;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.Impairment;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.controller.StorageProof;
+import io.millrace.protocol.Uuid;
 import io.millrace.storage.DirectoryState;
 import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogDirectory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +43,7 @@ public final class BrokerDisks {
   private final boolean usesStamps;
 
   private volatile boolean isRegistered;
+  private volatile long registeredEpoch = -1;
 
   // Used by the task of BrokerLifecycle alone.
   private boolean isTrusted;
@@ -67,6 +72,25 @@ public final class BrokerDisks {
     return usesStamps && isRegistered ? metadata.committed().offset() : DirectoryStatus.NO_STAMP;
   }
 
+  /// The stamp that the metadata have for a directory; negative before this broker is registered.
+  public long recordedStamp(Uuid directory) {
+    ClusterImage image = metadata.committed();
+    boolean isCurrent =
+        image
+            .broker(config.node().id())
+            .filter(each -> each.epoch() == registeredEpoch)
+            .isPresent();
+    return usesStamps && isRegistered && isCurrent
+        ? image.nodes().storageOf(config.node().id()).stamp(directory)
+        : DirectoryStatus.NO_STAMP;
+  }
+
+  private Map<Uuid, Long> recordedStamps() {
+    Map<Uuid, Long> stamps = new TreeMap<>();
+    directories.online().forEach(each -> stamps.put(each.directoryId(), each.recordedStamp()));
+    return stamps;
+  }
+
   StorageProof proof() {
     isRegistered = false;
     boolean isKnown = metadata.committed().broker(config.node().id()).isPresent();
@@ -75,7 +99,8 @@ public final class BrokerDisks {
         directories.cleanShutdownEpoch(),
         isTrusted || (isKnown && !usesStamps)
             ? List.of()
-            : List.copyOf(directories.topicIds(MAX_HELD_TOPICS)));
+            : List.copyOf(directories.topicIds(MAX_HELD_TOPICS)),
+        isTrusted ? Map.of() : recordedStamps());
   }
 
   /// Stamps the directories, so that every copy from before this registration is recognised.
@@ -94,9 +119,12 @@ public final class BrokerDisks {
       }
     }
     if (usesStamps) {
-      directories.stamp(old -> isTrusted ? brokerEpoch : Math.max(old, brokerEpoch));
+      directories.stamp(
+          old -> isTrusted ? brokerEpoch : Math.max(old, brokerEpoch),
+          old -> isTrusted ? DirectoryStatus.NO_STAMP : old);
     }
     isTrusted = false;
+    registeredEpoch = brokerEpoch;
     isRegistered = true;
   }
 
@@ -107,8 +135,8 @@ public final class BrokerDisks {
       return false;
     }
     LOG.warn(
-        "The metadata are older than the data of this broker, which goes on with them"
-            + " (accept.older.metadata). Partitions that they lack are set aside as -stray. Remove the setting again");
+        "The metadata are older than the data of this broker, which goes on with them (accept.older.metadata). Partitions that they lack are set aside as -stray. Settings are those of the older metadata too, so retention is suspended until the next start: check retention.ms and retention.bytes of all topics, then restart without accept.older.metadata");
+    directories.all().forEach(LogDirectory::suspendRetention);
     isTrusted = true;
     return true;
   }

@@ -3,6 +3,7 @@ package io.millrace.broker.membership;
 import io.millrace.broker.config.Budgets;
 import io.millrace.storage.OpenFiles;
 import io.millrace.storage.ProducerBudget;
+import io.millrace.storage.SegmentBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The resources that the parts of a node share within its [Budgets]. Connections and segment files
@@ -11,14 +12,20 @@ public final class NodeResources {
   private final AtomicInteger connections = new AtomicInteger();
   private final OpenFiles openFiles;
   private final ProducerBudget producers;
+  private final SegmentBudget segments;
 
   public NodeResources(Budgets budgets) {
     this.openFiles = new OpenFiles(() -> budgets.descriptors().openFiles(connections.get()));
     this.producers = new ProducerBudget(budgets.producerBytes());
+    this.segments = new SegmentBudget(budgets.segmentBytes());
   }
 
   public OpenFiles openFiles() {
     return openFiles;
+  }
+
+  public SegmentBudget segments() {
+    return segments;
   }
 
   public ProducerBudget producers() {

@@ -8,9 +8,14 @@ import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.BrokerHeartbeatResponse;
+import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +39,13 @@ public final class QuorumChannel implements ControllerChannel {
   private final ConnectionPool pool;
   private final ControllerRuntime controller;
   private final LocalController local;
+  private final BooleanSupplier isViewStale;
+
+  /// The voters, as of the last heartbeat before the view became stale.
+  private volatile List<Net.Endpoint> voters = List.of();
+
+  /// Counts the voters that were asked in vain while the view is stale.
+  private final AtomicInteger guesses = new AtomicInteger();
 
   /// Carries out requests on this node, as its controller listener would.
   @FunctionalInterface
@@ -42,8 +54,15 @@ public final class QuorumChannel implements ControllerChannel {
         throws IOException, InterruptedException;
   }
 
+  /// @param isViewStale whether this node's part of the quorum is stuck on a disk, and so may not
+  ///   know who leads
   public QuorumChannel(
-      Clock clock, ConnectionPool pool, ControllerRuntime controller, LocalController local) {
+      Clock clock,
+      ConnectionPool pool,
+      ControllerRuntime controller,
+      LocalController local,
+      BooleanSupplier isViewStale) {
+    this.isViewStale = isViewStale;
     this.clock = clock;
     this.pool = pool;
     this.controller = controller;
@@ -56,6 +75,12 @@ public final class QuorumChannel implements ControllerChannel {
     String lastProblem = "none is known";
     while (true) {
       try {
+        if (api == ApiKey.BROKER_HEARTBEAT && !isViewStale.getAsBoolean()) {
+          voters =
+              controller.quorum().describe().voters().stream().map(QuorumChannel::address).toList();
+        } else if (api == ApiKey.BROKER_HEARTBEAT && voters.size() > 1) {
+          return beatAtAnyVoter(version, request, attempt(api).earlier(deadline));
+        }
         if (controller.isLeading()) {
           return local.handle(api, version, request);
         }
@@ -71,6 +96,23 @@ public final class QuorumChannel implements ControllerChannel {
         throw new ControllerUnavailableException("No controller answered: " + lastProblem);
       }
       clock.sleep(RETRY);
+    }
+  }
+
+  /// Heartbeats have to go on, or the partitions that only this broker has would lose their leader.
+  private ApiMessage beatAtAnyVoter(short version, ApiMessage request, Deadline deadline)
+      throws IOException {
+    List<Net.Endpoint> all = voters;
+    Net.Endpoint voter = all.get(Math.floorMod(guesses.get(), all.size()));
+    try {
+      ApiMessage response = pool.call(voter, ApiKey.BROKER_HEARTBEAT, version, request, deadline);
+      if (((BrokerHeartbeatResponse) response).errorCode() == ErrorCode.NOT_CONTROLLER.code()) {
+        throw new IOException(voter + " is not the controller");
+      }
+      return response;
+    } catch (IOException e) {
+      guesses.incrementAndGet();
+      throw e;
     }
   }
 

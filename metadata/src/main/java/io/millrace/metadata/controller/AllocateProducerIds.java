@@ -12,6 +12,11 @@ public record AllocateProducerIds(int brokerId, long brokerEpoch)
   /// The number of producer ids in a block, as in Kafka.
   static final int BLOCK_SIZE = 1000;
 
+  /// Ids follow the clock, so that metadata from a backup do not give out an id again: a partition
+  /// would take the new producer's batches for retries, acknowledge them and store nothing. At this
+  /// rate ids stay exact as JavaScript numbers.
+  static final long IDS_PER_MS = 100;
+
   /// A block of `count` producer ids from `first` on, which nobody else has or will get.
   public record ProducerIdBlock(Outcome outcome, long first, int count) {}
 
@@ -27,7 +32,7 @@ public record AllocateProducerIds(int brokerId, long brokerEpoch)
     if (!outcome.isDone()) {
       return refused(outcome);
     }
-    long first = image.producerIds().next();
+    long first = Math.max(image.producerIds().next(), situation.nowMs() * IDS_PER_MS);
     if (first > Long.MAX_VALUE - BLOCK_SIZE) {
       return refused(
           Outcome.failed(ErrorCode.UNKNOWN_SERVER_ERROR, "All producer ids are used up"));

@@ -9,8 +9,10 @@ import io.millrace.protocol.Uuid;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -21,10 +23,15 @@ import java.util.function.Predicate;
 /// @param previousBrokerEpoch the epoch under which it last shut down cleanly, -1 if it did not
 ///   (KIP-966)
 /// @param heldTopics the ids of some topics that it has logs of
-public record StorageProof(BrokerStorage storage, long previousBrokerEpoch, List<Uuid> heldTopics) {
+/// @param recordedStamps the last stamp of each directory that it has seen in the metadata
+public record StorageProof(
+    BrokerStorage storage,
+    long previousBrokerEpoch,
+    List<Uuid> heldTopics,
+    Map<Uuid, Long> recordedStamps) {
   /// The proof of a broker that shows only the epoch of its last clean shutdown.
   public static StorageProof of(long previousBrokerEpoch) {
-    return new StorageProof(BrokerStorage.UNKNOWN, previousBrokerEpoch, List.of());
+    return new StorageProof(BrokerStorage.UNKNOWN, previousBrokerEpoch, List.of(), Map.of());
   }
 
   /// Reads the tagged fields of a registration.
@@ -34,7 +41,13 @@ public record StorageProof(BrokerStorage storage, long previousBrokerEpoch, List
     while (bytes.remaining() >= 2 * Long.BYTES) {
       topics.add(new Uuid(bytes.getLong(), bytes.getLong()));
     }
-    return new StorageProof(BrokerStorage.in(fields), previousBrokerEpoch, List.copyOf(topics));
+    ByteBuffer stamps = OwnField.RECORDED_STAMPS.bytesIn(fields);
+    Map<Uuid, Long> recorded = new TreeMap<>();
+    while (stamps.remaining() >= 3 * Long.BYTES) {
+      recorded.put(new Uuid(stamps.getLong(), stamps.getLong()), stamps.getLong());
+    }
+    return new StorageProof(
+        BrokerStorage.in(fields), previousBrokerEpoch, List.copyOf(topics), recorded);
   }
 
   public List<RawTaggedField> toFields() {
@@ -43,6 +56,14 @@ public record StorageProof(BrokerStorage storage, long previousBrokerEpoch, List
         id -> bytes.putLong(id.mostSignificantBits()).putLong(id.leastSignificantBits()));
     List<RawTaggedField> fields = new ArrayList<>(storage.toFields());
     fields.addAll(OwnField.HELD_TOPICS.of(bytes.flip()));
+    ByteBuffer stamps = ByteBuffer.allocate(recordedStamps.size() * 3 * Long.BYTES);
+    recordedStamps.forEach(
+        (id, stamp) ->
+            stamps
+                .putLong(id.mostSignificantBits())
+                .putLong(id.leastSignificantBits())
+                .putLong(stamp));
+    fields.addAll(OwnField.RECORDED_STAMPS.of(stamps.flip()));
     return fields;
   }
 
@@ -54,6 +75,16 @@ public record StorageProof(BrokerStorage storage, long previousBrokerEpoch, List
         return Optional.of(
             "its log directory %s has seen offset %d of the metadata log, which ends at %d here"
                 .formatted(each.id(), each.stamp(), image.offset()));
+      }
+    }
+    // This holds however far a restored log has grown since. Metadata without a stamp may have been
+    // written by an earlier version.
+    for (DirectoryStatus known : image.nodes().storageOf(brokerId).directories()) {
+      long seen = recordedStamps.getOrDefault(known.id(), DirectoryStatus.NO_STAMP);
+      if (seen > known.stamp()) {
+        return Optional.of(
+            "its log directory %s has seen stamp %d in the metadata, which have %d here"
+                .formatted(known.id(), seen, known.stamp()));
       }
     }
     boolean isStranger =
