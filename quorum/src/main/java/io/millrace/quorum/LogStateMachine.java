@@ -184,7 +184,7 @@ final class LogStateMachine extends BaseStateMachine {
   private void check(LogEntry entry) throws MetadataLogException {
     if (entry.hashBefore() != hash) {
       throw new MetadataLogException(
-          "The metadata of this node differs from the leader's before offset %d (%s). %s"
+          "The metadata of this node differs from the leader's before offset %d (%s). If the other voters have gone on from a backup, later records are in this node's directories only: keep a copy of them. %s"
               .formatted(entry.baseOffset(), snapshots.file(), QuorumDirectory.WAY_OUT));
     }
   }

@@ -8,6 +8,7 @@ import io.millrace.host.Tasks;
 import io.millrace.metadata.log.MetadataLogException;
 import java.io.IOException;
 import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///   has none. The node crashed before it wrote the copy, and so before it told anybody. It starts.
 /// - C: The copy is newer, or the votes in the same term differ. The engine's file went back in
 ///   time, and the node does not start.
-/// - D: One of them is missing or cannot be read. The node does not start.
+/// - D: One of them is missing or cannot be read. The node does not start. An empty file of the
+///   engine is written again from the copy.
 /// - E: The log ends before what the copy knows to be committed. The log went back in time, and the
 ///   node does not start.
 ///
@@ -90,6 +92,7 @@ final class VoteShadow {
   static VoteShadow open(Host host, Path directory, UUID group, Path engineFile)
       throws IOException {
     Vote copy = read(host.disk(), directory.resolve(NAME), group);
+    restoreIfEmpty(host.disk(), engineFile, copy);
     Vote engine = readEngineFile(host.disk(), engineFile);
     boolean isBack = engine.term < copy.term;
     boolean isOtherVote =
@@ -102,6 +105,22 @@ final class VoteShadow {
               .formatted(engineFile, engine.term, engine.votedFor, copy.term, copy.votedFor));
     }
     return new VoteShadow(host, directory, group, engineFile, copy);
+  }
+
+  /// The engine renames its file into place even if the disk had no room for its content. The copy
+  /// has everything that anybody was told.
+  private static void restoreIfEmpty(Disk disk, Path engineFile, Vote copy) throws IOException {
+    if (disk.exists(engineFile) && disk.size(engineFile) == 0) {
+      Properties vote = new Properties();
+      vote.setProperty("term", Long.toString(copy.term));
+      vote.setProperty("votedFor", copy.votedFor);
+      StringWriter text = new StringWriter();
+      vote.store(text, null);
+      try (Disk.File file = disk.open(engineFile, Disk.OpenMode.EXISTING)) {
+        file.write(StandardCharsets.UTF_8.encode(text.toString()), 0);
+        file.force();
+      }
+    }
   }
 
   private static MetadataLogException refused(String why) {

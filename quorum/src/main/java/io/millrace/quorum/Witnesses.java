@@ -170,8 +170,17 @@ final class Witnesses {
   void run(BooleanSupplier isOpen) throws InterruptedException {
     while (isOpen.getAsBoolean()) {
       try {
-        for (Voter peer : engine.peers()) {
+        List<Voter> peers = engine.peers();
+        List<Integer> against = divergedVoters();
+        for (Voter peer : peers) {
           tryToCompare(peer);
+        }
+        // Only now, so that they have heard of it and disregard what this voter knows of them.
+        if (against.size() > (peers.size() + 1) / 2) {
+          engine.fail(
+              new IOException(
+                  "voters %s have gone on from a backup, and this node has the history that they lack. Records that were acknowledged after the backup are in this node's directories only: keep a copy of them. Then replace this voter as one that lost its disk (docs/cluster.md)"
+                      .formatted(against)));
         }
         hasAskedAll = true;
         save();
@@ -179,6 +188,15 @@ final class Witnesses {
         LOG.debug("The progress of the other voters is not kept: {}", e.getMessage());
       }
       clock.sleep(INTERVAL);
+    }
+  }
+
+  private List<Integer> divergedVoters() {
+    lock.lock();
+    try {
+      return List.copyOf(diverged);
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -243,7 +261,6 @@ final class Witnesses {
     long own = index <= engine.progress().committedIndex() ? engine.checksum(index) : NO_CHECKSUM;
     boolean differs =
         own != NO_CHECKSUM && note.checksum() != NO_CHECKSUM && own != note.checksum();
-    int voters = engine.peers().size() + 1;
     lock.lock();
     try {
       if (differs) {
@@ -258,12 +275,7 @@ final class Witnesses {
             "Voter {} has committed other metadata than this one: a majority of the voters was restored from a backup, and has gone on without the rest",
             note.nodeId());
       }
-      if (diverged.size() > voters / 2) {
-        engine.fail(
-            new IOException(
-                "voters %s have gone on from a backup, and this node has the history that they lack. Nothing was changed here. Records that were acknowledged after the backup are in this node's directories only: keep a copy of them. Then replace this voter as one that lost its disk (docs/cluster.md)"
-                    .formatted(diverged)));
-      }
+
     } finally {
       lock.unlock();
     }
@@ -274,7 +286,10 @@ final class Witnesses {
     lock.lock();
     try {
       Progress own = engine.progress();
-      if (own.isBelow(note.yours()) && !hasRecovered && !isBehind) {
+      if (diverged.contains(note.nodeId())) {
+        // There is no catching up with another history.
+        isBehind = false;
+      } else if (own.isBelow(note.yours()) && !hasRecovered && !isBehind) {
         isBehind = true;
         LOG.error(
             "This voter is at term {} and index {} of the metadata log, but voter {} has seen it at"

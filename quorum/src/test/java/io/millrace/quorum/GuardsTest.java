@@ -52,6 +52,16 @@ final class GuardsTest {
   }
 
   @Test
+  void aVoteThatAFullDiskHasEmptiedIsWrittenAgain() throws Exception {
+    Path meta = QuorumDirectory.engineFile(settings.directory(), settings.groupId());
+    List<String> before =
+        Files.readAllLines(meta).stream().filter(line -> !line.startsWith("#")).toList();
+    Files.writeString(meta, "");
+    var _ = QuorumDirectory.open(quorum.host, settings);
+    assertThat(Files.readAllLines(meta)).containsAll(before);
+  }
+
+  @Test
   void aVoteThatWentBackInTimeIsRefused() throws Exception {
     Path meta = QuorumDirectory.engineFile(settings.directory(), settings.groupId());
     String before = Files.readString(meta);

@@ -169,9 +169,10 @@ class WitnessesTest {
       while (quorum.failures.isEmpty()) {
         Thread.sleep(10);
       }
-      assertThat(quorum.failures.removeFirst())
-          .hasMessageContaining("voters [2, 3] have gone on from a backup");
+      // Its witnesses may notice first, or its state machine, at the next entry of the leader.
+      assertThat(quorum.failures.getFirst()).hasMessageContaining("have gone on from a backup");
       quorum.kill(1);
+      quorum.failures.clear();
       quorum.commit("without 1");
     }
   }
