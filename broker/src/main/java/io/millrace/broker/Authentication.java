@@ -5,6 +5,7 @@ import io.millrace.broker.config.LoginSettings;
 import io.millrace.broker.config.NetworkConfig;
 import io.millrace.broker.listeners.Listeners;
 import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.login.TokenSecrets;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
@@ -48,7 +49,8 @@ final class Authentication {
               isForNodes ? ofNodes : ListenerLogins.Role.CLIENTS,
               metadata,
               secrets,
-              saltSecret));
+              saltSecret,
+              NodeCredentials.of(network.nodes())));
     }
   }
 

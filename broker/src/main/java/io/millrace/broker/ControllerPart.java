@@ -7,8 +7,8 @@ import io.millrace.broker.api.FollowMetadataHandler;
 import io.millrace.broker.api.QuorumMessageHandler;
 import io.millrace.broker.audit.AuditQueue;
 import io.millrace.broker.config.ListenerSecurity;
-import io.millrace.broker.config.NetworkConfig;
 import io.millrace.broker.guard.Guards;
+import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.membership.ConnectionProbe;
 import io.millrace.broker.membership.HeartbeatTiming;
 import io.millrace.broker.membership.InitialAdministrator;
@@ -40,9 +40,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The metadata of the cluster on a node. Every node follows the metadata log. A node that keeps
 /// the log also sends it to others, and decides about changes while it leads.
@@ -96,7 +93,6 @@ final class ControllerPart implements Part {
     authorizer =
         Authorizer.of(
             node.config().settings(),
-            nodeUsers(node),
             metadata,
             refusal -> audit.ifPresent(queue -> queue.offer(refusal)),
             clock);
@@ -106,6 +102,7 @@ final class ControllerPart implements Part {
             host,
             authorizer,
             metadata,
+            NodeCredentials.of(node.config().network().nodes()),
             node.config().network().web().stream()
                 .filter(listener -> listener.security().tls().isPresent())
                 .map(listener -> listener.security().names())
@@ -130,15 +127,6 @@ final class ControllerPart implements Part {
             new ApiRegistry(handlers),
             node.config().settings().get(BrokerKeys.CONTROLLER_LISTENER_NAMES).getFirst());
     channel = new QuorumChannel(clock, network, runtime, own::answer);
-  }
-
-  /// The users as which nodes log in at each other.
-  private static Set<String> nodeUsers(Node node) {
-    NetworkConfig.Nodes nodes = node.config().network().nodes();
-    return Stream.of(nodes.brokers(), nodes.controllers())
-        .flatMap(security -> security.logins().stream())
-        .flatMap(logins -> logins.ownUser().stream())
-        .collect(Collectors.toSet());
   }
 
   /// The handlers, each behind its guard if there are access rules.

@@ -14,6 +14,7 @@ import io.millrace.protocol.message.CreateDelegationTokenRequest;
 import io.millrace.protocol.message.CreateDelegationTokenResponse;
 import io.millrace.protocol.message.DeleteAclsRequest;
 import io.millrace.protocol.message.DeleteAclsResponse;
+import io.millrace.protocol.message.DescribeAclsResponse;
 import io.millrace.protocol.message.ExpireDelegationTokenRequest;
 import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.MetadataRequest;
@@ -38,6 +39,7 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -240,8 +242,12 @@ final class ListenerSecurityTest {
   }
 
   private static Credentials token(String audience) throws Exception {
+    return token("kim", audience);
+  }
+
+  private static Credentials token(String subject, String audience) throws Exception {
     JwtClaims claims = new JwtClaims();
-    claims.setSubject("kim");
+    claims.setSubject(subject);
     claims.setAudience(audience);
     claims.setExpirationTimeMinutesInTheFuture(60);
     JsonWebSignature signature = new JsonWebSignature();
@@ -267,6 +273,26 @@ final class ListenerSecurityTest {
     assertThat(enter(CLIENTS, scram("node", "pw"))).isEmpty();
     assertThat(enter(CLIENTS, Credentials.plain("node", "pw"))).isEmpty();
     assertThat(enter(CLIENTS, scram("idle", "pw"))).isEmpty();
+  }
+
+  private static boolean hasNodeRights(Credentials credentials) throws IOException {
+    try (WireClient client = connect(NODES)) {
+      assertThat(authenticate(client, credentials)).isPresent();
+      return client
+              .call(
+                  DescribeAclsResponse.class,
+                  ApiKey.DESCRIBE_ACLS,
+                  3,
+                  Objects.requireNonNull(SecuritySamples.request(ApiKey.DESCRIBE_ACLS)))
+              .errorCode()
+          == 0;
+    }
+  }
+
+  @Test
+  void aTokenWithTheNameOfTheNodesLacksTheirRights() throws Exception {
+    assertThat(hasNodeRights(scram("node", "pw"))).isTrue();
+    assertThat(hasNodeRights(token("node", "everybody"))).isFalse();
   }
 
   @Test

@@ -22,6 +22,8 @@ import java.util.function.UnaryOperator;
 /// A whole broker in the process of the test, on the real host. What fails in a task of it fails
 /// the test when the broker is closed.
 public final class TestBroker implements Closeable {
+  static final Path KEYS = Path.of("../security/src/test/resources/keys");
+
   private static final long BUFFER_BYTES = 256L << 20;
 
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
@@ -37,6 +39,19 @@ public final class TestBroker implements Closeable {
   /// Starts a broker on any free port.
   public static TestBroker start(Path directory, String... namesAndValues) throws Exception {
     return start(directory, clock -> clock, namesAndValues);
+  }
+
+  /// The same with the lines of a settings file, in which `~` is the package of Kafka's login
+  /// modules and `KEYS` the directory of the test keys.
+  static TestBroker startWith(Path directory, String lines) throws Exception {
+    return start(
+        directory,
+        lines
+            .replace("~", "org.apache.kafka.common.security.")
+            .replace("KEYS", KEYS.toString())
+            .lines()
+            .flatMap(line -> List.of(line.split("=", 2)).stream())
+            .toArray(String[]::new));
   }
 
   /// The same with another clock, made of that of the real host.

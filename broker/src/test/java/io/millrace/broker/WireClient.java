@@ -9,10 +9,13 @@ import io.millrace.protocol.MessageWriter;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.ResponseHeader;
+import io.millrace.protocol.message.SaslAuthenticateRequest;
+import io.millrace.protocol.message.SaslHandshakeRequest;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /// A client that speaks the protocol one message at a time, on a real or a simulated host, and can
 /// also send what no client should.
@@ -29,6 +32,22 @@ final class WireClient implements Closeable {
       throws IOException {
     send(api, version, request);
     return receive(type, api, version);
+  }
+
+  /// Authenticates by PLAIN. The broker closes the connection if it refuses.
+  void authenticate(String user, String password) throws IOException {
+    call(
+        ApiMessage.class,
+        ApiKey.SASL_HANDSHAKE,
+        1,
+        SaslHandshakeRequest.builder().mechanism("PLAIN").build());
+    call(
+        ApiMessage.class,
+        ApiKey.SASL_AUTHENTICATE,
+        1,
+        SaslAuthenticateRequest.builder()
+            .authBytes(StandardCharsets.UTF_8.encode("\0" + user + "\0" + password))
+            .build());
   }
 
   void send(ApiKey api, int version, ApiMessage request) throws IOException {
@@ -103,7 +122,7 @@ final class WireClient implements Closeable {
         .build();
   }
 
-  private ByteBuffer receiveFrame() throws IOException {
+  ByteBuffer receiveFrame() throws IOException {
     ByteBuffer size = ByteBuffer.allocate(4);
     readFully(size);
     ByteBuffer frame = ByteBuffer.allocate(size.getInt(0));

@@ -55,14 +55,10 @@ public final class Authorizer {
 
   /// The authorizer that the settings ask for; empty if everybody may do everything.
   ///
-  /// @param nodes the users as which the nodes of the cluster log in
   /// @param audit hears of all refusals, which the log has only once a minute each
   public static Optional<Authorizer> of(
-      Config settings,
-      Set<String> nodes,
-      CommittedMetadata metadata,
-      Consumer<Refusal> audit,
-      Clock clock) {
+      Config settings, CommittedMetadata metadata, Consumer<Refusal> audit, Clock clock) {
+
     if (settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank()) {
       return Optional.empty();
     }
@@ -70,7 +66,7 @@ public final class Authorizer {
     for (String user : settings.get(BrokerKeys.SUPER_USERS).split(";", -1)) {
       superUsers.add(user.strip());
     }
-    nodes.forEach(node -> superUsers.add(Principal.user(node).toString()));
+
     return Optional.of(
         new Authorizer(
             metadata,
@@ -92,7 +88,7 @@ public final class Authorizer {
 
   boolean allows(
       Principal principal, String host, Operation operation, ResourceType type, String name) {
-    if (principal.isNode() || superUsers.contains(principal.toString())) {
+    if (principal.hasNodeRights() || superUsers.contains(principal.toString())) {
       return true;
     }
     RuleIndex.Found found = index().find(principal.toString(), host, operation, type, name);

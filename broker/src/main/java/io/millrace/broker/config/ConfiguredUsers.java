@@ -9,9 +9,11 @@ import java.util.TreeMap;
 /// @param listed those that are there for clients
 /// @param ofNodes those that a node would authenticate as. They count only at a listener that nodes
 ///   use among themselves: guides put such a line with a well-known password on every listener
-public record ConfiguredUsers(SortedMap<String, String> listed, SortedMap<String, String> ofNodes) {
+/// @param admitsStored whether stored users that are not among these can authenticate
+public record ConfiguredUsers(
+    SortedMap<String, String> listed, SortedMap<String, String> ofNodes, boolean admitsStored) {
   public static final ConfiguredUsers NONE =
-      new ConfiguredUsers(Collections.emptySortedMap(), Collections.emptySortedMap());
+      new ConfiguredUsers(Collections.emptySortedMap(), Collections.emptySortedMap(), true);
 
   /// The passwords that count at the listener, by user.
   public SortedMap<String, String> passwords(boolean isForNodes) {

@@ -29,6 +29,7 @@ final class ListenerJaas {
   private static final String KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
 
   private final String listener;
+  private final boolean hasScram;
 
   /// In the order of the mechanisms' names, and for each in the order of precedence.
   private final List<Entry> entries = new ArrayList<>();
@@ -72,6 +73,7 @@ final class ListenerJaas {
   /// @param mechanisms are all supported
   ListenerJaas(ServerProperties properties, String listener, List<String> mechanisms) {
     this.listener = listener;
+    this.hasScram = mechanisms.stream().anyMatch(name -> Scram.forMechanism(name).isPresent());
     String setting = BrokerKeys.SASL_JAAS_CONFIG.name();
     for (String mechanism : new TreeSet<>(mechanisms)) {
       Optional<String> own = properties.nameOfMechanism(listener, mechanism, setting);
@@ -151,7 +153,10 @@ final class ListenerJaas {
     // SCRAM would accept an empty password, which everybody knows.
     listed.values().removeIf(String::isEmpty);
     nodes.values().removeIf(String::isEmpty);
-    return new ConfiguredUsers(listed, nodes);
+    boolean hasList =
+        entries.stream()
+            .anyMatch(entry -> entry.hasPasswords() && !entry.line().listedUsers().isEmpty());
+    return new ConfiguredUsers(listed, nodes, hasScram || !hasList);
   }
 
   /// The entry that this node authenticates with at other nodes: that of `mechanism`, or else the

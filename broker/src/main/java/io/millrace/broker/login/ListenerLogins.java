@@ -10,13 +10,17 @@ import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.security.sasl.PlainServer;
 import io.millrace.security.sasl.Scram;
+import io.millrace.security.sasl.ScramAccount;
 import io.millrace.security.sasl.ScramServer;
 import io.millrace.security.sasl.ServerExchange;
 import io.millrace.security.sasl.TokenServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +35,10 @@ public final class ListenerLogins {
   private final Users users;
   private final Grants grants;
   private final Optional<Tokens> tokens;
+  private final NodeCredentials nodes;
+
+  /// The user that nodes authenticate as at this listener, if they use it.
+  private final Optional<String> userOfNodes;
 
   /// Who connects to a listener.
   public enum Role {
@@ -47,7 +55,14 @@ public final class ListenerLogins {
       ListenerSecurity security,
       CommittedMetadata metadata,
       Optional<TokenSecrets> secrets) {
-    this(host, security, Role.CLIENTS, metadata, secrets, random(host.entropy()));
+    this(
+        host,
+        security,
+        Role.CLIENTS,
+        metadata,
+        secrets,
+        random(host.entropy()),
+        NodeCredentials.NONE);
   }
 
   /// @param metadata has the users of the cluster
@@ -59,19 +74,21 @@ public final class ListenerLogins {
       Role role,
       CommittedMetadata metadata,
       Optional<TokenSecrets> secrets,
-      byte[] saltSecret) {
+      byte[] saltSecret,
+      NodeCredentials nodes) {
+    this.nodes = nodes;
     this.security = security;
     this.clock = host.clock();
     this.entropy = host.entropy();
     Optional<LoginSettings> settings = security.logins();
-    this.tokens = settings.flatMap(LoginSettings::tokens).map(given -> new Tokens(host, given));
+    this.tokens = settings.flatMap(LoginSettings::tokens).map(each -> new Tokens(host, each));
+    this.userOfNodes = settings.flatMap(LoginSettings::ownUser).filter(_ -> role != Role.CLIENTS);
+    ConfiguredUsers given = settings.map(LoginSettings::users).orElse(ConfiguredUsers.NONE);
     this.configured =
         new Users.Configured(
-            settings
-                .map(LoginSettings::users)
-                .orElse(ConfiguredUsers.NONE)
-                .passwords(role != Role.CLIENTS),
-            settings.flatMap(LoginSettings::ownUser).filter(_ -> role == Role.NODES));
+            given.passwords(role != Role.CLIENTS),
+            userOfNodes.filter(_ -> role == Role.NODES),
+            given.admitsStored());
     this.users = new Users(configured, metadata, saltSecret, secrets, clock);
     this.grants = new Grants(metadata, clock);
   }
@@ -140,22 +157,61 @@ public final class ListenerLogins {
   }
 
   /// Begins a login; empty if the listener does not have the mechanism.
-  Optional<ServerExchange> begin(String mechanism) {
+  Optional<Attempt> begin(String mechanism) {
     if (!settings().map(LoginSettings::mechanisms).orElse(List.of()).contains(mechanism)) {
       return Optional.empty();
     }
     if (mechanism.equals(TokenServer.MECHANISM)) {
-      return tokens.map(verifier -> new TokenServer(verifier::verify));
+      return tokens
+          .map(verifier -> new TokenServer(verifier::verify))
+          .map(
+              exchange ->
+                  new Attempt(exchange, () -> Principal.user(exchange.user().orElseThrow())));
     }
-    Optional<Scram> scram = Scram.forMechanism(mechanism);
     return Optional.of(
-        scram.isEmpty()
-            ? new PlainServer(users::isRight)
-            : new ScramServer(
-                scram.get(),
-                (name, isToken) -> users.account(scram.get(), name, isToken),
-                name -> users.salt(scram.get(), name),
-                Long.toHexString(entropy.nextLong()) + Long.toHexString(entropy.nextLong())));
+        Scram.forMechanism(mechanism).map(this::beginScram).orElseGet(this::beginPlain));
+  }
+
+  private Attempt beginPlain() {
+    AtomicReference<Predicate<String>> proof = new AtomicReference<>(_ -> false);
+    return attempt(
+        new PlainServer(
+            (name, password) -> {
+              proof.set(NodeCredentials.sameAs(password));
+              return users.isRight(name, password);
+            }),
+        proof);
+  }
+
+  private Attempt beginScram(Scram scram) {
+    AtomicReference<Predicate<String>> proof = new AtomicReference<>(_ -> false);
+    return attempt(
+        new ScramServer(
+            scram,
+            (name, isToken) -> {
+              Optional<ScramAccount> account = users.account(scram, name, isToken);
+              account.ifPresent(
+                  found -> proof.set(password -> found.credential().isOf(scram, password)));
+              return account;
+            },
+            name -> users.salt(scram, name),
+            Long.toHexString(entropy.nextLong()) + Long.toHexString(entropy.nextLong())),
+        proof);
+  }
+
+  /// @param proof refers to the credential that was checked, since the stored one may change
+  private Attempt attempt(ServerExchange exchange, AtomicReference<Predicate<String>> proof) {
+    return new Attempt(
+        exchange,
+        () -> {
+          String user = exchange.user().orElseThrow();
+          if (exchange.isByToken()) {
+            return Principal.user(user);
+          }
+          return userOfNodes.filter(user::equals).isPresent()
+              ? Principal.ofNodes(user)
+              : nodes.principal(user, Objects.requireNonNull(proof.get()));
+        });
   }
 
   /// The credential in the metadata that a finished login rests on, if it does.

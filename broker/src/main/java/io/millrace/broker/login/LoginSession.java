@@ -21,7 +21,7 @@ public final class LoginSession {
   /// Null for this node itself.
   private final @Nullable ListenerLogins logins;
 
-  private @Nullable ServerExchange exchange;
+  private @Nullable Attempt attempt;
 
   /// Whether the messages of the current exchange come without headers.
   private boolean isBare;
@@ -91,7 +91,7 @@ public final class LoginSession {
       case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> true;
       default ->
           isOpen
-              && exchange == null
+              && attempt == null
               && !isRevoked()
               && (logins == null || !logins.clock().isPast(end));
     };
@@ -120,33 +120,34 @@ public final class LoginSession {
     if (isOpen && !(withHeaders && wanted.equals(mechanism))) {
       return ErrorCode.ILLEGAL_SASL_STATE; // a renewal in another way (KIP-368)
     }
-    exchange = logins.begin(wanted).orElse(null);
+    attempt = logins.begin(wanted).orElse(null);
     mechanism = wanted;
     isBare = !withHeaders;
-    return exchange == null ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE;
+    return attempt == null ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE;
   }
 
   /// Whether the client sends a message of its login next, without the header of a request.
   public boolean awaitsBareMessage() {
-    return isBare && exchange != null;
+    return isBare && attempt != null;
   }
 
   /// Answers a message of the login. Throws [LoginException] if it fails.
   public byte[] answer(byte[] message) throws LoginException {
-    ServerExchange current = exchange;
-    if (current == null || logins == null) {
+    Attempt begun = attempt;
+    if (begun == null || logins == null) {
       throw new LoginException("a login that was not begun");
     }
+    ServerExchange current = begun.exchange();
     byte[] answer = current.answer(message);
     if (current.user().isPresent()) {
-      Principal user = Principal.user(current.user().get());
-      if (isOpen && !user.equals(principal)) {
+      Principal user = begun.principal().get();
+      if (isOpen && !user.name().equals(principal.name())) {
         throw new LoginException(principal + " renewed its login as " + user);
       }
       principal = user;
       isByToken = current.isByToken();
       grant = logins.grant(mechanism, current).orElse(null);
-      exchange = null;
+      attempt = null;
       lifetime = lifetime(current, logins.clock());
       end = lifetime.isZero() ? Deadline.NEVER : logins.clock().deadlineIn(lifetime);
       isOpen = true;
@@ -168,7 +169,7 @@ public final class LoginSession {
 
   /// After which time the client has to log in again; zero if never, and while nobody is logged in.
   public Duration lifetime() {
-    return exchange == null ? lifetime : Duration.ZERO;
+    return attempt == null ? lifetime : Duration.ZERO;
   }
 
   /// How long a client waits until it hears that it was refused.

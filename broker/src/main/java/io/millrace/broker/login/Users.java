@@ -34,7 +34,9 @@ public final class Users {
   /// @param passwords by user
   /// @param nodeUser keeps its password whatever is stored, because other nodes authenticate with
   ///   it
-  record Configured(Map<String, String> passwords, Optional<String> nodeUser) {
+  /// @param admitsStored whether stored users that are not among these can authenticate
+  record Configured(
+      Map<String, String> passwords, Optional<String> nodeUser, boolean admitsStored) {
     /// Names no secret.
     @Override
     public String toString() {
@@ -60,7 +62,7 @@ public final class Users {
   /// The stored users alone.
   public static Users ofCluster(CommittedMetadata metadata, Host host) {
     return new Users(
-        new Configured(Map.of(), Optional.empty()),
+        new Configured(Map.of(), Optional.empty(), true),
         metadata,
         ListenerLogins.random(host.entropy()),
         Optional.empty(),
@@ -118,7 +120,9 @@ public final class Users {
   }
 
   private Optional<ScramCredential> stored(Scram scram, String user) {
-    return metadata.committed().passwords().find(user, scram.id()).map(StoredCredentials::of);
+    return configured.admitsStored() || configured.passwords().containsKey(user)
+        ? metadata.committed().passwords().find(user, scram.id()).map(StoredCredentials::of)
+        : Optional.empty();
   }
 
   /// Whether a user has this password. A refusal takes as long whether or not the user exists.

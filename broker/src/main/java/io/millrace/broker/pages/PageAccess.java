@@ -4,6 +4,7 @@ import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.Rights;
 import io.millrace.broker.config.CertificateNames;
+import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.login.Principal;
 import io.millrace.broker.login.Users;
 import io.millrace.broker.web.HttpReply;
@@ -24,6 +25,7 @@ public final class PageAccess {
   private final Optional<Authorizer> authorizer;
   private final CertificateNames names;
   private final Users users;
+  private final NodeCredentials nodes;
   private final Duration failureDelay;
 
   /// @param failureDelay how long a client waits to hear that a password is wrong
@@ -31,11 +33,13 @@ public final class PageAccess {
       Host host,
       Optional<Authorizer> authorizer,
       CommittedMetadata metadata,
+      NodeCredentials nodes,
       CertificateNames names,
       Duration failureDelay) {
     this.host = host;
     this.authorizer = authorizer;
     this.names = names;
+    this.nodes = nodes;
     this.users = Users.ofCluster(metadata, host);
     this.failureDelay = failureDelay;
   }
@@ -79,7 +83,7 @@ public final class PageAccess {
               StandardCharsets.UTF_8);
       int colon = pair.indexOf(':');
       return colon > 0 && users.isRight(pair.substring(0, colon), pair.substring(colon + 1))
-          ? Optional.of(Principal.user(pair.substring(0, colon)))
+          ? Optional.of(nodes.principal(pair.substring(0, colon), pair.substring(colon + 1)))
           : Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.empty(); // no Base64

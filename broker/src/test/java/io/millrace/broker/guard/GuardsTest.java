@@ -38,7 +38,6 @@ import io.millrace.protocol.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +56,6 @@ final class GuardsTest {
                       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
                   .build()
                   .config(),
-              Set.of(),
               () -> image,
               _ -> {},
               host.clock())
@@ -260,7 +258,7 @@ final class GuardsTest {
             .build()
             .config();
     Rights rights =
-        Authorizer.of(open, Set.of(), () -> image, _ -> {}, host.clock())
+        Authorizer.of(open, () -> image, _ -> {}, host.clock())
             .orElseThrow()
             .of(Principal.user("bob"), "10.0.0.1");
     allow(1, Operation.WRITE, "a");
