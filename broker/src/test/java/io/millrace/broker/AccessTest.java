@@ -181,8 +181,6 @@ final class AccessTest {
         if ((!isAsked && text.contains(hidden)) || !(saysNo || isOpen)) {
           leaks.add(sample.api() + " v" + sample.version() + ": " + text);
         }
-      } catch (java.io.EOFException _) {
-        // The connection was closed, which says nothing either.
       }
     }
     assertThat(leaks).isEmpty();

@@ -1,13 +1,13 @@
 package io.millrace.broker.api;
 
 import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
 import io.millrace.metadata.controller.AlterPartitionReassignments;
 import io.millrace.metadata.controller.AlterPartitionReassignments.ReassignPartition;
 import io.millrace.metadata.controller.ControllerRuntime;
-import io.millrace.metadata.controller.Outcome;
 import io.millrace.metadata.controller.PartitionOutcome;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.ByTopic;
@@ -39,7 +39,8 @@ public final class AlterPartitionReassignmentsHandler
 
   @Override
   public Optional<ApiMessage> failure(ErrorCode error, short version) {
-    return Optional.of(failed(new Outcome(error, error.message())));
+    return Optional.of(
+        Refusals.of(AlterPartitionReassignmentsRequest.builder().build(), error, error.message()));
   }
 
   @Override
@@ -58,7 +59,7 @@ public final class AlterPartitionReassignmentsHandler
         new AlterPartitionReassignments(wanted, mayChangeFactor),
         request.timeoutMs(),
         outcomes -> response(outcomes, mayChangeFactor),
-        AlterPartitionReassignmentsHandler::failed);
+        failure -> Refusals.of(request, failure.error(), failure.message()));
   }
 
   private static ApiMessage response(List<PartitionOutcome> outcomes, boolean mayChangeFactor) {
@@ -77,13 +78,6 @@ public final class AlterPartitionReassignmentsHandler
                         .build(),
                 (name, partitions) ->
                     ReassignableTopicResponse.builder().name(name).partitions(partitions).build()))
-        .build();
-  }
-
-  private static ApiMessage failed(Outcome failure) {
-    return AlterPartitionReassignmentsResponse.builder()
-        .errorCode(failure.error().code())
-        .errorMessage(failure.message())
         .build();
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.Passwords;
+import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeUserScramCredentialsRequest;
 import io.millrace.protocol.message.DescribeUserScramCredentialsResponse;
@@ -16,6 +17,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 
 /// Lists the users of the cluster, and how they can log in (KIP-554). Nothing of a password is
 /// told.
@@ -29,6 +31,15 @@ public final class DescribeUsersHandler implements ApiHandler<DescribeUserScramC
   @Override
   public ApiKey api() {
     return ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(
+        DescribeUserScramCredentialsResponse.builder()
+            .errorCode(error.code())
+            .errorMessage(error.message())
+            .build());
   }
 
   @Override

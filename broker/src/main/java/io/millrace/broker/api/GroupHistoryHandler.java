@@ -8,10 +8,12 @@ import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.group.GroupStanding;
 import io.millrace.coordinator.group.context.Rebalances;
+import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.GroupHistoryRequest;
 import io.millrace.protocol.message.GroupHistoryResponse;
+import java.util.Optional;
 
 /// Says why a group has rebalanced, and who dropped out. Kafka has no such request.
 public final class GroupHistoryHandler implements ApiHandler<GroupHistoryRequest> {
@@ -24,6 +26,11 @@ public final class GroupHistoryHandler implements ApiHandler<GroupHistoryRequest
   @Override
   public ApiKey api() {
     return ApiKey.GROUP_HISTORY;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(failed(error));
   }
 
   @Override

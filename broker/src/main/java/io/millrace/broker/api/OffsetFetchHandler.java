@@ -1,6 +1,7 @@
 package io.millrace.broker.api;
 
 import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Coordinator;
@@ -74,7 +75,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     return gathered.reply(
         answers ->
             isSingle
-                ? asSingle(answers.getFirst(), wanted.getFirst(), version)
+                ? asSingle(answers.getFirst(), request, version)
                 : OffsetFetchResponse.builder().groups(answers).build());
   }
 
@@ -109,11 +110,11 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         .build();
   }
 
-  private static OffsetFetchResponse asSingle(
-      OffsetFetchResponseGroup answer, OffsetFetchRequestGroup wanted, short version) {
+  private static ApiMessage asSingle(
+      OffsetFetchResponseGroup answer, OffsetFetchRequest request, short version) {
     if (answer.errorCode() != ErrorCode.NONE.code()) {
       return version < FIRST_VERSION_WITH_ERROR
-          ? everywhere(wanted, answer.errorCode())
+          ? Refusals.ofOldVersion(request, ErrorCode.forCode(answer.errorCode())).orElseThrow()
           : OffsetFetchResponse.builder().errorCode(answer.errorCode()).build();
     }
     return OffsetFetchResponse.builder()
@@ -147,37 +148,6 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         .committedLeaderEpoch(partition.committedLeaderEpoch())
         .metadata(partition.metadata())
         .errorCode(partition.errorCode())
-        .build();
-  }
-
-  /// The oldest clients look for errors at partitions only.
-  private static OffsetFetchResponse everywhere(OffsetFetchRequestGroup wanted, short error) {
-    List<OffsetFetchRequestTopics> topics = wanted.topics();
-    return OffsetFetchResponse.builder()
-        .topics(
-            topics == null
-                ? List.of()
-                : topics.stream()
-                    .map(
-                        topic ->
-                            OffsetFetchResponse.OffsetFetchResponseTopic.builder()
-                                .name(topic.name())
-                                .partitions(
-                                    topic.partitionIndexes().stream()
-                                        .map(partition -> failed(partition, error))
-                                        .toList())
-                                .build())
-                    .toList())
-        .build();
-  }
-
-  private static OffsetFetchResponse.OffsetFetchResponsePartition failed(
-      int partition, short error) {
-    return OffsetFetchResponse.OffsetFetchResponsePartition.builder()
-        .partitionIndex(partition)
-        .committedOffset(-1)
-        .metadata("")
-        .errorCode(error)
         .build();
   }
 }

@@ -28,6 +28,11 @@ final class WriteTokenHandler implements ApiHandler<WriteDelegationTokenRequest>
   }
 
   @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(response(error));
+  }
+
+  @Override
   public Reply handle(WriteDelegationTokenRequest request, RequestContext context) {
     Optional<WriteToken.Change> change = WriteToken.Change.find(request.change());
     if (change.isEmpty()) {

@@ -1,10 +1,12 @@
 package io.millrace.broker.guard;
 
 import io.millrace.broker.access.Operation;
+import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
 import io.millrace.protocol.message.AlterClientQuotasResponse;
+import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsResponse;
 import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
@@ -43,6 +45,7 @@ final class ClusterGuards {
     return asked
         .handler()
         .failure(error, asked.version())
+        .or(() -> Refusals.ofOldVersion(asked.request(), error))
         .<Reply>map(Reply.Now::new)
         .orElseGet(() -> new Reply.Close("it may not ask for " + asked.handler().api()));
   }
@@ -108,6 +111,11 @@ final class ClusterGuards {
                             .build())
                 .toList())
         .build();
+  }
+
+  static Reply alterReassignments(Guard.Asked<AlterPartitionReassignmentsRequest> asked)
+      throws IOException, InterruptedException {
+    return check(asked, Operation.ALTER, request -> Refusals.of(request, ERROR, ERROR.message()));
   }
 
   static Reply alterUsers(Guard.Asked<AlterUserScramCredentialsRequest> asked)

@@ -9,6 +9,7 @@ import io.millrace.protocol.message.AddOffsetsToTxnRequest;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
 import io.millrace.protocol.message.AlterConfigsRequest;
+import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
 import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
@@ -162,8 +163,10 @@ public final class Guards {
           cluster(handler, Operation.DESCRIBE);
       case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES ->
           cluster(handler, Operation.DESCRIBE_CONFIGS);
+      case ALTER_PARTITION_REASSIGNMENTS ->
+          this.<AlterPartitionReassignmentsRequest>guard(
+              handler, ClusterGuards::alterReassignments);
       case ELECT_LEADERS,
-          ALTER_PARTITION_REASSIGNMENTS,
           UPDATE_FEATURES,
           UNREGISTER_BROKER,
           UNREGISTER_CONTROLLER,

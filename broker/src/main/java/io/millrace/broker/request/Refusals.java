@@ -4,6 +4,8 @@ import io.millrace.coordinator.group.offset.OffsetCommits;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
+import io.millrace.protocol.message.AlterPartitionReassignmentsResponse;
 import io.millrace.protocol.message.CreatePartitionsRequest;
 import io.millrace.protocol.message.CreatePartitionsResponse;
 import io.millrace.protocol.message.CreateTopicsRequest;
@@ -15,18 +17,23 @@ import io.millrace.protocol.message.DescribeBacklogRequest;
 import io.millrace.protocol.message.DescribeBacklogResponse;
 import io.millrace.protocol.message.DescribeProducersRequest;
 import io.millrace.protocol.message.DescribeProducersResponse;
+import io.millrace.protocol.message.ElectLeadersRequest;
+import io.millrace.protocol.message.ElectLeadersResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.ListOffsetsRequest;
 import io.millrace.protocol.message.ListOffsetsResponse;
 import io.millrace.protocol.message.OffsetCommitRequest;
+import io.millrace.protocol.message.OffsetFetchRequest;
+import io.millrace.protocol.message.OffsetFetchResponse;
 import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
 import io.millrace.protocol.message.OffsetForLeaderEpochResponse;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +64,16 @@ public final class Refusals {
                   .build());
       case OffsetCommitRequest commit -> Optional.of(OffsetCommits.failed(commit, error));
       case TxnOffsetCommitRequest commit -> Optional.of(OffsetCommits.failed(commit, error));
+      default -> Optional.empty();
+    };
+  }
+
+  /// For the old versions whose responses have no error for the whole request. Empty for APIs
+  /// without such versions.
+  public static Optional<ApiMessage> ofOldVersion(ApiMessage request, ErrorCode error) {
+    return switch (request) {
+      case ElectLeadersRequest elect -> Optional.of(of(elect, error));
+      case OffsetFetchRequest fetch -> Optional.of(of(fetch, error));
       default -> Optional.empty();
     };
   }
@@ -207,6 +224,77 @@ public final class Refusals {
         .topicId(id)
         .errorCode(error.code())
         .errorMessage(error.message())
+        .build();
+  }
+
+  /// Kafka's admin client takes the error from the partitions, even if the response has one.
+  public static AlterPartitionReassignmentsResponse of(
+      AlterPartitionReassignmentsRequest request, ErrorCode error, String message) {
+    var refused =
+        AlterPartitionReassignmentsResponse.ReassignablePartitionResponse.builder()
+            .errorCode(error.code())
+            .errorMessage(message)
+            .build();
+    return AlterPartitionReassignmentsResponse.builder()
+        .errorCode(error.code())
+        .errorMessage(message)
+        .responses(
+            each(
+                request.topics(),
+                topic ->
+                    AlterPartitionReassignmentsResponse.ReassignableTopicResponse.builder()
+                        .name(topic.name())
+                        .partitions(
+                            each(
+                                topic.partitions(),
+                                partition ->
+                                    refused.toBuilder()
+                                        .partitionIndex(partition.partitionIndex())
+                                        .build()))
+                        .build()))
+        .build();
+  }
+
+  private static ElectLeadersResponse of(ElectLeadersRequest request, ErrorCode error) {
+    var refused =
+        ElectLeadersResponse.PartitionResult.builder()
+            .errorCode(error.code())
+            .errorMessage(error.message())
+            .build();
+    return ElectLeadersResponse.builder()
+        .replicaElectionResults(
+            each(
+                Objects.requireNonNullElse(request.topicPartitions(), List.of()),
+                topic ->
+                    ElectLeadersResponse.ReplicaElectionResult.builder()
+                        .topic(topic.topic())
+                        .partitionResult(
+                            each(
+                                topic.partitions(),
+                                index -> refused.toBuilder().partitionId(index).build()))
+                        .build()))
+        .build();
+  }
+
+  private static OffsetFetchResponse of(OffsetFetchRequest request, ErrorCode error) {
+    var refused =
+        OffsetFetchResponse.OffsetFetchResponsePartition.builder()
+            .committedOffset(-1)
+            .metadata("")
+            .errorCode(error.code())
+            .build();
+    return OffsetFetchResponse.builder()
+        .topics(
+            each(
+                Objects.requireNonNullElse(request.topics(), List.of()),
+                topic ->
+                    OffsetFetchResponse.OffsetFetchResponseTopic.builder()
+                        .name(topic.name())
+                        .partitions(
+                            each(
+                                topic.partitionIndexes(),
+                                index -> refused.toBuilder().partitionIndex(index).build()))
+                        .build()))
         .build();
   }
 }
