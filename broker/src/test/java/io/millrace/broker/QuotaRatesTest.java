@@ -26,6 +26,7 @@ import io.millrace.simulator.Simulation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -143,6 +144,34 @@ final class QuotaRatesTest {
               response.throttleTimeMs());
         });
     assertHeld(BYTE_RATE);
+  }
+
+  /// The batches are worth so many seconds of the quota that few are served in a minute.
+  @ParameterizedTest
+  @CsvSource({"30000, 3, 500", "30000, 6, 500", "18000, 12, 500", "100000, 3, 0", "9000, 30, 0"})
+  void consumersOfOneQuotaTakeTurns(int batchBytes, int consumers, int maxWaitMs) {
+    once(connection -> connection.append("t", 0, Batches.sized(batchBytes)));
+    limit("user", "ANONYMOUS", "consumer_byte_rate", BYTE_RATE);
+    FetchRequest request =
+        Requests.fetch(Requests.topic("t", Uuid.ZERO, Requests.partition(0, 0)))
+            .maxWaitMs(maxWaitMs)
+            .build();
+    IdentityHashMap<BrokerClient, Integer> batches = new IdentityHashMap<>();
+    forAMinute(
+        consumers,
+        false,
+        connection -> {
+          FetchResponse response = connection.call(FetchResponse.class, ApiKey.FETCH, 12, request);
+          int bytes =
+              Batches.size(response.responses().getFirst().partitions().getFirst().records());
+          batches.merge(connection, bytes > 0 ? 1 : 0, Integer::sum);
+          note(bytes, response.throttleTimeMs());
+        });
+    assertHeld(BYTE_RATE);
+    int fair = 60 * BYTE_RATE / batchBytes / consumers;
+    assertThat(batches.values())
+        .hasSize(consumers)
+        .allSatisfy(count -> assertThat(count).isBetween(Math.max(1, fair - 1), fair + 2));
   }
 
   @ParameterizedTest

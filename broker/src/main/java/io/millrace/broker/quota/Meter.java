@@ -18,16 +18,33 @@ final class Meter {
   /// When all that was taken so far is earned, at the rate.
   private final AtomicLong earnedNanos;
 
+  private final FetchQueue fetches;
+
   /// @param burst for how long what was not taken is saved up
   Meter(Clock clock, double perSecond, Duration burst) {
     this.clock = clock;
     this.perSecond = perSecond;
+    this.fetches = new FetchQueue(clock);
     this.burstNanos = burst.toNanos();
     this.earnedNanos = new AtomicLong(clock.nanos() - burstNanos);
   }
 
   double perSecond() {
     return perSecond;
+  }
+
+  /// The consumers that wait for this meter.
+  FetchQueue fetches() {
+    return fetches;
+  }
+
+  /// How long it takes to earn an amount.
+  Duration cost(double amount) {
+    return Duration.ofNanos(costNanos(amount));
+  }
+
+  private long costNanos(double amount) {
+    return Math.clamp((long) (amount / perSecond * 1e9), -MAX_NANOS, MAX_NANOS);
   }
 
   /// Takes an amount whatever the debt is. A negative one is given back.
@@ -48,7 +65,7 @@ final class Meter {
   }
 
   private long after(long before, double amount, long now) {
-    long cost = Math.clamp((long) (amount / perSecond * 1e9), -MAX_NANOS, MAX_NANOS);
+    long cost = costNanos(amount);
     return now + Math.clamp(Math.max(before - now, -burstNanos) + cost, -burstNanos, MAX_NANOS);
   }
 

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Measures the bytes and the time that one request takes (KIP-13, 124, 219).
 ///
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// request. So while the debt is above [#TOLERANCE], requests wait before they are handled, and
 /// fetches get no records.
 final class MeteredRequest implements Usage {
+  private static final Logger LOG = LoggerFactory.getLogger(MeteredRequest.class);
+
   /// The debt up to which requests are served. Clients that share a quota take turns within it.
   private static final Duration TOLERANCE = Duration.ofSeconds(5);
 
@@ -198,14 +202,15 @@ final class MeteredRequest implements Usage {
   @Override
   public boolean takeFetched(long bytes) {
     Meter meter = fetched;
-    boolean isTaken = meter == null || meter.tryTake((double) bytes, TOLERANCE).isPresent();
-    fetchedBytes = isTaken ? bytes : 0;
-    if (meter != null) {
-      // A consumer that got nothing comes back before the one that was served last.
-      Duration debt = isTaken ? meter.debt() : meter.debt().minus(TOLERANCE.dividedBy(2));
-      throttle(QuotaKey.CONSUMER_BYTE_RATE, min(debt, SHORT_PAUSE));
+    if (meter == null) {
+      fetchedBytes = bytes;
+      return true;
     }
-    return isTaken;
+    Optional<Duration> refusal =
+        meter.fetches().take(meter, context.caller().address(), bytes, TOLERANCE, SHORT_PAUSE);
+    fetchedBytes = refusal.isEmpty() ? bytes : 0;
+    throttle(QuotaKey.CONSUMER_BYTE_RATE, refusal.orElseGet(() -> min(meter.debt(), SHORT_PAUSE)));
+    return refusal.isEmpty();
   }
 
   private void throttle(QuotaKey key, Meter meter, Duration max) {
@@ -215,6 +220,12 @@ final class MeteredRequest implements Usage {
   private void throttle(QuotaKey key, Duration pause) {
     if (pause.isPositive()) {
       quotas.noteThrottled(key);
+      LOG.debug(
+          "{} from {} is throttled for {} ms by {}",
+          principal,
+          context.caller().address(),
+          pause.toMillis(),
+          key.text());
       throttle(pause);
     }
   }

@@ -38,6 +38,11 @@ final class KafkaLoggers {
       broker.membership
       kafka.server.BrokerLifecycleManager ~.server.BrokerLifecycleManager
 
+      broker.quota broker.request
+      kafka.server.ClientQuotaManager kafka.server.ClientRequestQuotaManager
+      kafka.server.ControllerMutationQuotaManager ~.server.quota ~.server.quota.ClientQuotaManager
+      ~.server.quota.ClientRequestQuotaManager ~.server.quota.ControllerMutationQuotaManager
+
       broker.settings
       kafka.server.DynamicBrokerConfig
 

@@ -64,6 +64,7 @@ final class LineLoggersTest {
     loggers.unset("kafka.log.LogCleaner");
     assertThat(cleaner.isDebugEnabled()).isTrue();
     assertThat(loggers.exists("kafka.authorizer.logger")).isTrue();
+    assertThat(loggers.exists("kafka.server.ClientQuotaManager")).isTrue();
     assertThat(loggers.exists("kafka.no.such")).isFalse();
   }
 

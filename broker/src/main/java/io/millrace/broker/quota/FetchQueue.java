@@ -1,0 +1,71 @@
+package io.millrace.broker.quota;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.host.Net;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// The consumers of one quota whose last fetch went without its records, in the order of their
+/// first refusal. A fetch is served only if the quota also has room for those ahead of it. Without
+/// that, consumers fall into a rhythm in which the same one always comes too late. Safe for use by
+/// several tasks.
+final class FetchQueue {
+  /// Further consumers wait behind these, in no order.
+  private static final int MAX_WAITING = 1_000;
+
+  /// How long a consumer keeps its place after it should have come back.
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  private final Clock clock;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Map<Net.Endpoint, Place> waiting = new LinkedHashMap<>();
+
+  private record Place(long bytes, Deadline end) {}
+
+  FetchQueue(Clock clock) {
+    this.clock = clock;
+  }
+
+  /// Charges a fetch if it is the turn of its connection. Otherwise returns when to come back.
+  ///
+  /// @param tolerance the debt up to which fetches are served
+  Optional<Duration> take(
+      Meter meter, Net.Endpoint connection, long bytes, Duration tolerance, Duration maxPause) {
+    lock.lock();
+    try {
+      waiting.values().removeIf(place -> clock.isPast(place.end()));
+      Duration debt = meter.debt();
+      Duration turn = debt.plus(meter.cost((double) bytesAhead(connection)));
+      // Without debt the quota would go unused: those ahead are late, or gone.
+      if (debt.isZero() || turn.compareTo(tolerance) <= 0) {
+        waiting.remove(connection);
+        meter.take((double) bytes);
+        return Optional.empty();
+      }
+      // In the middle of the time in which only this consumer, or one ahead of it, is served.
+      Duration pause = turn.minus(tolerance.dividedBy(2));
+      pause = pause.compareTo(maxPause) < 0 ? pause : maxPause;
+      if (waiting.size() < MAX_WAITING || waiting.containsKey(connection)) {
+        waiting.put(connection, new Place(bytes, clock.deadlineIn(pause.plus(GRACE))));
+      }
+      return Optional.of(pause);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long bytesAhead(Net.Endpoint connection) {
+    long bytes = 0;
+    for (Map.Entry<Net.Endpoint, Place> each : waiting.entrySet()) {
+      if (each.getKey().equals(connection)) {
+        break;
+      }
+      bytes += each.getValue().bytes();
+    }
+    return bytes;
+  }
+}
