@@ -7,6 +7,7 @@ import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -21,7 +22,9 @@ import java.util.regex.Pattern;
 /// ignored, as `openssl` writes descriptions there.
 ///
 /// @param certificates in the order of the text
-record PemText(List<X509Certificate> certificates, Optional<PrivateKey> key) {
+/// @param revocations the certificate revocation lists
+record PemText(
+    List<X509Certificate> certificates, Optional<PrivateKey> key, List<X509CRL> revocations) {
   /// Line breaks may be missing: settings on one line have blanks in their place. There may be
   /// single hyphens, in the headers of keys that are encrypted in an old form.
   private static final Pattern BLOCK =
@@ -39,11 +42,14 @@ record PemText(List<X509Certificate> certificates, Optional<PrivateKey> key) {
   static PemText read(String name, String text, Optional<String> password) throws TlsException {
     List<X509Certificate> certificates = new ArrayList<>();
     Optional<PrivateKey> key = Optional.empty();
+    List<X509CRL> revocations = new ArrayList<>();
     Matcher block = BLOCK.matcher(text);
     while (block.find()) {
       String label = block.group(1);
       if (label.endsWith("CERTIFICATE")) {
         certificates.add(certificate(name, bytes(name, label, block.group(2))));
+      } else if (label.endsWith("CRL")) {
+        revocations.add(revocations(name, bytes(name, label, block.group(2))));
       } else if (label.endsWith("PRIVATE KEY")) {
         if (key.isPresent()) {
           throw new TlsException(name + " has two private keys");
@@ -51,7 +57,16 @@ record PemText(List<X509Certificate> certificates, Optional<PrivateKey> key) {
         key = Optional.of(key(name, label, block.group(2), password));
       }
     }
-    return new PemText(certificates, key);
+    return new PemText(certificates, key, revocations);
+  }
+
+  private static X509CRL revocations(String name, byte[] bytes) throws TlsException {
+    try {
+      return (X509CRL)
+          CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(bytes));
+    } catch (GeneralSecurityException e) {
+      throw new TlsException(name + " has a certificate revocation list that cannot be read", e);
+    }
   }
 
   private static byte[] bytes(String name, String label, String content) throws TlsException {

@@ -60,10 +60,13 @@ final class Stores {
     }
   }
 
-  /// The certificates of authorities, from the bytes of `source`.
-  static KeyStore authorities(StoreSource source, ByteBuffer bytes) throws TlsException {
+  /// The certificates of authorities, with the revocation lists of a PEM file.
+  record Authorities(KeyStore store, Revocations revocations) {}
+
+  /// The authorities in the bytes of `source`.
+  static Authorities authorities(StoreSource source, ByteBuffer bytes) throws TlsException {
     if (!isPem(source, bytes)) {
-      return load(source, bytes);
+      return new Authorities(load(source, bytes), new Revocations(List.of()));
     }
     PemText pem = PemText.read(source.toString(), text(bytes), Optional.empty());
     if (pem.certificates().isEmpty()) {
@@ -72,10 +75,14 @@ final class Stores {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
+      Revocations revocations = new Revocations(pem.revocations());
       for (int i = 0; i < pem.certificates().size(); i++) {
-        store.setCertificateEntry("authority-" + i, pem.certificates().get(i));
+        // What is in the store is trusted without a check.
+        if (!revocations.contains(pem.certificates().get(i))) {
+          store.setCertificateEntry("authority-" + i, pem.certificates().get(i));
+        }
       }
-      return store;
+      return new Authorities(store, revocations);
     } catch (IOException | GeneralSecurityException e) {
       throw new TlsException(source + " cannot be used: " + e.getMessage(), e);
     }

@@ -13,11 +13,14 @@ import java.nio.file.Path;
 import java.security.Principal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /// Makes TLS connections of plain ones.
 ///
@@ -35,14 +38,18 @@ public final class Tls {
   private final Clock clock;
   private final Consumer<String> warnings;
   private final NameCheck names;
+  private final Optional<PeerCheck> peers;
   private final ScratchBuffers buffers = new ScratchBuffers();
 
-  /// Held by the one task that looks at the files. It also guards the next three fields.
+  /// Held by the one task that looks at the files. It also guards the next four fields.
   private final ReentrantLock looking = new ReentrantLock();
 
   private Deadline nextLook;
   private Deadline nextNotice;
   private Material seen;
+
+  /// Made of `seen`, if nodes would refuse it. It is tried again, since it may become valid.
+  private @Nullable TlsContext refused;
 
   /// Only the stores in it ever change.
   private volatile TlsSettings settings;
@@ -74,6 +81,20 @@ public final class Tls {
   public Tls(
       Disk disk, Clock clock, TlsSettings settings, Consumer<String> warnings, NameCheck names)
       throws IOException {
+    this(disk, clock, settings, warnings, names, Optional.empty());
+  }
+
+  /// @param peers if nodes use these settings among themselves; then stores that they would refuse
+  ///   never replace those in use
+  public Tls(
+      Disk disk,
+      Clock clock,
+      TlsSettings settings,
+      Consumer<String> warnings,
+      NameCheck names,
+      Optional<PeerCheck> peers)
+      throws IOException {
+    this.peers = peers;
     this.names = names;
     this.disk = disk;
     this.clock = clock;
@@ -92,7 +113,7 @@ public final class Tls {
   private void ensureKnown() throws TlsException {
     SSLEngine engine = current.context().createSSLEngine();
     try {
-      engine.setSSLParameters(parameters(engine));
+      engine.setSSLParameters(settings.parameters(engine));
     } catch (IllegalArgumentException e) {
       throw new TlsException(
           "ssl.enabled.protocols or ssl.cipher.suites cannot be used: " + e.getMessage(), e);
@@ -103,7 +124,7 @@ public final class Tls {
   public TlsConnection accept(Net.Connection plain) {
     SSLEngine engine = context().context().createSSLEngine();
     engine.setUseClientMode(false);
-    SSLParameters parameters = parameters(engine);
+    SSLParameters parameters = settings.parameters(engine);
     switch (settings.clients()) {
       case NONE -> {}
       case REQUESTED -> parameters.setWantClientAuth(true);
@@ -118,7 +139,7 @@ public final class Tls {
     Net.Endpoint remote = plain.remote();
     SSLEngine engine = context().context().createSSLEngine(remote.host(), remote.port());
     engine.setUseClientMode(true);
-    SSLParameters parameters = parameters(engine);
+    SSLParameters parameters = settings.parameters(engine);
     if (settings.checksHost()) {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
     }
@@ -141,7 +162,9 @@ public final class Tls {
   /// @throws IOException with a line for people if they could not
   public void checkStores(TlsSettings next, Replacement rules) throws IOException {
     Material found = read(next);
-    rules.check(current, TlsContext.of(next, found.own(), found.trusted()));
+    TlsContext context = TlsContext.of(next, found.own(), found.trusted());
+    ensureNoNewFault(context);
+    rules.check(current, context);
   }
 
   /// Reads the stores of `next` now, and uses them for new connections.
@@ -151,7 +174,10 @@ public final class Tls {
     looking.lock();
     try {
       Material found = read(next);
-      current = contextOf(next, found);
+      TlsContext context = contextOf(next, found);
+      ensureNoNewFault(context);
+      current = context;
+      refused = null;
       settings = settings.withStoresOf(next);
       seen = found;
     } finally {
@@ -169,15 +195,24 @@ public final class Tls {
     }
   }
 
-  private SSLParameters parameters(SSLEngine engine) {
-    SSLParameters parameters = engine.getSSLParameters();
-    if (!settings.protocols().isEmpty()) {
-      parameters.setProtocols(settings.protocols().toArray(String[]::new));
+  /// What other nodes would refuse of the certificate in use, each with its way out.
+  public List<String> peerFaults() {
+    return peerFaults(current);
+  }
+
+  private List<String> peerFaults(TlsContext context) {
+    return peers.map(check -> check.faults(context, settings, names)).orElse(List.of());
+  }
+
+  /// A fault that the stores in use have too is no reason to keep them.
+  private void ensureNoNewFault(TlsContext next) throws TlsException {
+    List<String> faults = new ArrayList<>(peerFaults(next));
+    if (!faults.isEmpty()) {
+      faults.removeAll(peerFaults(current));
     }
-    if (!settings.ciphers().isEmpty()) {
-      parameters.setCipherSuites(settings.ciphers().toArray(String[]::new));
+    if (!faults.isEmpty()) {
+      throw new TlsException("nodes would refuse each other: " + String.join("; ", faults));
     }
-    return parameters;
   }
 
   private TlsContext context() {
@@ -206,15 +241,23 @@ public final class Tls {
       seen = Material.NONE;
       return;
     }
-    if (found.equals(seen)) {
-      return;
-    }
+    boolean isNew = !found.equals(seen);
     seen = found; // first: what cannot be used is complained about once
+    TlsContext next = refused;
+    refused = null;
     try {
-      current = contextOf(settings, found);
-      noticeEnd();
+      next = isNew ? contextOf(settings, found) : next;
+      if (next != null) {
+        refused = next;
+        ensureNoNewFault(next);
+        refused = null;
+        current = next;
+        noticeEnd();
+      }
     } catch (TlsException e) {
-      complain(e);
+      if (isNew) {
+        complain(e);
+      }
     }
   }
 

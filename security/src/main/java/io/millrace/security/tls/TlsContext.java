@@ -50,9 +50,10 @@ record TlsContext(
       boolean trustsNobody = false;
       if (trusted.isPresent()) {
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        KeyStore authorities = Stores.authorities(settings.trusted().orElseThrow(), trusted.get());
-        trustsNobody = authorities.size() == 0;
-        factory.init(authorities);
+        Stores.Authorities authorities =
+            Stores.authorities(settings.trusted().orElseThrow(), trusted.get());
+        trustsNobody = authorities.store().size() == 0;
+        authorities.revocations().configure(factory, authorities.store());
         trustManagers = factory.getTrustManagers();
       }
       SSLContext context = SSLContext.getInstance("TLS");

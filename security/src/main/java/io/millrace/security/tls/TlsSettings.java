@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 
 /// How one side of connections speaks TLS.
 ///
@@ -77,6 +79,18 @@ public record TlsSettings(
                 text,
                 Optional.ofNullable(settings.get(prefix + ".password")),
                 Optional.ofNullable(settings.get("ssl.key.password"))));
+  }
+
+  /// The parameters of an engine, with these versions and cipher suites.
+  SSLParameters parameters(SSLEngine engine) {
+    SSLParameters parameters = engine.getSSLParameters();
+    if (!protocols.isEmpty()) {
+      parameters.setProtocols(protocols.toArray(String[]::new));
+    }
+    if (!ciphers.isEmpty()) {
+      parameters.setCipherSuites(ciphers.toArray(String[]::new));
+    }
+    return parameters;
   }
 
   /// These settings with the key store and the trust store of `other`.

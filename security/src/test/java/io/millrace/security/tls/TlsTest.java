@@ -239,6 +239,26 @@ class TlsTest {
   }
 
   @Test
+  void refusesWhatARevocationListInTheTrustStoreNames() throws Exception {
+    Net.Endpoint address =
+        serve(
+            SERVER
+                .withTrusted(TestKeys.pem("second-ca-with-crl.pem"))
+                .withClients(TlsSettings.ClientCertificates.REQUIRED));
+    try (Net.Connection good = connect(CLIENT.withOwn(TestKeys.pem("second.pem")), address)) {
+      assertThat(ask(good, "hello")).isEqualTo("hello");
+    }
+    assertThatThrownBy(
+            () -> {
+              try (Net.Connection revoked =
+                  connect(CLIENT.withOwn(TestKeys.pem("revoked.pem")), address)) {
+                ask(revoked, "hello");
+              }
+            })
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
   void refusesServersThatAreNotWhoTheyShouldBe() throws Exception {
     for (String file : List.of("elsewhere.pem", "expired.pem")) {
       Net.Endpoint address = serve(SERVER.withOwn(TestKeys.pem(file)));
