@@ -118,7 +118,7 @@ public final class BrokerServer {
     this.console = console;
     this.resources = new NodeResources(config.node().budgets());
     this.host = host.with(new PatientDisk(host.disk(), host.clock(), resources.openFiles()));
-    this.net = new SecureNet(host);
+    this.net = new SecureNet(host, config);
     this.config = config;
     this.logs = logs;
     this.gate = gate;
@@ -154,6 +154,7 @@ public final class BrokerServer {
   }
 
   private void startParts() throws IOException, InterruptedException {
+    net.load();
     web = serveWeb();
     ConnectionPool network = connect(config.network().nodes().controllers());
     LogDirectories directories = DataDirectories.open(host, config, network, resources);

@@ -24,6 +24,7 @@ import io.millrace.broker.quota.Metering;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.settings.ConnectionSettings;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
@@ -162,6 +163,8 @@ final class ConnectionsPart implements Part {
 
   /// Lets clients and other brokers in.
   void serveClients(List<Part> parts, UnaryOperator<ApiHandler<?>> gate) {
+    // A broker has caught up by now.
+    followStores(controller.metadata().committed(), node.config().node().isBroker());
     List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
     handlers.replaceAll(gate);
     for (Part part : parts) {
@@ -214,11 +217,14 @@ final class ConnectionsPart implements Part {
   public void onImage(ImageDelta delta) {
     settings.follow(delta, server);
     authentication.onImage(delta);
-    ConfigResource self = ConfigResource.broker(node.id());
-    if (delta.changedConfigs().contains(self)) {
-      listeners.stores().follow(delta.before().config(self), delta.after().config(self));
-    }
+    followStores(delta.after(), false);
     quotas.refresh();
+  }
+
+  private void followStores(ClusterImage image, boolean isCurrent) {
+    listeners
+        .stores()
+        .follow(image.offset(), image.config(ConfigResource.broker(node.id())), isCurrent);
   }
 
   @Override

@@ -71,7 +71,10 @@ public interface Disk {
   enum OpenMode {
     EXISTING,
     CREATE_NEW,
-    CREATE_IF_MISSING
+    CREATE_IF_MISSING,
+
+    /// As [#CREATE_NEW], for secrets: only the user of this process may read or write the file.
+    CREATE_PRIVATE
   }
 
   /// An open file. Positions are byte positions from the start. Safe for use by several tasks at

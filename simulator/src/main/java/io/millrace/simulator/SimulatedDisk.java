@@ -97,7 +97,7 @@ public final class SimulatedDisk implements Disk {
     mayYield();
     takeDescriptor(path);
     Inode found = find(path);
-    if (found != null && mode == OpenMode.CREATE_NEW) {
+    if (found != null && (mode == OpenMode.CREATE_NEW || mode == OpenMode.CREATE_PRIVATE)) {
       throw new FileAlreadyExistsException(path.toString());
     }
     FileInode file = found == null && mode != OpenMode.EXISTING ? create(path) : file(path, found);

@@ -48,7 +48,20 @@ public final class CheckedSettings {
         throws IOException, InterruptedException {
       List<AlterConfigsRequest.AlterConfigsResource> passed = new ArrayList<>();
       List<AlterConfigsResponse.AlterConfigsResourceResponse> refused = new ArrayList<>();
-      for (var resource : request.resources()) {
+      for (var asked : request.resources()) {
+        var resource =
+            asked.toBuilder()
+                .configs(
+                    asked.configs().stream()
+                        .filter(
+                            each ->
+                                !checks.isRepetition(
+                                    asked.resourceType(),
+                                    asked.resourceName(),
+                                    each.name(),
+                                    each.value()))
+                        .toList())
+                .build();
         TreeMap<String, String> values = new TreeMap<>();
         for (var setting : resource.configs()) {
           Optional.ofNullable(setting.value())
@@ -91,7 +104,21 @@ public final class CheckedSettings {
       List<IncrementalAlterConfigsRequest.AlterConfigsResource> passed = new ArrayList<>();
       List<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> refused =
           new ArrayList<>();
-      for (var resource : request.resources()) {
+      for (var asked : request.resources()) {
+        var resource =
+            asked.toBuilder()
+                .configs(
+                    asked.configs().stream()
+                        .filter(
+                            each ->
+                                each.configOperation() != SET
+                                    || !checks.isRepetition(
+                                        asked.resourceType(),
+                                        asked.resourceName(),
+                                        each.name(),
+                                        each.value()))
+                        .toList())
+                .build();
         checks
             .complaint(change(resource), request.validateOnly())
             .ifPresentOrElse(

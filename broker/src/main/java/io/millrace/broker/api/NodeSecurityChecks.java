@@ -1,6 +1,7 @@
 package io.millrace.broker.api;
 
 import io.millrace.broker.config.BrokerConfig;
+import io.millrace.broker.config.ValueProviders;
 import io.millrace.broker.listeners.StoreChanges;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ConfigResource;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Checks changes of a node's security settings on that node, before the controller stores them:
 /// only the node has its files and knows what it was started with.
@@ -35,8 +37,15 @@ public record NodeSecurityChecks(
 
   /// Why the change is refused; empty if it may go to the controller.
   Optional<String> complaint(Change change, boolean validateOnly) {
-    if (change.type() != ConfigResource.Type.BROKER.id() || change.resource().isEmpty()) {
+    if (change.type() != ConfigResource.Type.BROKER.id()) {
       return Optional.empty();
+    }
+    Optional<String> ofProviders =
+        change.values().entrySet().stream()
+            .flatMap(each -> ofProviders(each.getKey(), each.getValue()).stream())
+            .findFirst();
+    if (ofProviders.isPresent() || change.resource().isEmpty()) {
+      return ofProviders;
     }
     if (!change.resource().equals(Integer.toString(config.node().id()))) {
       return change.values().entrySet().stream()
@@ -52,6 +61,31 @@ public record NodeSecurityChecks(
         .flatMap(each -> fixed(each.getKey(), each.getValue()).stream())
         .findFirst()
         .or(() -> ofStores(change, validateOnly));
+  }
+
+  /// Whether a setting only repeats the providers of this node's `server.properties`, as Kafka
+  /// requires beside a placeholder. It is in force already, and is not stored.
+  boolean isRepetition(byte type, String resource, String name, @Nullable String value) {
+    return type == ConfigResource.Type.BROKER.id()
+        && resource.equals(Integer.toString(config.node().id()))
+        && value != null
+        && ValueProviders.isOfProviders(name)
+        && config.network().providers().has(name, value);
+  }
+
+  /// Only secrets can have placeholders, since other values appear in messages.
+  private static Optional<String> ofProviders(String name, String value) {
+    if (ValueProviders.isOfProviders(name) && !value.isBlank()) {
+      return Optional.of(
+          name
+              + " is taken from server.properties only, and can be repeated for one broker as it is there: set it there, and restart the broker");
+    }
+    return ValueProviders.hasPlaceholder(value)
+            && !(StoreKeys.contains(name) && BrokerConfigs.mayBeSecret(name))
+        ? Optional.of(
+            name
+                + ": while the broker runs, ${...} is replaced only in the passwords and PEM texts of key stores and trust stores: write the value itself")
+        : Optional.empty();
   }
 
   /// The controller accepts the default of a setting that cannot change, since tools send those. It
@@ -100,8 +134,13 @@ public record NodeSecurityChecks(
         .forEach(name -> listener(name).filter(stores::has).ifPresent(set::add));
     Optional<String> complaint =
         set.stream().flatMap(listener -> stores.complaint(listener, after).stream()).findFirst();
-    if (complaint.isEmpty() && !validateOnly && after.equals(before)) {
-      set.forEach(stores::reload);
+    if (complaint.isEmpty() && !validateOnly) {
+      set.stream()
+          .filter(
+              listener ->
+                  StoreKeys.ofListener(before, listener)
+                      .equals(StoreKeys.ofListener(after, listener)))
+          .forEach(stores::reload);
     }
     return complaint;
   }

@@ -49,6 +49,11 @@ final class ForeignSettings {
         .map(ConfigDefinition::synonyms)
         .filter(synonyms -> !synonyms.isEmpty())
         .map(synonyms -> name + " (of a topic; for all it is " + synonyms.getFirst().name() + ")")
+        .or(
+            () ->
+                BrokerConfigs.table()
+                    .inOtherUnit(name)
+                    .map(meant -> name + " (" + ConfigTable.suggestion(name, meant) + ")"))
         .orElse(name);
   }
 }

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 /// @param interBroker `inter.broker.listener.name`: the listener that brokers use among themselves
 /// @param nodes how this node connects to others
 /// @param web where metrics and health checks are served over HTTP; none if empty
+/// @param providers for placeholders in the stores that are set while the node runs
 public record NetworkConfig(
     List<Listener> listeners,
     Optional<Listener> controller,
@@ -23,7 +24,8 @@ public record NetworkConfig(
     Nodes nodes,
     Connections connections,
     Requests requests,
-    List<Listener> web) {
+    List<Listener> web,
+    ValueProviders providers) {
 
   private static final String PLAINTEXT = "PLAINTEXT";
 
@@ -74,7 +76,8 @@ public record NetworkConfig(
         nodes(properties, listeners, interBroker),
         new Connections(config.get(BrokerKeys.CONNECTIONS_MAX_IDLE_MS), properties.ofListeners()),
         requests(properties, machine),
-        WebListeners.parse(properties));
+        WebListeners.parse(properties),
+        properties.providers());
   }
 
   private static Nodes nodes(

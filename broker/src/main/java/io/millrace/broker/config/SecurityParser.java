@@ -56,10 +56,12 @@ final class SecurityParser {
   /// The same for a listener that only other nodes have. This node needs only the mechanism that it
   /// authenticates with there.
   ListenerSecurity ofOthers(String listener, Protocol protocol, ConfigKey<String> ownMechanism) {
-    if (!protocol.hasLogins()) {
-      return of(listener, protocol, ClientCertificates.NONE, Optional.empty());
-    }
     Config config = properties.ofListener(listener);
+    // The setting without a prefix may be meant for this node's own listeners only.
+    ClientCertificates clients = clients(listener, true, config);
+    if (!protocol.hasLogins()) {
+      return of(listener, protocol, clients, Optional.empty());
+    }
     List<String> mechanisms =
         given(config, ownMechanism)
             .filter(MECHANISMS::contains)
@@ -68,7 +70,7 @@ final class SecurityParser {
     return of(
         listener,
         protocol,
-        ClientCertificates.NONE,
+        clients,
         Optional.of(logins(listener, mechanisms, ownMechanism, false)));
   }
 

@@ -3,6 +3,7 @@ package io.millrace.broker.config;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.ConfigKey;
+import io.millrace.metadata.config.ConfigTable;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.metadata.config.Protection;
 import io.millrace.metadata.config.SettingName;
@@ -65,8 +66,8 @@ public final class ServerProperties {
       boolean isForeign = ForeignSettings.isForeign(name);
       if (isForeign && ForeignSettings.meant(name).isPresent()) {
         throw new InvalidConfigException(
-            "unknown broker setting '%s'; did you mean '%s'?"
-                .formatted(name, ForeignSettings.meant(name).get()));
+            "unknown broker setting '%s'; %s"
+                .formatted(name, ConfigTable.suggestion(name, ForeignSettings.meant(name).get())));
       }
       checkProtection(name, each.value());
       if (isForeign) {
@@ -210,6 +211,10 @@ public final class ServerProperties {
   String value(String name) {
     Given each = given.get(name);
     return each == null ? "" : each.value();
+  }
+
+  ValueProviders providers() {
+    return new ValueProviders(values(given), surroundings);
   }
 
   /// Reads the JAAS file that is named to the JVM, if one is.

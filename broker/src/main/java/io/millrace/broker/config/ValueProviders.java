@@ -1,10 +1,12 @@
 package io.millrace.broker.config;
 
+import io.millrace.host.Disk;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -24,26 +27,75 @@ import java.util.stream.Stream;
 ///
 /// `config.providers` names the providers and `config.providers.<name>.class` what each of them is.
 /// Kafka's three are known: environment variables, properties files, and directories with a file
-/// for each value. A value that cannot be put in is refused; nothing is ever called `${...}`. Only
-/// what was given at the start goes through here, never what a client sends.
-final class ValueProviders {
+/// for each value. A value that cannot be put in is refused; nothing is ever called `${...}`. The
+/// providers and their allowlists are always those that were given at the start.
+///
+/// @param settings of which only `config.providers` and those below it are kept
+public record ValueProviders(Map<String, String> settings, Surroundings surroundings) {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)\\}");
   private static final String LIST = BrokerKeys.CONFIG_PROVIDERS.name();
   private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
 
-  private final Map<String, String> settings;
-  private final Surroundings surroundings;
+  private static final int MAX_FILE_BYTES = 1 << 20;
 
-  ValueProviders(Map<String, String> settings, Surroundings surroundings) {
-    this.settings = settings;
-    this.surroundings = surroundings;
+  public ValueProviders {
+    settings = new TreeMap<>(settings);
+    settings.keySet().removeIf(name -> !isOfProviders(name));
+  }
+
+  /// Whether a setting names providers, or configures one.
+  public static boolean isOfProviders(String name) {
+    return name.equals(LIST) || name.startsWith(LIST + ".");
+  }
+
+  public static boolean hasPlaceholder(String value) {
+    return VARIABLE.matcher(value).find();
+  }
+
+  /// Whether such a setting asks for nothing beyond what was given at the start.
+  public boolean has(String name, String value) {
+    return name.equals(LIST)
+        ? names(setting(LIST)).containsAll(names(value))
+        : setting(name).equals(value.strip());
+  }
+
+  private static List<String> names(String list) {
+    return Stream.of(list.split(",", -1))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .toList();
+  }
+
+  /// The same providers for a running node, where clients choose the files.
+  public ValueProviders reading(Disk disk) {
+    return new ValueProviders(
+        settings,
+        new Surroundings() {
+          @Override
+          public Optional<String> variable(String name) {
+            return surroundings.variable(name);
+          }
+
+          @Override
+          public String text(Path path) throws IOException {
+            try (Disk.File file = disk.openReadOnly(path)) {
+              long size = file.size();
+              if (size > MAX_FILE_BYTES) {
+                throw new IOException("it is larger than 1 MiB");
+              }
+              ByteBuffer bytes = ByteBuffer.allocate((int) size);
+              file.read(bytes, 0);
+              return PropertiesText.decode(path.toString(), bytes.array());
+            }
+          }
+        });
   }
 
   /// The value of a setting with everything put in. What is put in is not looked at again.
   ///
   /// Throws [InvalidConfigException] with one line that names the setting.
-  String resolve(String name, String value) {
-    if (!value.contains("${") || name.equals(LIST) || name.startsWith(LIST + ".")) {
+  public String resolve(String name, String value) {
+    if (!value.contains("${") || isOfProviders(name)) {
       return value;
     }
     StringBuilder resolved = new StringBuilder();
@@ -93,11 +145,11 @@ final class ValueProviders {
 
   /// The class of a provider, without the package if it is Kafka's.
   private String kind(String provider) {
-    List<String> named = Stream.of(setting(LIST).split(",", -1)).map(String::strip).toList();
+    List<String> named = names(setting(LIST));
     String type = setting(LIST + "." + provider + ".class");
     if (!named.contains(provider)) {
       throw new InvalidConfigException(
-          "needs the provider '%s': set config.providers=%s and config.providers.%s.class"
+          "needs the provider '%s': set config.providers=%s and config.providers.%s.class in server.properties"
               .formatted(provider, provider, provider));
     }
     if (type.isEmpty()) {
@@ -190,5 +242,11 @@ final class ValueProviders {
       throw new InvalidConfigException("has no valid path: " + e.getReason());
     }
     throw new InvalidConfigException("is outside of allowed.paths of the provider");
+  }
+
+  /// Names no secret.
+  @Override
+  public String toString() {
+    return "providers " + names(setting(LIST));
   }
 }

@@ -3,13 +3,11 @@ package io.millrace.broker.listeners;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
 import io.millrace.host.Net;
-import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.security.tls.Tls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -29,10 +27,7 @@ public final class Listeners implements Closeable {
 
   /// Throws `IOException` with one line for people if an address cannot be used.
   public Listeners(SecureNet net, BrokerConfig config) throws IOException {
-    String ofControllers = config.settings().get(BrokerKeys.CONTROLLER_LISTENER_NAMES).getFirst();
-    this.stores =
-        new StoreChanges(
-            net, List.of(config.network().interBroker(), ofControllers.toUpperCase(Locale.ROOT)));
+    this.stores = new StoreChanges(net);
     try {
       if (config.node().isBroker()) {
         for (Listener listener : config.network().listeners()) {

@@ -1,18 +1,29 @@
 package io.millrace.broker.listeners;
 
+import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.ListenerStores;
 import io.millrace.broker.config.LoginSettings;
 import io.millrace.broker.config.Protocol;
+import io.millrace.broker.config.QuorumConfig;
+import io.millrace.broker.config.ValueProviders;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.config.InvalidConfigException;
+import io.millrace.metadata.config.StoreKeys;
+import io.millrace.security.tls.PeerCheck;
 import io.millrace.security.tls.Tls;
 import io.millrace.security.tls.TlsException;
 import io.millrace.security.tls.TlsSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,13 +35,37 @@ public final class SecureNet {
   private static final Logger LOG = LoggerFactory.getLogger(SecureNet.class);
 
   private final Host host;
+  private final BrokerConfig config;
+  private final ValueProviders providers;
+  private final StoreFile file;
+  private StoreFile.Content kept = new StoreFile.Content(-1, new TreeMap<>());
   private final List<Encrypted> known = new CopyOnWriteArrayList<>();
 
   /// The TLS of a listener, with the settings that it was started with.
   record Encrypted(ListenerStores stores, Protocol protocol, TlsSettings settings, Tls tls) {}
 
-  public SecureNet(Host host) {
+  public SecureNet(Host host, BrokerConfig config) {
     this.host = host;
+    this.config = config;
+    this.providers = config.network().providers().reading(host.disk());
+    this.file =
+        new StoreFile(host.disk(), config.storage().metadataDirectory().resolve(StoreFile.NAME));
+  }
+
+  /// Reads which stores were last set for this node. Called before anything else.
+  ///
+  /// Throws `IOException` with one line for people.
+  public void load() throws IOException {
+    kept = file.read();
+  }
+
+  StoreFile file() {
+    return file;
+  }
+
+  /// The dynamic settings that the node has started with.
+  StoreFile.Content kept() {
+    return kept;
   }
 
   /// The plain network, or TLS over it.
@@ -53,12 +88,77 @@ public final class SecureNet {
       }
     }
     try {
-      Tls tls = new Tls(host.disk(), host.clock(), settings, LOG::warn, names(security));
+      Tls tls =
+          new Tls(
+              host.disk(),
+              host.clock(),
+              settings.withStoresOf(sources(stores, kept.settings())),
+              LOG::warn,
+              names(security),
+              peerCheck(stores.listener()));
+      checkPeers(tls, stores.listener());
       known.add(new Encrypted(stores, security.protocol(), settings, tls));
       return Optional.of(tls);
-    } catch (TlsException e) {
-      throw new IOException(what + ": " + e.getMessage(), e);
+    } catch (IOException | InvalidConfigException e) {
+      String origin =
+          StoreKeys.ofListener(kept.settings(), stores.listener()).isEmpty()
+              ? ""
+              : ". These stores were set while the node ran. " + file.wayOut();
+      throw new IOException(what + ": " + e.getMessage() + origin, e);
     }
+  }
+
+  /// The stores of a listener under the node's dynamic settings. Throws [InvalidConfigException].
+  TlsSettings sources(ListenerStores started, Map<String, String> settings) {
+    SortedMap<String, String> dynamic = StoreKeys.ofListener(settings, started.listener());
+    dynamic.replaceAll(
+        (name, value) -> BrokerConfigs.mayBeSecret(name) ? providers.resolve(name, value) : value);
+    TlsSettings next = started.with(dynamic).sources();
+    // Without one, all authorities of the JDK would be trusted.
+    if (next.trusted().isEmpty() && started.sources().trusted().isPresent()) {
+      throw new InvalidConfigException("its trust store cannot be removed");
+    }
+    if (next.own().isEmpty() && started.sources().own().isPresent()) {
+      throw new InvalidConfigException("its key store cannot be removed");
+    }
+    return next;
+  }
+
+  /// Empty for a listener that nodes do not use among themselves.
+  Optional<PeerCheck> peerCheck(String listener) {
+    if (config
+        .settings()
+        .get(BrokerKeys.CONTROLLER_LISTENER_NAMES)
+        .getFirst()
+        .equalsIgnoreCase(listener)) {
+      return Optional.of(
+          new PeerCheck(
+              config
+                  .quorum()
+                  .self()
+                  .filter(_ -> config.node().isController())
+                  .map(self -> self.host())));
+    }
+    return config.network().listeners().stream()
+        .filter(
+            each -> each.name().equals(listener) && listener.equals(config.network().interBroker()))
+        .findFirst()
+        .map(each -> new PeerCheck(Optional.of(each.advertised().host())));
+  }
+
+  /// A node that knows of no other may well stay the only one.
+  private void checkPeers(Tls tls, String listener) throws TlsException {
+    if (config.quorum().membership() == QuorumConfig.Membership.ALONE) {
+      return;
+    }
+    String faults = String.join("; ", tls.peerFaults());
+    if (faults.isEmpty()) {
+      return;
+    }
+    if (!config.quorum().beginsAlone()) {
+      throw new TlsException("nodes would refuse each other: " + faults);
+    }
+    LOG.warn("No other node can join at listener {}: {}", listener, faults);
   }
 
   /// Where the certificate names the user, a connection ends if no rule fits it.

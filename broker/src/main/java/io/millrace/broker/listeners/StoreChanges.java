@@ -2,29 +2,42 @@ package io.millrace.broker.listeners;
 
 import io.millrace.broker.config.ListenerStores;
 import io.millrace.metadata.config.InvalidConfigException;
+import io.millrace.metadata.config.SettingName;
 import io.millrace.metadata.config.StoreKeys;
 import io.millrace.security.tls.Replacement;
-import io.millrace.security.tls.Tls;
-import io.millrace.security.tls.TlsSettings;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Replaces the key stores and trust stores of a node's listeners while it runs (KIP-226).
-/// Connections that are open stay as they are.
+/// Connections that are open stay as they are. The [StoreFile] follows, for the next start.
 public final class StoreChanges {
   private static final Logger LOG = LoggerFactory.getLogger(StoreChanges.class);
 
   private final SecureNet net;
-  private final List<String> ofNodes;
+  private final ReentrantLock lock = new ReentrantLock();
 
-  /// @param ofNodes the names of the listeners that nodes use among themselves
-  StoreChanges(SecureNet net, List<String> ofNodes) {
+  /// The dynamic settings of the node in the latest metadata, and their offset.
+  private StoreFile.Content wanted;
+
+  /// Those that the listeners use. A listener keeps its stores if the wanted ones are broken.
+  private final SortedMap<String, String> inUse;
+
+  /// Those in the file.
+  private SortedMap<String, String> written;
+
+  private boolean hasWriteFailed;
+
+  StoreChanges(SecureNet net) {
     this.net = net;
-    this.ofNodes = ofNodes;
+    this.wanted = net.kept();
+    this.inUse = new TreeMap<>(wanted.settings());
+    this.written = wanted.settings();
   }
 
   /// Whether the node uses TLS under the name of this listener.
@@ -43,11 +56,11 @@ public final class StoreChanges {
         ListenerStores stores = each.stores();
         each.tls()
             .checkStores(
-                sources(stores, settings),
+                net.sources(stores, settings),
                 new Replacement(
                     stores.allowsOtherName(),
                     stores.allowsFewerHosts(),
-                    ofNodes.contains(listener)));
+                    net.peerCheck(listener).isPresent()));
       }
       return Optional.empty();
     } catch (IOException | InvalidConfigException e) {
@@ -58,38 +71,84 @@ public final class StoreChanges {
 
   /// Reads the files of a listener now. A request that sets what is set already asks for that.
   public void reload(String listener) {
-    net.encrypted(listener).stream().map(SecureNet.Encrypted::tls).forEach(Tls::reload);
+    lock.lock();
+    try {
+      use(listener);
+      keep();
+    } finally {
+      lock.unlock();
+    }
   }
 
-  /// Follows a change of the node's dynamic settings.
-  public void follow(Map<String, String> before, Map<String, String> after) {
-    for (SecureNet.Encrypted each : net.encrypted()) {
-      String listener = each.stores().listener();
-      if (StoreKeys.ofListener(before, listener).equals(StoreKeys.ofListener(after, listener))) {
-        continue;
+  /// Follows the node's dynamic settings in the metadata at an offset. Older metadata than those of
+  /// the file, which a voter begins with, may name stores that the other nodes no longer accept.
+  ///
+  /// @param isCurrent whether the metadata count even then, as those of restored controllers do
+  public void follow(long offset, SortedMap<String, String> settings, boolean isCurrent) {
+    lock.lock();
+    try {
+      if (offset < wanted.offset() && !(isCurrent && wanted.equals(net.kept()))) {
+        return;
       }
-      try {
-        each.tls().useStores(sources(each.stores(), after));
-        LOG.info("Listener {} uses its changed key store and trust store", listener);
-      } catch (IOException | InvalidConfigException e) {
+      SortedMap<String, String> before = wanted.settings();
+      wanted = new StoreFile.Content(offset, settings);
+      if (!before.equals(settings)) {
+        net.encrypted().stream()
+            .map(each -> each.stores().listener())
+            .distinct()
+            .filter(
+                each ->
+                    !StoreKeys.ofListener(before, each)
+                        .equals(StoreKeys.ofListener(settings, each)))
+            .forEach(this::use);
+      }
+      keep();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void use(String listener) {
+    try {
+      for (SecureNet.Encrypted each : net.encrypted(listener)) {
+        each.tls().useStores(net.sources(each.stores(), wanted.settings()));
+      }
+    } catch (IOException | InvalidConfigException e) {
+      LOG.error(
+          "Listener {} keeps its keys and certificates, since those that were set for it cannot be"
+              + " used: {}",
+          listener,
+          e.getMessage());
+      return;
+    }
+    LOG.info("Listener {} uses its changed key store and trust store", listener);
+    inUse.keySet().removeIf(name -> SettingName.of(name).isOfListener(listener));
+    wanted
+        .settings()
+        .forEach(
+            (name, value) -> {
+              if (StoreKeys.contains(name) && SettingName.of(name).isOfListener(listener)) {
+                inUse.put(name, value);
+              }
+            });
+  }
+
+  private void keep() {
+    if (inUse.equals(written)) {
+      return;
+    }
+    try {
+      net.file().write(new StoreFile.Content(wanted.offset(), inUse));
+      written = new TreeMap<>(inUse);
+      hasWriteFailed = false;
+    } catch (IOException e) {
+      if (!hasWriteFailed) {
         LOG.error(
-            "Listener {} keeps its keys and certificates, since those that were set for it cannot be"
-                + " used: {}",
-            listener,
+            "Cannot write {}, so a restart would bring back the stores from before: {}. Trying again with each change of the metadata",
+            net.file().path(),
             e.getMessage());
       }
+      hasWriteFailed = true;
     }
-  }
-
-  private static TlsSettings sources(ListenerStores started, Map<String, String> settings) {
-    TlsSettings next = started.with(StoreKeys.ofListener(settings, started.listener())).sources();
-    // Without one, all authorities of the JDK would be trusted.
-    if (next.trusted().isEmpty() && started.sources().trusted().isPresent()) {
-      throw new InvalidConfigException("its trust store cannot be removed");
-    }
-    if (next.own().isEmpty() && started.sources().own().isPresent()) {
-      throw new InvalidConfigException("its key store cannot be removed");
-    }
-    return next;
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
 import java.util.List;
@@ -70,6 +71,28 @@ final class ServerPropertiesTest {
     assertMistake(
         () -> ServerProperties.builder().put(slip, "1", "f:1").build(),
         "unknown broker setting '" + slip + "'; did you mean '" + meant + "'? (f:1)");
+  }
+
+  /// Whether such a name stops the start or is ignored, the hint keeps the value from being copied.
+  @ParameterizedTest
+  @CsvSource({
+    "log.retention.days, log.retention.ms, milliseconds",
+    "log.retention.seconds, log.retention.ms, milliseconds",
+    "log.retention.gb, log.retention.bytes, bytes",
+    "log.segment.mb, log.segment.bytes, bytes",
+    "connections.max.idle.s, connections.max.idle.ms, milliseconds",
+    "offsets.retention.ms, offsets.retention.minutes, minutes"
+  })
+  void aHintAtAnotherUnitNamesIt(String name, String meant, String unit) {
+    String told;
+    try {
+      told = ServerProperties.builder().put(name, "1", "f:1").build().ignored().getFirst();
+    } catch (InvalidConfigException e) {
+      told = e.getMessage();
+    }
+    String hint = "did you mean '" + meant + "'? Its value is in " + unit;
+    assertThat(told).contains(hint);
+    assertThat(BrokerConfigs.table().unknown(name)).hasMessageEndingWith(hint);
   }
 
   /// Names of older versions of Kafka, its clients, its images, and of what people add to it.

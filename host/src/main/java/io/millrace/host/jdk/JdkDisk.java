@@ -20,6 +20,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +42,24 @@ final class JdkDisk implements Disk {
       case EXISTING -> open(path, READ, WRITE);
       case CREATE_NEW -> open(path, READ, WRITE, CREATE_NEW);
       case CREATE_IF_MISSING -> open(path, READ, WRITE, CREATE);
+      case CREATE_PRIVATE -> createPrivate(path);
     };
+  }
+
+  private File createPrivate(Path path) throws IOException {
+    if (!path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      return open(path, READ, WRITE, CREATE_NEW);
+    }
+    try {
+      return new JdkFile(
+          path,
+          FileChannel.open(
+              path,
+              Set.of(READ, WRITE, CREATE_NEW),
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+    } catch (IOException e) {
+      throw SystemErrors.translateOpening(e, path);
+    }
   }
 
   @Override

@@ -188,7 +188,20 @@ public final class ConfigTable {
             + " '"
             + name
             + "'"
-            + nearest(name).map(near -> "; did you mean '" + near + "'?").orElse(""));
+            + inOtherUnit(name)
+                .or(() -> nearest(name))
+                .map(near -> "; " + suggestion(name, near))
+                .orElse(""));
+  }
+
+  /// Asks whether a known name was meant, and names its unit if that differs.
+  public static String suggestion(String written, String meant) {
+    return "did you mean '" + meant + "'?" + Units.note(written, meant);
+  }
+
+  /// The known name that differs from an unknown one only in the unit at its end.
+  public Optional<String> inOtherUnit(String name) {
+    return Units.variants(name).stream().filter(entries::containsKey).findFirst();
   }
 
   /// The known name with the fewest edits (Levenshtein) to `name`; empty if none is near.
@@ -222,7 +235,8 @@ public final class ConfigTable {
             && longer.startsWith(plain + ".")
             && longer.indexOf('.', plain.length() + 1) < 0
             && plain.chars().filter(letter -> letter == '.').count() >= 2;
-    return near.or(() -> lacksWord ? Optional.of(longer) : Optional.empty());
+    return near.map(known -> inOtherUnit(plain).orElse(known))
+        .or(() -> lacksWord ? Optional.of(longer) : Optional.empty());
   }
 
   /// The name without its first swap of two adjacent letters, if it has one. That is one typo, but
