@@ -7,15 +7,17 @@ import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Fetcher;
+import io.millrace.client.fetch.LastRecords;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.fetch.Reset;
+import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.telemetry.MetricsPush;
+import io.millrace.client.observe.Metric;
 import io.millrace.client.produce.Producer;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.record.Format;
-import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
-import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A client of a cluster. It is safe for use by any number of threads, and a program needs one.
@@ -42,6 +45,8 @@ public final class Client implements AutoCloseable {
 
   private final Cluster cluster;
   private final ClientSettings settings;
+  private final @Nullable MetricsPush push;
+  private final Closing closing = new Closing();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -61,6 +66,7 @@ public final class Client implements AutoCloseable {
   private Client(Host host, ClientSettings settings) {
     this.settings = settings;
     this.cluster = new Cluster(host, settings.cluster());
+    this.push = settings.pushesMetrics() ? new MetricsPush(cluster) : null;
   }
 
   /// A client with the usual settings. It connects when it is first used.
@@ -91,13 +97,31 @@ public final class Client implements AutoCloseable {
 
   /// A topic. Nothing is asked or created until it is used.
   public <K, V> Topic<K, V> topic(String name, Format<K> keys, Format<V> values) {
-    return new Topic<>(this, new Codec<>(name, keys, values));
+    return new Topic<>(this, new Codec<>(name, keys, values), null);
   }
 
   /// Reads several topics as one member of a group, each in its own formats. [Topic#consume] reads
   /// one.
   public <K, V> Consumption<K, V> consume(String groupId, List<Topic<K, V>> topics) {
-    return new Consumption<>(consuming(), topics.stream().map(Topic::codec).toList(), groupId);
+    return new Consumption<>(
+        consuming(), Sources.named(groupId, topics.stream().map(Topic::codec).toList()), groupId);
+  }
+
+  /// Reads all topics whose whole name matches a pattern, also those that are created later.
+  /// Internal topics and the subscription's own dead-letter topic are left out.
+  public <K, V> Consumption<K, V> consumeMatching(
+      String groupId, Pattern topics, Format<K> keys, Format<V> values) {
+    return new Consumption<>(consuming(), Sources.matching(topics, keys, values), groupId);
+  }
+
+  /// The same for keys and values that are text.
+  public Consumption<String, String> consumeMatching(String groupId, Pattern topics) {
+    return consumeMatching(groupId, topics, Format.text(), Format.text());
+  }
+
+  /// The current value of a metric.
+  public long metric(Metric metric) {
+    return cluster.observation().metrics().get(metric);
   }
 
   /// Transactions under an id that belongs to this program alone. What its last user left open is
@@ -109,8 +133,7 @@ public final class Client implements AutoCloseable {
   /// Transactions that the cluster aborts when they are open for longer than `timeout`.
   public Transactions transactions(String transactionalId, Duration timeout) {
     return new Transactions(
-        new TransactionalProducer(cluster, settings.produce(), transactionalId, timeout),
-        cluster.host().clock());
+        new TransactionalProducer(cluster, settings.produce(), transactionalId, timeout));
   }
 
   /// Topics, settings and groups, to look at and to change.
@@ -143,6 +166,12 @@ public final class Client implements AutoCloseable {
   public RecordStream stream(Map<TopicPartition, Long> positions, Map<TopicPartition, Long> ends) {
     Fetcher fetcher = new Fetcher(cluster, settings.fetch(), Reset.START);
     return new RecordStream(fetcher, cluster.host().clock(), positions, ends);
+  }
+
+  /// The offsets at which the last `records` records before `ends` begin, as [Reading#last] finds
+  /// them.
+  public Map<TopicPartition, Long> lastRecords(Map<TopicPartition, Long> ends, long records) {
+    return LastRecords.before(cluster, settings.fetch(), ends, records);
   }
 
   /// The deadline for a wait that begins now.
@@ -200,14 +229,8 @@ public final class Client implements AutoCloseable {
     return new ClientException.Closed("the client was closed");
   }
 
-  private void forward(String topic, StoredRecord<byte[], byte[]> record, List<Header> more) {
-    List<Header> headers = new ArrayList<>(record.headers());
-    headers.addAll(more);
-    topic(topic, Format.bytes(), Format.bytes())
-        .send(
-            NewRecord.of(record.key(), record.value())
-                .withHeaders(headers)
-                .withTime(record.time()));
+  private void forward(String topic, NewRecord<byte[], byte[]> record) {
+    topic(topic, Format.bytes(), Format.bytes()).send(record);
   }
 
   /// Waits until everything that was sent so far is acknowledged or has failed.
@@ -215,14 +238,29 @@ public final class Client implements AutoCloseable {
     producer().flush();
   }
 
-  /// Ends the subscriptions, sends what still waits, and then ends all connections.
+  /// Ends the subscriptions, sends what still waits, and then ends all connections. Returns when
+  /// that is done, whichever thread has begun it. In a handler or a callback it returns at once,
+  /// and closing goes on in the background.
   @Override
   public void close() {
+    List<Subscription> open = endSubscriptions();
+    boolean mayWait =
+        !CallbackScope.isInside() && open.stream().noneMatch(Subscription::runsOnThisThread);
+    if (!mayWait) {
+      open.forEach(Subscription::stopHandingOut);
+    }
+    closing.close(cluster.host().tasks(), mayWait, () -> finish(open));
+  }
+
+  private void finish(List<Subscription> open) {
     try (cluster) {
-      endSubscriptions().forEach(Subscription::close);
+      open.forEach(Subscription::close);
       Producer last = endSending();
       if (last != null) {
         last.close();
+      }
+      if (push != null) {
+        push.close();
       }
     }
   }

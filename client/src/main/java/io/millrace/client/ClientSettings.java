@@ -2,11 +2,14 @@ package io.millrace.client;
 
 import io.millrace.client.cluster.ClusterSettings;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.fetch.CodecLibraries;
 import io.millrace.client.fetch.FetchSettings;
+import io.millrace.client.internal.observe.Observers;
+import io.millrace.client.observe.ClientListener;
+import io.millrace.client.observe.Tracer;
 import io.millrace.client.produce.Acks;
 import io.millrace.client.produce.ProduceSettings;
 import io.millrace.host.Net;
-import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.security.ClientSecurity;
@@ -17,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of a client. Each has a value that suits most programs.
 public final class ClientSettings {
@@ -32,6 +36,11 @@ public final class ClientSettings {
   private long bufferBytes = 32L << 20;
   private boolean committedOnly = true;
   private ClientSecurity security = ClientSecurity.NONE;
+  private Duration discoveryInterval = ClusterSettings.DISCOVERY_INTERVAL;
+  private boolean logsEvents = true;
+  private boolean pushesMetrics = true;
+  private @Nullable ClientListener listener;
+  private @Nullable Tracer tracer;
 
   private ClientSettings(List<Net.Endpoint> bootstrap) {
     this.bootstrap = bootstrap;
@@ -91,10 +100,7 @@ public final class ClientSettings {
     try {
       codec.compress(ByteBuffer.allocate(1), codec.defaultLevel());
     } catch (InvalidBatchException | LinkageError e) {
-      throw new ClientException.Refused(
-          ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-          "%s cannot be used: its library is not on the class path, or does not load (%s)"
-              .formatted(codec.configName(), e.getMessage()));
+      throw CodecLibraries.missing("batches cannot be compressed with", codec);
     }
     compression = codec;
     return this;
@@ -148,8 +154,54 @@ public final class ClientSettings {
     return this;
   }
 
+  /// How often to look for new partitions of topics that are followed, and for new topics that
+  /// match a pattern.
+  public ClientSettings discoveryInterval(Duration interval) {
+    if (!interval.isPositive()) {
+      throw new IllegalArgumentException("discoveryInterval " + interval + " is not positive");
+    }
+    discoveryInterval = interval;
+    return this;
+  }
+
+  /// Receives every event of the client, such as retries, failed handlers and rebalances.
+  public ClientSettings listener(ClientListener receiver) {
+    listener = receiver;
+    return this;
+  }
+
+  /// Whether events are logged to the `System.Logger` named `io.millrace.client`. A program that
+  /// reports them in its [#listener] turns that off.
+  public ClientSettings logEvents(boolean value) {
+    logsEvents = value;
+    return this;
+  }
+
+  /// Is called around each send and each call of a handler.
+  public ClientSettings tracer(Tracer hooks) {
+    tracer = hooks;
+    return this;
+  }
+
+  /// Whether the client pushes its metrics to a cluster that asks for them (KIP-714).
+  public ClientSettings pushMetrics(boolean value) {
+    pushesMetrics = value;
+    return this;
+  }
+
+  boolean pushesMetrics() {
+    return pushesMetrics;
+  }
+
   ClusterSettings cluster() {
-    return new ClusterSettings(bootstrap, clientId, requestTimeout, createsTopics, security);
+    return new ClusterSettings(
+        bootstrap,
+        clientId,
+        requestTimeout,
+        createsTopics,
+        security,
+        discoveryInterval,
+        new Observers(logsEvents, listener, tracer));
   }
 
   ProduceSettings produce() {

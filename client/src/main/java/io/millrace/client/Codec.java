@@ -1,31 +1,48 @@
 package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.observe.Tracer;
 import io.millrace.client.produce.Outgoing;
 import io.millrace.client.record.Format;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
+import io.millrace.client.record.PartitionChooser;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Turns the records of a topic into bytes and back.
 record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
-  /// @param nowMs the time of a record that has none
-  Outgoing encode(NewRecord<K, V> record, long nowMs) {
+  /// @param chooser null for the usual partitioner
+  Outgoing encode(
+      NewRecord<K, V> record, @Nullable PartitionChooser<K, V> chooser, Observation observation) {
     K key = record.key();
     V value = record.value();
+    byte[] keyBytes = key == null ? null : keys.encode(key);
+    byte[] valueBytes = value == null ? null : values.encode(value);
+    List<Header> headers = record.headers();
+    Tracer.Span span = Tracer.Span.NONE;
+    if (observation.tracer() != null) {
+      List<Header> traced = new ArrayList<>(headers);
+      span = observation.trace(tracer -> tracer.sending(topic, traced));
+      headers = traced;
+    }
     Instant time = record.time();
     Integer partition = record.partition();
     return new Outgoing(
         partition == null ? -1 : partition,
-        key == null ? null : keys.encode(key),
-        value == null ? null : values.encode(value),
-        headers(record.headers()),
-        time == null ? nowMs : time.toEpochMilli());
+        keyBytes,
+        valueBytes,
+        headers(headers),
+        time == null ? observation.clock().wallMs() : time.toEpochMilli(),
+        chooser == null ? null : count -> chooser.partition(record, count),
+        span);
   }
 
   private static List<RecordHeader> headers(List<Header> headers) {

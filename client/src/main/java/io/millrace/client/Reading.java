@@ -4,6 +4,7 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.fetch.FetchSettings;
 import io.millrace.client.fetch.Fetcher;
+import io.millrace.client.fetch.LastRecords;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.fetch.Reset;
@@ -12,7 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Reads a topic without a group: nothing is committed, and no group is affected. From the start of
 /// all partitions, unless something else is said.
@@ -20,11 +21,13 @@ public final class Reading<K, V> {
   private final Cluster cluster;
   private final FetchSettings settings;
   private final Codec<K, V> codec;
-  private Start start = Offsets::start;
+  private Start start = (partitions, ends) -> offsets().start(partitions);
   private List<Integer> only = List.of();
 
   private interface Start {
-    Map<TopicPartition, Long> of(Offsets offsets, List<TopicPartition> partitions);
+    /// @param ends where the partitions end for this reader
+    Map<TopicPartition, Long> of(
+        List<TopicPartition> partitions, Supplier<Map<TopicPartition, Long>> ends);
   }
 
   Reading(Cluster cluster, FetchSettings settings, Codec<K, V> codec) {
@@ -35,19 +38,23 @@ public final class Reading<K, V> {
 
   /// Begins with the first records that are not older than a time.
   public Reading<K, V> from(Instant time) {
-    start = (offsets, partitions) -> wholeLogs().since(partitions, time);
+    start = (partitions, ends) -> wholeLogs().since(partitions, time);
     return this;
   }
 
   /// Begins at this offset in each partition, or at the end of those that have not come so far.
   public Reading<K, V> from(long offset) {
     start =
-        (offsets, partitions) -> {
+        (partitions, ends) -> {
           Map<TopicPartition, Long> from = wholeLogs().end(partitions);
           from.replaceAll((partition, end) -> Math.min(end, offset));
           return from;
         };
     return this;
+  }
+
+  private Offsets offsets() {
+    return new Offsets(cluster, settings.committedOnly());
   }
 
   /// Offsets that include open transactions. A start that is cut to the last stable offset would
@@ -56,26 +63,16 @@ public final class Reading<K, V> {
     return new Offsets(cluster, false);
   }
 
-  /// Begins so many records before the end of each partition.
+  /// Begins with the last so many records of each partition. Transaction markers, aborted records
+  /// and offsets that compaction has freed do not count.
   public Reading<K, V> last(long records) {
-    start =
-        (offsets, partitions) -> {
-          Map<TopicPartition, Long> first = offsets.start(partitions);
-          Map<TopicPartition, Long> from = new TreeMap<>();
-          offsets
-              .end(partitions)
-              .forEach(
-                  (partition, end) ->
-                      from.put(
-                          partition, Math.max(first.getOrDefault(partition, 0L), end - records)));
-          return from;
-        };
+    start = (partitions, ends) -> LastRecords.before(cluster, settings, ends.get(), records);
     return this;
   }
 
   /// Begins with what comes from now on.
   public Reading<K, V> fromEnd() {
-    start = Offsets::end;
+    start = (partitions, ends) -> ends.get();
     return this;
   }
 
@@ -90,8 +87,8 @@ public final class Reading<K, V> {
     return open(true);
   }
 
-  /// The records, and then those that come. The loop over them ends when it is left, or when the
-  /// result is closed.
+  /// The records, and then those that come, also in partitions that are added. The loop over them
+  /// ends when it is left, or when the result is closed.
   public Records<K, V> follow() {
     return open(false);
   }
@@ -103,11 +100,14 @@ public final class Reading<K, V> {
       partitions.add(view.named(i));
     }
     only.forEach(index -> partitions.add(view.named(index)));
-    Offsets offsets = new Offsets(cluster, settings.committedOnly());
-    Map<TopicPartition, Long> ends = endsByItself ? offsets.end(partitions) : Map.of();
-    Map<TopicPartition, Long> positions = start.of(offsets, partitions);
+    Map<TopicPartition, Long> ends = endsByItself ? offsets().end(partitions) : Map.of();
+    Map<TopicPartition, Long> positions =
+        start.of(partitions, () -> endsByItself ? ends : offsets().end(partitions));
     Fetcher fetcher = new Fetcher(cluster, settings, Reset.START);
-    return new Records<>(
-        codec, new RecordStream(fetcher, cluster.host().clock(), positions, ends), cluster.host());
+    RecordStream stream = new RecordStream(fetcher, cluster.host().clock(), positions, ends);
+    if (!endsByItself && only.isEmpty()) {
+      stream.followNewPartitions(view);
+    }
+    return new Records<>(codec, stream, cluster.host());
   }
 }

@@ -9,8 +9,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/// Records that are being read, in order for each partition. For one thread. Closing it ends the
-/// reading; a loop that comes to the end does that by itself.
+/// Records that are being read, in order for each partition. For one thread. Closing it, which any
+/// thread may do, ends the reading; a loop that comes to the end does that by itself.
 public final class Records<K, V> implements Iterable<StoredRecord<K, V>>, AutoCloseable {
   private final Codec<K, V> codec;
   private final RecordStream stream;

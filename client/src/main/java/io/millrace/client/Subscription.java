@@ -1,10 +1,15 @@
 package io.millrace.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.observe.ClientEvent;
 import io.millrace.client.work.GroupWork;
 import io.millrace.protocol.TopicPartition;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +22,21 @@ public final class Subscription implements AutoCloseable {
   @GuardedBy("lock")
   private @Nullable ClientException failure;
 
+  /// Whether closing is finished.
   @GuardedBy("lock")
   private boolean isClosed;
 
   @GuardedBy("lock")
   private @Nullable GroupWork work;
 
-  Subscription() {}
+  private final Cluster cluster;
+  private final String groupId;
+  private final Closing closing = new Closing();
+
+  Subscription(Cluster cluster, String groupId) {
+    this.cluster = cluster;
+    this.groupId = groupId;
+  }
 
   void begin(GroupWork group) {
     lock.lock();
@@ -35,6 +48,17 @@ public final class Subscription implements AutoCloseable {
   }
 
   void failed(@Nullable TopicPartition partition, ClientException reason) {
+    // Before anybody is woken, who may end the process.
+    if (failure() == null) {
+      cluster
+          .observation()
+          .events()
+          .report(
+              ClientEvent.Kind.SUBSCRIPTION_FAILED,
+              "group '" + groupId + "'" + (partition == null ? "" : ", " + partition),
+              "the subscription cannot go on: " + reason.getMessage(),
+              reason);
+    }
     lock.lock();
     try {
       if (failure == null) {
@@ -44,6 +68,41 @@ public final class Subscription implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Calls no more handlers until [#resume()], also for partitions that are assigned later.
+  /// Handlers that run go on. The member stays in its group for as long as it is paused.
+  public void pause() {
+    setPaused(null, true);
+  }
+
+  /// Like [#pause()], for some partitions. They stay paused if they go and come back.
+  public void pause(Collection<TopicPartition> partitions) {
+    setPaused(List.copyOf(partitions), true);
+  }
+
+  /// Resumes all partitions.
+  public void resume() {
+    setPaused(null, false);
+  }
+
+  public void resume(Collection<TopicPartition> partitions) {
+    setPaused(List.copyOf(partitions), false);
+  }
+
+  private void setPaused(@Nullable List<TopicPartition> partitions, boolean isPaused) {
+    Objects.requireNonNull(work()).setPaused(partitions, isPaused);
+  }
+
+  /// The partitions of this member that are paused.
+  public List<TopicPartition> paused() {
+    return Objects.requireNonNull(work()).paused();
+  }
+
+  /// Whether this thread runs one of its handlers.
+  boolean runsOnThisThread() {
+    GroupWork group = work();
+    return group != null && group.runsOnThisThread();
   }
 
   /// The partitions that this member has now.
@@ -88,10 +147,17 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /// Waits until it is closed.
+  /// Waits until closing is finished: the handlers have returned, their offsets are committed, and
+  /// the group is left.
   ///
-  /// @throws ClientException if it cannot go on
+  /// @throws ClientException if it cannot go on. It still has to be closed then
+  /// @throws IllegalStateException in one of its own handlers
   public void join() {
+    CallbackScope.checkMayWait("join");
+    if (runsOnThisThread()) {
+      throw new IllegalStateException(
+          "join in a handler of group '" + groupId + "' would wait for that handler itself");
+    }
     lock.lock();
     try {
       while (!isClosed && failure == null) {
@@ -107,28 +173,34 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /// Finishes what was begun, commits it, and leaves the group.
+  /// Lets the handlers that run finish, commits their offsets, and leaves the group. Returns when
+  /// that is done, whichever thread has begun it. In one of its own handlers, or in a callback, it
+  /// returns at once and closing goes on in the background.
   @Override
   public void close() {
-    GroupWork group;
-    lock.lock();
-    try {
-      group = isClosed ? null : work;
-      isClosed = true;
-      ended.signalAll();
-    } finally {
-      lock.unlock();
+    boolean mayWait = !runsOnThisThread() && !CallbackScope.isInside();
+    GroupWork group = Objects.requireNonNull(work());
+    if (!mayWait) {
+      stopHandingOut();
     }
-    if (group != null) {
-      // An interrupted program has to leave the group, too. Otherwise it would keep partitions that
-      // it no longer reads.
-      boolean isInterrupted = Thread.interrupted();
+    closing.close(cluster.host().tasks(), mayWait, () -> finish(group));
+  }
+
+  /// Begins no further record, before a task of its own has begun to close.
+  void stopHandingOut() {
+    Objects.requireNonNull(work()).stopHandingOut();
+  }
+
+  private void finish(GroupWork group) {
+    try {
+      group.close();
+    } finally {
+      lock.lock();
       try {
-        group.close();
+        isClosed = true;
+        ended.signalAll();
       } finally {
-        if (isInterrupted) {
-          Thread.currentThread().interrupt();
-        }
+        lock.unlock();
       }
     }
   }

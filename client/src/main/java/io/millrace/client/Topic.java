@@ -1,13 +1,14 @@
 package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.produce.Outgoing;
 import io.millrace.client.record.NewRecord;
+import io.millrace.client.record.PartitionChooser;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.SendCallback;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /// A topic with the formats of its keys and values. Records of one key go to one partition, the
@@ -15,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class Topic<K, V> {
   private final Client client;
   private final Codec<K, V> codec;
+  private final @Nullable PartitionChooser<K, V> chooser;
 
-  Topic(Client client, Codec<K, V> codec) {
+  Topic(Client client, Codec<K, V> codec, @Nullable PartitionChooser<K, V> chooser) {
+    this.chooser = chooser;
     this.client = client;
     this.codec = codec;
   }
@@ -25,13 +28,21 @@ public final class Topic<K, V> {
     return codec.topic();
   }
 
+  /// The same topic with a partitioner of the program's own, for records that name no partition.
+  public Topic<K, V> partitionedBy(PartitionChooser<K, V> partitioner) {
+    return new Topic<>(client, codec, partitioner);
+  }
+
   /// Sends a record, and waits until it is acknowledged.
+  ///
+  /// @throws IllegalStateException in a callback of the client, which must not wait
   public Receipt send(@Nullable K key, @Nullable V value) {
     return send(NewRecord.of(key, value));
   }
 
   public Receipt send(NewRecord<K, V> record) {
-    return await(client.producer().sendWhenRoom(name(), encode(record)));
+    CallbackScope.checkMayWait("send");
+    return client.producer().sendAndWait(name(), encode(record));
   }
 
   /// Sends a record without waiting for anything: not for the topic to be known, and not for room,
@@ -76,25 +87,14 @@ public final class Topic<K, V> {
 
   /// Reads the topic as a member of a group.
   public Consumption<K, V> consume(String groupId) {
-    return new Consumption<>(client.consuming(), List.of(codec), groupId);
-  }
-
-  private static Receipt await(CompletableFuture<Receipt> receipt) {
-    try {
-      return receipt.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof ClientException cause) {
-        throw cause;
-      }
-      throw e;
-    }
+    return new Consumption<>(client.consuming(), Sources.named(groupId, List.of(codec)), groupId);
   }
 
   Codec<K, V> codec() {
     return codec;
   }
 
-  private Outgoing encode(NewRecord<K, V> record) {
-    return codec.encode(record, client.cluster().host().clock().wallMs());
+  Outgoing encode(NewRecord<K, V> record) {
+    return codec.encode(record, chooser, client.cluster().observation());
   }
 }

@@ -1,13 +1,14 @@
 package io.millrace.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.millrace.client.group.Done;
 import io.millrace.client.group.Membership.Member;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.StoredRecord;
-import io.millrace.host.Clock;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -16,14 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// A transaction that is open.
 public final class Transaction {
   private final TransactionalProducer producer;
-  private final Clock clock;
-  private final Map<TopicPartition, Long> offsets = new TreeMap<>();
+  private final Map<TopicPartition, Done> offsets = new TreeMap<>();
   private @Nullable String groupId;
   private volatile boolean hasEnded;
 
-  Transaction(TransactionalProducer producer, Clock clock) {
+  Transaction(TransactionalProducer producer) {
     this.producer = producer;
-    this.clock = clock;
   }
 
   /// Sends a record. The receipt need not be waited for: if the record fails, so does the
@@ -36,8 +35,7 @@ public final class Transaction {
 
   @CanIgnoreReturnValue
   public <K, V> CompletableFuture<Receipt> send(Topic<K, V> topic, NewRecord<K, V> record) {
-    return producer.send(
-        topic.name(), topic.codec().encode(record, clock.wallMs()), () -> !hasEnded);
+    return producer.send(topic.name(), topic.encode(record), () -> !hasEnded);
   }
 
   /// Has a record that was read count as done by a group if the transaction is committed.
@@ -48,7 +46,9 @@ public final class Transaction {
     }
     groupId = group;
     offsets.merge(
-        new TopicPartition(record.topic(), record.partition()), record.offset() + 1, Math::max);
+        new TopicPartition(record.topic(), record.partition()),
+        new Done(Uuid.ZERO, record.offset() + 1, record.leaderEpoch()),
+        (one, other) -> one.offset() >= other.offset() ? one : other);
   }
 
   /// Refuses what comes later, which would belong to the next transaction.
@@ -59,7 +59,7 @@ public final class Transaction {
   void commitOffsets() {
     String group = groupId;
     if (group != null) {
-      producer.commitOffsets(group, Member.NONE, offsets);
+      producer.commitRead(group, Member.NONE, offsets);
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.produce.TransactionalProducer;
-import io.millrace.host.Clock;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -30,12 +30,10 @@ public final class Transactions implements AutoCloseable {
   }
 
   private final TransactionalProducer producer;
-  private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
 
-  Transactions(TransactionalProducer producer, Clock clock) {
+  Transactions(TransactionalProducer producer) {
     this.producer = producer;
-    this.clock = clock;
   }
 
   /// Runs `work` in a transaction, and returns when it is committed; readers see its records a
@@ -43,13 +41,14 @@ public final class Transactions implements AutoCloseable {
   ///
   /// @throws ClientException.Aborted if a record could not be stored
   public void run(Work work) throws Exception {
+    CallbackScope.checkMayWait("a transaction");
     if (lock.isHeldByCurrentThread()) {
       throw new IllegalStateException("a transaction cannot have another one inside");
     }
     lock.lock();
     try {
       producer.begin();
-      Transaction transaction = new Transaction(producer, clock);
+      Transaction transaction = new Transaction(producer);
       try {
         work.run(transaction);
         transaction.end();
@@ -76,6 +75,7 @@ public final class Transactions implements AutoCloseable {
 
   @Override
   public void close() {
+    CallbackScope.checkMayWait("closing transactions");
     producer.close();
   }
 }

@@ -105,6 +105,12 @@ public final class ApiConnection implements Closeable {
     return known;
   }
 
+  /// Makes a round trip. Nothing is read from a connection that expects no responses, so nothing
+  /// else tells that the node has closed it.
+  public void probe(Deadline deadline) throws IOException {
+    versions = SupportedVersions.of(this, deadline);
+  }
+
   /// Sends a request in the newest version that both sides know, and waits for its response.
   public ApiMessage call(VersionedRequest request, Deadline deadline) throws IOException {
     short version = versions(deadline).newest(request.api(), request.newest());

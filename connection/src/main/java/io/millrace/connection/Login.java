@@ -47,6 +47,17 @@ final class Login {
                   .formatted(connection.remote(), credentials.mechanism(), offer.mechanisms())
               : connection.remote() + " has no logins at this port: " + error);
     }
+    try {
+      return exchange(connection, deadline);
+    } catch (IOException e) {
+      throw e;
+    } catch (Exception | LinkageError | AssertionError e) {
+      // The program's code, such as a supplier of tokens whose issuer is down. That may pass.
+      throw new IOException("the credentials for " + connection.remote() + " failed: " + e, e);
+    }
+  }
+
+  private Deadline exchange(ApiConnection connection, Deadline deadline) throws IOException {
     ClientExchange exchange =
         credentials.begin(
             Long.toHexString(host.entropy().nextLong())

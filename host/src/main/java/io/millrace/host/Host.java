@@ -29,6 +29,11 @@ public interface Host {
     return new Doors(clock(), other, tasks(), disk(), net());
   }
 
+  /// This host with other tasks.
+  default Host with(Tasks other) {
+    return new Doors(clock(), entropy(), other, disk(), net());
+  }
+
   /// This host with another disk.
   default Host with(Disk other) {
     return new Doors(clock(), entropy(), tasks(), other, net());

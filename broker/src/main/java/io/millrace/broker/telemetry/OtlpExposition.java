@@ -2,6 +2,7 @@ package io.millrace.broker.telemetry;
 
 import io.millrace.broker.metrics.Exposition;
 import io.millrace.broker.metrics.Labels;
+import io.millrace.protocol.ProtoWriter;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

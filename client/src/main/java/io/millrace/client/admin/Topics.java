@@ -300,7 +300,7 @@ public final class Topics {
               .timeoutMs(timeoutMs())
               .build();
       String what = "deleting records of " + partition;
-      Attempts attempts = new Attempts(cluster.host(), cluster.patience(), what);
+      Attempts attempts = cluster.attempts(cluster.patience(), what);
       while (!isTrimmed(partition, what, request, attempts)) {
         cluster.metadata().refresh();
       }

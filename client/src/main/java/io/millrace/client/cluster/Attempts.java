@@ -1,6 +1,7 @@
 package io.millrace.client.cluster;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Trouble;
 import io.millrace.connection.PoolClosedException;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
@@ -19,11 +20,13 @@ public final class Attempts {
   private final Host host;
   private final Deadline deadline;
   private final String what;
+  private final Trouble trouble;
   private int failures;
   private boolean mayHaveHappened;
 
   /// @param what begins the message if it does not succeed, such as "creating topic x"
-  public Attempts(Host host, Deadline deadline, String what) {
+  Attempts(Host host, Deadline deadline, String what, Trouble trouble) {
+    this.trouble = trouble;
     this.host = host;
     this.deadline = deadline;
     this.what = what;
@@ -32,6 +35,11 @@ public final class Attempts {
   /// Notes that a failed attempt may have taken effect.
   public void noteUnknownOutcome() {
     mayHaveHappened = true;
+  }
+
+  /// Notes that the last attempt got its answer.
+  public void succeed() {
+    trouble.end();
   }
 
   boolean mayHaveHappened() {
@@ -54,6 +62,7 @@ public final class Attempts {
       throw new ClientException.TimedOut(
           what + " did not succeed in time: " + reason, mayHaveHappened, cause);
     }
+    trouble.retry(reason, cause);
     try {
       host.clock().sleep(wait);
     } catch (InterruptedException e) {

@@ -1,6 +1,8 @@
 package io.millrace.client.cluster;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Observation;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.connection.SupportedVersions;
 import io.millrace.connection.UnsupportedApiException;
@@ -24,6 +26,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -45,6 +49,8 @@ public final class Cluster implements Closeable {
 
   private final Host host;
   private final ClusterSettings settings;
+  private final Observation observation;
+  private final Supervisor supervisor;
   private final ConnectionPool pool;
   private final Metadata metadata;
   private final SilentNodes silentNodes;
@@ -52,8 +58,10 @@ public final class Cluster implements Closeable {
 
   private record Coordinated(CoordinatorKind kind, String key) {}
 
-  public Cluster(Host host, ClusterSettings settings) {
-    this.host = host;
+  public Cluster(Host machine, ClusterSettings settings) {
+    this.observation = Observation.of(settings.observers(), machine.clock());
+    this.supervisor = new Supervisor(machine.tasks(), observation.events());
+    this.host = machine.with(supervisor);
     this.settings = settings;
     this.pool =
         new ConnectionPool(
@@ -61,7 +69,8 @@ public final class Cluster implements Closeable {
             settings.clientId(),
             MAX_RESPONSE,
             settings.security().credentials());
-    this.metadata = new Metadata(host, pool, settings);
+    this.metadata = new Metadata(host, pool, settings, observation);
+    supervisor.onFailure(metadata::stop);
     this.silentNodes = new SilentNodes(host, pool, metadata);
   }
 
@@ -86,6 +95,20 @@ public final class Cluster implements Closeable {
 
   public ClusterSettings settings() {
     return settings;
+  }
+
+  public Observation observation() {
+    return observation;
+  }
+
+  public Supervisor supervisor() {
+    return supervisor;
+  }
+
+  /// The attempts at one call, which are reported if they last.
+  public Attempts attempts(Deadline deadline, String what) {
+    CallbackScope.checkMayWait(what);
+    return new Attempts(host, deadline, what, observation.trouble(what));
   }
 
   public ConnectionPool pool() {
@@ -197,7 +220,7 @@ public final class Cluster implements Closeable {
       Class<R> type,
       Function<R, ErrorCode> error,
       Target target) {
-    Attempts attempts = new Attempts(host, deadline, what);
+    Attempts attempts = attempts(deadline, what);
     for (int i = 0; ; i++) {
       String reason;
       IOException cause = null;
@@ -206,6 +229,7 @@ public final class Cluster implements Closeable {
         R response = type.cast(once(target.choose(i), request, limit));
         ErrorCode code = error.apply(response);
         if (!isTemporary(code)) {
+          attempts.succeed();
           return new Answer<>(response, attempts.mayHaveHappened());
         }
         if (code == ErrorCode.REQUEST_TIMED_OUT || code == ErrorCode.NETWORK_EXCEPTION) {
@@ -344,6 +368,38 @@ public final class Cluster implements Closeable {
     return metadata.noteNodes(response).values();
   }
 
+  /// The partition counts of topics, as one node says now. Topics that it does not know, or that
+  /// this client may not see, are left out. None is created or followed.
+  ///
+  /// @param names null for all topics but the internal ones
+  public SortedMap<String, Integer> partitionCounts(@Nullable Collection<String> names) {
+    MetadataRequest request =
+        MetadataRequest.builder()
+            .topics(
+                names == null
+                    ? null
+                    : names.stream()
+                        .map(
+                            name ->
+                                MetadataRequest.MetadataRequestTopic.builder().name(name).build())
+                        .toList())
+            .allowAutoTopicCreation(false)
+            .build();
+    MetadataResponse response =
+        atAny(
+            "listing topics",
+            VersionedRequest.of(ApiKey.METADATA, NEWEST_METADATA, request),
+            MetadataResponse.class,
+            Cluster::wholeError);
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    for (MetadataResponse.MetadataResponseTopic topic : response.topics()) {
+      if (topic.errorCode() == ErrorCode.NONE.code() && (names != null || !topic.isInternal())) {
+        counts.put(String.valueOf(topic.name()), topic.partitions().size());
+      }
+    }
+    return counts;
+  }
+
   /// Whether a node has described nothing, for a reason that passes or is its own.
   public static ErrorCode wholeError(MetadataResponse answer) {
     return answer.errorCode() == ErrorCode.NONE.code()
@@ -357,10 +413,12 @@ public final class Cluster implements Closeable {
   }
 
   public SupportedVersions versions(Deadline deadline) {
-    Attempts attempts = new Attempts(host, deadline, "connecting to " + addresses());
+    Attempts attempts = attempts(deadline, "connecting to " + addresses());
     for (int i = 0; ; i++) {
       try {
-        return pool.versions(anyNode(i), deadline.earlier(requestDeadline()));
+        SupportedVersions versions = pool.versions(anyNode(i), deadline.earlier(requestDeadline()));
+        attempts.succeed();
+        return versions;
       } catch (IOException e) {
         attempts.waitAfter(String.valueOf(e.getMessage()), e);
       }
@@ -395,7 +453,7 @@ public final class Cluster implements Closeable {
             .allowAutoTopicCreation(false)
             .build();
     String what = "asking for topic " + id;
-    Attempts attempts = new Attempts(host, host.clock().deadlineIn(TOPIC_PATIENCE), what);
+    Attempts attempts = attempts(host.clock().deadlineIn(TOPIC_PATIENCE), what);
     while (true) {
       try {
         var answer =

@@ -1,5 +1,6 @@
 package io.millrace.client.cluster;
 
+import io.millrace.client.internal.observe.Observers;
 import io.millrace.host.Net;
 import io.millrace.security.ClientSecurity;
 import java.time.Duration;
@@ -12,12 +13,33 @@ import java.util.List;
 /// @param requestTimeout how long to wait for the answer to a request
 /// @param createsTopics whether a topic may be created by its first use, if the cluster allows it
 /// @param security how connections are encrypted, and who this program is
+/// @param discoveryInterval how often to look for new partitions and topics while they are followed
 public record ClusterSettings(
     List<Net.Endpoint> bootstrap,
     String clientId,
     Duration requestTimeout,
     boolean createsTopics,
-    ClientSecurity security) {
+    ClientSecurity security,
+    Duration discoveryInterval,
+    Observers observers) {
+  public static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(5);
+
+  public ClusterSettings(
+      List<Net.Endpoint> bootstrap,
+      String clientId,
+      Duration requestTimeout,
+      boolean createsTopics,
+      ClientSecurity security) {
+    this(
+        bootstrap,
+        clientId,
+        requestTimeout,
+        createsTopics,
+        security,
+        DISCOVERY_INTERVAL,
+        Observers.LOG_ONLY);
+  }
+
   public ClusterSettings {
     bootstrap = List.copyOf(bootstrap);
     if (bootstrap.isEmpty()) {

@@ -2,7 +2,11 @@ package io.millrace.client.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.internal.observe.Trouble;
 import io.millrace.connection.ConnectionPool;
+import io.millrace.connection.PoolClosedException;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
@@ -20,12 +24,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the metadata of a cluster: which nodes there are, and who leads the partitions of the
@@ -53,6 +59,7 @@ public final class Metadata implements Closeable {
   private final ConnectionPool pool;
   private final ClusterSettings settings;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final Trouble trouble;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -87,8 +94,13 @@ public final class Metadata implements Closeable {
   @GuardedBy("lock")
   private long answered;
 
+  /// Why the client is closed; null while it is not.
   @GuardedBy("lock")
-  private boolean isClosed;
+  private @Nullable ClientException closed;
+
+  /// How many users wait for new partitions or replicas, which no failed request tells of.
+  @GuardedBy("lock")
+  private int watchers;
 
   @GuardedBy("lock")
   private @Nullable IOException lastFailure;
@@ -97,7 +109,13 @@ public final class Metadata implements Closeable {
 
   private record Answer(Net.Endpoint node, MetadataResponse response) {}
 
-  public Metadata(Host host, ConnectionPool pool, ClusterSettings settings) {
+  Metadata(Host host, ConnectionPool pool, ClusterSettings settings, Observation observation) {
+    this.trouble =
+        observation.trouble(
+            "the cluster at "
+                + settings.bootstrap().stream()
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(",")));
     this.host = host;
     this.pool = pool;
     this.settings = settings;
@@ -116,6 +134,25 @@ public final class Metadata implements Closeable {
   /// Ends [#onChange].
   public void ignore(Runnable listener) {
     listeners.remove(listener);
+  }
+
+  /// Refreshes the metadata every `discoveryInterval`, until [#unwatch] is called as often.
+  public void watch() {
+    countWatchers(1);
+  }
+
+  public void unwatch() {
+    countWatchers(-1);
+  }
+
+  private void countWatchers(int change) {
+    lock.lock();
+    try {
+      watchers += change;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Asks for news, because something was not as expected.
@@ -175,8 +212,8 @@ public final class Metadata implements Closeable {
     if (mayCreate && settings.createsTopics()) {
       begun.add(topic);
     }
-    TopicTrouble trouble = troubles.get(topic);
-    if (trouble != null && trouble.isFinal()) {
+    TopicTrouble problem = troubles.get(topic);
+    if (problem != null && problem.isFinal()) {
       troubles.remove(topic);
     }
     hurry();
@@ -194,16 +231,16 @@ public final class Metadata implements Closeable {
     lock.lock();
     try {
       ClientException lockout = lockout(topic);
-      TopicTrouble trouble = troubles.get(topic);
-      if (lockout != null || trouble == null || !trouble.isFinal()) {
+      TopicTrouble problem = troubles.get(topic);
+      if (lockout != null || problem == null || !problem.isFinal()) {
         return lockout;
       }
       String reason =
-          trouble.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+          problem.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
               ? "there is no such topic"
                   + (begun.contains(topic) ? ", and the cluster creates none by itself" : "")
               : null;
-      return ClientException.Refused.because(named(topic), trouble.code(), reason);
+      return ClientException.Refused.because(named(topic), problem.code(), reason);
     } finally {
       lock.unlock();
     }
@@ -212,9 +249,7 @@ public final class Metadata implements Closeable {
   /// Why no topic can be used.
   @GuardedBy("lock")
   private @Nullable ClientException lockout(String topic) {
-    return isClosed
-        ? new ClientException.Closed("the client was closed")
-        : Attempts.lockout(named(topic), lastFailure);
+    return closed != null ? closed : Attempts.lockout(named(topic), lastFailure);
   }
 
   private static String named(String topic) {
@@ -239,6 +274,7 @@ public final class Metadata implements Closeable {
 
   /// @param soon from when on the cached view will do
   private TopicView await(String topic, boolean mayCreate, Deadline soon, Deadline deadline) {
+    CallbackScope.checkMayWait("describing " + named(topic));
     lock.lock();
     try {
       begin(topic, mayCreate);
@@ -294,8 +330,12 @@ public final class Metadata implements Closeable {
       try {
         isSettled = ask();
         isAnswered = true;
+        trouble.end();
+      } catch (PoolClosedException e) {
+        noteFailure(e);
       } catch (IOException e) {
         noteFailure(e);
+        trouble.retry(e);
       }
       if (isSettled) {
         failures = 0;
@@ -308,15 +348,16 @@ public final class Metadata implements Closeable {
 
   private boolean awaitNeed() throws InterruptedException {
     Deadline old = host.clock().deadlineIn(MAX_AGE);
+    Deadline watched = old.earlier(host.clock().deadlineIn(settings.discoveryInterval()));
     lock.lock();
     try {
-      while (!isNeeded && !isClosed && !host.clock().isPast(old)) {
-        host.clock().await(lock, changed, old);
+      while (!isNeeded && closed == null && !host.clock().isPast(watchers > 0 ? watched : old)) {
+        host.clock().await(lock, changed, watchers > 0 ? watched : old);
       }
       isNeeded = false;
       isUrgent = false;
       asked++;
-      return !isClosed;
+      return closed == null;
     } finally {
       lock.unlock();
     }
@@ -329,12 +370,12 @@ public final class Metadata implements Closeable {
     Deadline end = host.clock().deadlineIn(wait);
     lock.lock();
     try {
-      for (TopicTrouble trouble : troubles.values()) {
-        if (!host.clock().isPast(trouble.until())) {
-          end = end.earlier(trouble.until());
+      for (TopicTrouble problem : troubles.values()) {
+        if (!host.clock().isPast(problem.until())) {
+          end = end.earlier(problem.until());
         }
       }
-      while (!isClosed && !(isUrgent && endsIfUrgent) && !host.clock().isPast(end)) {
+      while (closed == null && !(isUrgent && endsIfUrgent) && !host.clock().isPast(end)) {
         host.clock().await(lock, changed, end);
       }
     } finally {
@@ -389,9 +430,7 @@ public final class Metadata implements Closeable {
         MetadataResponse response =
             (MetadataResponse)
                 pool.call(
-                    node,
-                    VersionedRequest.of(ApiKey.METADATA, NEWEST, request),
-                    host.clock().deadlineIn(settings.requestTimeout()));
+                    node, VersionedRequest.of(ApiKey.METADATA, NEWEST, request), requestDeadline());
         ErrorCode error = ErrorCode.forCode(response.errorCode());
         if (error == ErrorCode.NONE) {
           return new Answer(node, response);
@@ -467,6 +506,12 @@ public final class Metadata implements Closeable {
     }
     ClusterView news =
         new ClusterView(response.clusterId(), response.controllerId(), nodes, topics);
+    List<String> doubted = aboutToBeFinal(failed);
+    if (!doubted.isEmpty()) {
+      // A topic that is on its way is like one without a leader: it is waited for.
+      ExpectedTopics.among(doubted, created, answer.node, nodes, pool, requestDeadline())
+          .forEach(topic -> failed.put(topic, ErrorCode.LEADER_NOT_AVAILABLE));
+    }
     lock.lock();
     try {
       view = merge(news, failed, answer.node);
@@ -482,6 +527,31 @@ public final class Metadata implements Closeable {
     }
     listeners.forEach(Runnable::run);
     return failed.isEmpty() && topics.values().stream().noneMatch(Metadata::lacksLeader);
+  }
+
+  /// The missing topics for which the patience is over, and which are not refused yet.
+  private List<String> aboutToBeFinal(Map<String, ErrorCode> failed) {
+    lock.lock();
+    try {
+      List<String> due = new ArrayList<>();
+      failed.forEach(
+          (topic, error) -> {
+            TopicTrouble problem = troubles.get(topic);
+            if (error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                && problem != null
+                && !problem.isFinal()
+                && host.clock().isPast(problem.until())) {
+              due.add(topic);
+            }
+          });
+      return due;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Deadline requestDeadline() {
+    return host.clock().deadlineIn(settings.requestTimeout());
   }
 
   private static boolean lacksLeader(TopicView topic) {
@@ -507,24 +577,28 @@ public final class Metadata implements Closeable {
   /// any more.
   @GuardedBy("lock")
   private void note(String topic, ErrorCode error, Net.Endpoint witness, int nodes) {
-    TopicTrouble trouble = troubles.get(topic);
-    if (trouble == null || trouble.code() != error) {
+    TopicTrouble problem = troubles.get(topic);
+    if (problem == null || problem.code() != error) {
       Duration patience = begun.contains(topic) ? PATIENCE_FOR_CREATION : PATIENCE;
-      trouble = new TopicTrouble(error, patience, host.clock());
-      troubles.put(topic, trouble);
-    } else if (trouble.isFinal()
-        && host.clock().isPast(wanted.getOrDefault(topic, trouble.until()))) {
+      problem = new TopicTrouble(error, patience, host.clock());
+      troubles.put(topic, problem);
+    } else if (problem.isFinal()
+        && host.clock().isPast(wanted.getOrDefault(topic, problem.until()))) {
       wanted.remove(topic);
       begun.remove(topic);
     }
-    trouble.confirm(witness, nodes, host.clock());
+    problem.confirm(witness, nodes, host.clock());
   }
 
   @Override
   public void close() {
+    stop(new ClientException.Closed("the client was closed"));
+  }
+
+  void stop(ClientException reason) {
     lock.lock();
     try {
-      isClosed = true;
+      closed = closed == null ? reason : closed;
       changed.signalAll();
     } finally {
       lock.unlock();

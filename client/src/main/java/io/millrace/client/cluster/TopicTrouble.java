@@ -49,6 +49,8 @@ final class TopicTrouble {
   void confirm(Net.Endpoint witness, int nodes, Clock clock) {
     witnesses.add(witness);
     boolean areEnough = witnesses.size() >= Math.min(MOST_WITNESSES, nodes / 2 + 1);
-    isFinal |= clock.isPast(areEnough ? until : latest);
+    // Other errors that can be retried are about a topic that exists, however long they last.
+    isFinal |=
+        code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && clock.isPast(areEnough ? until : latest);
   }
 }

@@ -135,12 +135,16 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// The client was closed.
+  /// The client was closed, or has stopped because one of its tasks failed.
   public static final class Closed extends ClientException {
     private static final long serialVersionUID = 1L;
 
     public Closed(String message) {
       super(message, null);
+    }
+
+    public Closed(String message, Throwable cause) {
+      super(message, cause);
     }
   }
 

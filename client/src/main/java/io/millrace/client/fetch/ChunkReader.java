@@ -4,8 +4,10 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse.AbortedTransaction;
 import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.ControlRecordType;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.InvalidBatchException;
@@ -40,6 +42,7 @@ public final class ChunkReader implements AutoCloseable {
 
   private final Set<Long> abortedProducers = new HashSet<>();
   private @Nullable RecordCursor records;
+  private @Nullable ClientException stuck;
 
   ChunkReader(Chunk chunk) {
     this.partition = chunk.feed().partition();
@@ -54,6 +57,9 @@ public final class ChunkReader implements AutoCloseable {
   ///
   /// @throws ClientException.Unreadable if the bytes are damaged. The next call goes on after them
   public @Nullable StoredRecord<byte[], byte[]> next() {
+    if (stuck != null) {
+      throw stuck;
+    }
     String problem = damage;
     if (problem != null) {
       damage = null;
@@ -73,13 +79,31 @@ public final class ChunkReader implements AutoCloseable {
         }
       }
     } catch (InvalidBatchException e) {
+      if (e.errorCode() == ErrorCode.UNSUPPORTED_COMPRESSION_TYPE && isCodecKnown()) {
+        throw missingCodec();
+      }
       throw unreadable("has a damaged batch: " + e.getMessage(), e);
     } catch (LinkageError e) {
-      throw unreadable(
-          "is compressed with %s, whose library is not on the class path"
-              .formatted(batch.compression().configName()),
-          e);
+      throw missingCodec();
     }
+  }
+
+  private boolean isCodecKnown() {
+    try {
+      return batch.compression() != Compression.NONE;
+    } catch (InvalidBatchException e) {
+      return false;
+    }
+  }
+
+  /// The records are intact, so reading does not go on after them.
+  private ClientException missingCodec() {
+    close();
+    ClientException refusal =
+        CodecLibraries.missing(
+            partition + "@" + batch.baseOffset() + " is compressed with", batch.compression());
+    stuck = refusal;
+    return refusal;
   }
 
   /// Leaves out the rest of the batch.

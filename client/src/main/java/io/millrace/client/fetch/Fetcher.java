@@ -4,15 +4,23 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.Node;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Events;
+import io.millrace.client.observe.ClientEvent;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads any number of partitions and passes their records on. Start here.
 ///
@@ -21,6 +29,9 @@ public final class Fetcher implements Closeable {
   /// How often a node is asked for what cannot be read. Something may have gone wrong on the way,
   /// and clusters may have another replica.
   private static final int ATTEMPTS = 3;
+
+  /// For how long a replica that the leader has named is read (KIP-392).
+  private static final Duration REPLICA_LEASE = Duration.ofMinutes(5);
 
   private final Cluster cluster;
   private final FetchSettings settings;
@@ -32,6 +43,9 @@ public final class Fetcher implements Closeable {
   /// Partitions without room are asked for when their topic was recreated.
   private final Runnable onMetadata = this::wake;
 
+  private final Consumer<ClientException> onFailure = this::breakDown;
+  private final Set<PartitionFeed> open = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean isWatching = new AtomicBoolean();
   private volatile boolean isClosed;
 
   public Fetcher(Cluster cluster, FetchSettings settings, Reset reset) {
@@ -41,6 +55,22 @@ public final class Fetcher implements Closeable {
     this.ahead = new ReadAhead(settings.bufferBytes(), this::wake);
     this.offsets = new Offsets(cluster, settings.committedOnly());
     cluster.metadata().onChange(onMetadata);
+    cluster.supervisor().onFailure(onFailure);
+  }
+
+  private void breakDown(ClientException reason) {
+    open.forEach(feed -> feed.sink().fail(reason));
+  }
+
+  /// A replica that falls out of sync gives no error, only no records. The metadata tell.
+  private void watchReplicas() {
+    if (!isClosed && !isWatching.getAndSet(true)) {
+      cluster.metadata().watch();
+    }
+  }
+
+  Cluster cluster() {
+    return cluster;
   }
 
   /// Has every node look again which partitions to ask for.
@@ -53,17 +83,29 @@ public final class Fetcher implements Closeable {
   /// @param sinks who takes the records of a partition
   public List<PartitionFeed> start(
       Map<TopicPartition, Long> positions, Function<TopicPartition, Sink> sinks) {
+    return start(positions, Map.of(), sinks);
+  }
+
+  /// @param epochs the leader epochs of the records before the positions, as far as they are known.
+  ///   By them a leader notices that its log has lost these records (KIP-320)
+  public List<PartitionFeed> start(
+      Map<TopicPartition, Long> positions,
+      Map<TopicPartition, Integer> epochs,
+      Function<TopicPartition, Sink> sinks) {
     ahead.begin(positions.size());
     List<PartitionFeed> feeds = new ArrayList<>();
     positions.forEach(
         (partition, offset) ->
             feeds.add(new PartitionFeed(partition, offset, ahead, sinks.apply(partition))));
+    feeds.forEach(feed -> feed.moveTo(feed.position(), epochs.getOrDefault(feed.partition(), -1)));
+    open.addAll(feeds);
     place(feeds);
     return feeds;
   }
 
   /// Reads a partition no more. What was passed on stays valid.
   public void stop(PartitionFeed feed) {
+    open.remove(feed);
     feed.close();
   }
 
@@ -128,8 +170,8 @@ public final class Fetcher implements Closeable {
   }
 
   private void placeLater(List<PartitionFeed> feeds) {
-    List<PartitionFeed> open = feeds.stream().filter(feed -> !feed.isClosed()).toList();
-    if (isClosed || open.isEmpty()) {
+    List<PartitionFeed> left = feeds.stream().filter(feed -> !feed.isClosed()).toList();
+    if (isClosed || left.isEmpty()) {
       return;
     }
     cluster
@@ -139,8 +181,15 @@ public final class Fetcher implements Closeable {
             "fetch again",
             () -> {
               cluster.host().clock().sleep(cluster.pause(1));
-              place(open);
+              left.forEach(this::reportMissingLeader);
+              place(left);
             });
+  }
+
+  private void reportMissingLeader(PartitionFeed feed) {
+    if (!feed.isClosed() && cluster.metadata().view().leader(feed.partition()) == null) {
+      feed.trouble(cluster.observation()).retry("it has no leader, or does not exist", null);
+    }
   }
 
   private final class Owner implements NodeFetcher.Owner {
@@ -148,7 +197,7 @@ public final class Fetcher implements Closeable {
     public void refused(PartitionFeed feed, ErrorCode error) {
       if (error == ErrorCode.OFFSET_OUT_OF_RANGE && feed.preferredNode() >= 0) {
         // A follower may lack what its leader has (KIP-392).
-        feed.prefer(-1);
+        feed.preferLeader();
         placeLater(List.of(feed));
       } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
         cluster.host().tasks().start("reset " + feed.partition(), () -> reset(feed));
@@ -158,7 +207,8 @@ public final class Fetcher implements Closeable {
           || error == ErrorCode.FENCED_LEADER_EPOCH
           || error == ErrorCode.UNKNOWN_TOPIC_ID
           || error == ErrorCode.UNKNOWN_SERVER_ERROR) {
-        feed.prefer(-1);
+        feed.trouble(cluster.observation()).retry(error.toString(), null);
+        feed.preferLeader();
         cluster.metadata().refresh();
         placeLater(List.of(feed));
       } else {
@@ -169,7 +219,7 @@ public final class Fetcher implements Closeable {
 
     @Override
     public void damaged(PartitionFeed feed, Intact.Damage damage) {
-      feed.prefer(-1);
+      feed.preferLeader();
       if (feed.countDamage() < ATTEMPTS) {
         cluster.metadata().refresh();
         placeLater(List.of(feed));
@@ -181,15 +231,25 @@ public final class Fetcher implements Closeable {
 
     @Override
     public void prefer(PartitionFeed feed, int node) {
-      feed.prefer(node);
+      feed.prefer(node, cluster.host().clock().deadlineIn(REPLICA_LEASE));
+      watchReplicas();
       place(List.of(feed));
     }
 
     @Override
-    public void unreachable(List<PartitionFeed> feeds) {
+    public void leave(PartitionFeed feed) {
+      feed.preferLeader();
+      place(List.of(feed));
+    }
+
+    @Override
+    public void unreachable(List<PartitionFeed> feeds, @Nullable IOException cause) {
       if (!isClosed) {
+        if (cause != null) {
+          feeds.forEach(feed -> feed.trouble(cluster.observation()).retry(cause));
+        }
         cluster.metadata().refresh();
-        feeds.forEach(feed -> feed.prefer(-1));
+        feeds.forEach(feed -> feed.preferLeader());
         placeLater(feeds);
       }
     }
@@ -215,6 +275,7 @@ public final class Fetcher implements Closeable {
       }
       long from = feed.position();
       feed.moveTo(offset, -1);
+      reportReset(feed.partition(), from, offset);
       feed.sink().moved(feed, from, offset);
       place(List.of(feed));
     } catch (ClientException e) {
@@ -222,10 +283,25 @@ public final class Fetcher implements Closeable {
     }
   }
 
+  private void reportReset(TopicPartition partition, long from, long to) {
+    Events events = cluster.observation().events();
+    if (to > from) {
+      String text = "offsets %d to %d were deleted before they were read".formatted(from, to - 1);
+      events.report(ClientEvent.Kind.RECORDS_SKIPPED, partition.toString(), text, null);
+    } else if (to < from) {
+      String text = "it has no offset %d, so it is read from offset %d".formatted(from, to);
+      events.report(ClientEvent.Kind.OFFSET_REWOUND, partition.toString(), text, null);
+    }
+  }
+
   @Override
   public void close() {
     isClosed = true;
     cluster.metadata().ignore(onMetadata);
+    cluster.supervisor().ignore(onFailure);
+    if (isWatching.getAndSet(false)) {
+      cluster.metadata().unwatch();
+    }
     nodes.values().forEach(NodeFetcher::close);
   }
 }

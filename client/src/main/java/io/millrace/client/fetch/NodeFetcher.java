@@ -1,9 +1,12 @@
 package io.millrace.client.fetch;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.client.observe.ClientEvent;
+import io.millrace.client.observe.Metric;
 import io.millrace.connection.ApiConnection;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.RecordData;
@@ -45,8 +48,13 @@ final class NodeFetcher implements Closeable {
     /// Another replica should be asked.
     void prefer(PartitionFeed feed, int node);
 
+    /// The leader should be asked again.
+    void leave(PartitionFeed feed);
+
     /// The node cannot be reached.
-    void unreachable(List<PartitionFeed> feeds);
+    ///
+    /// @param cause null if this fetcher was closed
+    void unreachable(List<PartitionFeed> feeds, @Nullable IOException cause);
   }
 
   private final Cluster cluster;
@@ -118,23 +126,44 @@ final class NodeFetcher implements Closeable {
         if (session.accept(response)) {
           refusals = 0;
           take(response);
+          leaveStaleReplica(wanted);
         } else if (refusals++ > 0) {
+          String reason = ErrorCode.forCode(response.errorCode()).toString();
+          wanted.forEach(feed -> feed.trouble(cluster.observation()).retry(reason, null));
           // More than a lost session, which the next request would have mended.
           cluster.host().clock().sleep(cluster.pause(refusals));
         }
         if (response.throttleTimeMs() > 0) {
+          cluster.observation().metrics().add(Metric.THROTTLE_MILLIS, response.throttleTimeMs());
           cluster.host().clock().sleep(Duration.ofMillis(response.throttleTimeMs()));
         }
       } catch (IOException e) {
         session.reset();
-        owner.unreachable(takeAll());
+        owner.unreachable(takeAll(), e);
       }
     }
     ApiConnection last = connection;
     if (last != null) {
       last.close();
     }
-    owner.unreachable(takeAll());
+    owner.unreachable(takeAll(), null);
+  }
+
+  /// Gives back the partitions that are read here in place of their leaders, if this node is out of
+  /// sync or its time is over.
+  private void leaveStaleReplica(List<PartitionFeed> wanted) {
+    for (PartitionFeed feed : wanted) {
+      if (feed.preferredNode() == node.id()
+          && (cluster.host().clock().isPast(feed.preferredUntil()) || !isInSync(feed.partition()))
+          && remove(feed)) {
+        owner.leave(feed);
+      }
+    }
+  }
+
+  private boolean isInSync(TopicPartition partition) {
+    TopicView topic = cluster.metadata().view().topic(partition.topic());
+    return topic == null || topic.partition(partition.partition()).inSync().contains(node.id());
   }
 
   /// Waits until a partition can be read. Returns none once this is closed.
@@ -215,7 +244,9 @@ final class NodeFetcher implements Closeable {
     }
     // Partitions without news are not in the answer, but the node has found them.
     for (PartitionFeed feed : named) {
+      feed.endTrouble();
       if (feed.confirm()) {
+        reportRewind(feed, "its topic was recreated, and is read from the beginning");
         feed.sink().renewed(feed);
       }
     }
@@ -248,26 +279,39 @@ final class NodeFetcher implements Closeable {
       long to = Math.min(from, data.divergingEpoch().endOffset());
       feed.moveTo(to, data.divergingEpoch().epoch());
       if (to < from) {
+        reportRewind(
+            feed,
+            "its log has lost offsets %d to %d, which were read already. Reading goes on at %d"
+                .formatted(to, from - 1, to));
         feed.sink().moved(feed, from, to);
       }
       return;
     }
+    feed.noteEnd(settings.committedOnly() ? data.lastStableOffset() : data.highWatermark());
     if (data.records() instanceof RecordData.Buffer(ByteBuffer bytes) && bytes.hasRemaining()) {
       deliver(feed, data, bytes);
     }
   }
 
+  private void reportRewind(PartitionFeed feed, String text) {
+    cluster
+        .observation()
+        .events()
+        .report(ClientEvent.Kind.OFFSET_REWOUND, feed.partition().toString(), text, null);
+  }
+
   private void deliver(PartitionFeed feed, PartitionData data, ByteBuffer bytes) {
     PartitionFeed.Place place = feed.place();
-    // Who has an epoch has it from the batch before.
     Intact intact =
         Intact.of(
-            bytes, new Intact.Place(place.position(), place.epoch() >= 0, data.highWatermark()));
+            bytes,
+            new Intact.Place(place.position(), feed.isBetweenBatches(), data.highWatermark()));
     if (intact.damage() != null) {
       remove(feed);
       owner.damaged(feed, intact.damage());
       return;
     }
+    cluster.observation().metrics().add(Metric.BYTES_FETCHED, intact.bytes().remaining());
     var aborted = data.abortedTransactions();
     feed.deliver(
         new Chunk(
@@ -291,10 +335,11 @@ final class NodeFetcher implements Closeable {
     return named > topic.partition(partition.partition()).leaderEpoch() ? -1 : named;
   }
 
-  private void remove(PartitionFeed feed) {
+  @CanIgnoreReturnValue
+  private boolean remove(PartitionFeed feed) {
     lock.lock();
     try {
-      feeds.remove(feed.partition(), feed);
+      return feeds.remove(feed.partition(), feed);
     } finally {
       lock.unlock();
     }

@@ -81,18 +81,10 @@ public final class Offsets {
 
   /// The offset of the first record that is not older than a time; the end if there is none.
   public Map<TopicPartition, Long> since(Collection<TopicPartition> partitions, Instant time) {
-    Map<TopicPartition, Long> found = at(partitions, Math.max(0, time.toEpochMilli()));
-    List<TopicPartition> older = new ArrayList<>();
-    found.forEach(
-        (partition, offset) -> {
-          if (offset < 0) {
-            older.add(partition);
-          }
-        });
-    if (!older.isEmpty()) {
-      found.keySet().removeAll(older);
-      found.putAll(end(older));
-    }
+    // The ends come first: records that arrive between the two questions must not be skipped.
+    Map<TopicPartition, Long> ends = end(partitions);
+    Map<TopicPartition, Long> found = at(ends.keySet(), Math.max(0, time.toEpochMilli()));
+    found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
     return found;
   }
 
@@ -135,7 +127,7 @@ public final class Offsets {
     Map<TopicPartition, T> found = new TreeMap<>();
     List<TopicPartition> left = new ArrayList<>(partitions);
     Attempts attempts =
-        new Attempts(cluster.host(), cluster.patience(), "asking for offsets of " + first(left));
+        cluster.attempts(cluster.patience(), "asking for offsets of " + first(left));
     while (true) {
       String reason = "no leader is known";
       IOException cause = null;
@@ -163,6 +155,7 @@ public final class Offsets {
       }
       left.removeIf(found::containsKey);
       if (left.isEmpty()) {
+        attempts.succeed();
         return found;
       }
       cluster.metadata().refresh();

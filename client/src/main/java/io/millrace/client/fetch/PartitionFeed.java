@@ -1,6 +1,9 @@
 package io.millrace.client.fetch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.internal.observe.Trouble;
+import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.util.concurrent.locks.ReentrantLock;
@@ -39,6 +42,17 @@ public final class PartitionFeed {
 
   /// A replica to read from in place of the leader, -1 for none.
   private volatile int preferredNode = -1;
+
+  /// When the leader is asked again which replica to read.
+  private volatile Deadline preferredUntil = Deadline.NEVER;
+
+  /// Whether no batch was read yet, so that the position may be inside one.
+  private volatile boolean isAtStart = true;
+
+  /// The end of the partition for this reader at the last fetch; -1 before the first.
+  private volatile long end = -1;
+
+  private volatile @Nullable Trouble trouble;
 
   private volatile boolean isClosed;
 
@@ -150,8 +164,47 @@ public final class PartitionFeed {
     return preferredNode;
   }
 
-  void prefer(int node) {
+  void prefer(int node, Deadline until) {
+    preferredUntil = until;
     preferredNode = node;
+  }
+
+  void preferLeader() {
+    prefer(-1, Deadline.NEVER);
+  }
+
+  Deadline preferredUntil() {
+    return preferredUntil;
+  }
+
+  /// The end of the partition at the last fetch; -1 before the first.
+  public long end() {
+    return end;
+  }
+
+  void noteEnd(long offset) {
+    end = offset;
+  }
+
+  /// Whether a batch begins at the position.
+  boolean isBetweenBatches() {
+    return !isAtStart && place().epoch >= 0;
+  }
+
+  Trouble trouble(Observation observation) {
+    Trouble known = trouble;
+    if (known == null) {
+      known = observation.trouble("fetching " + partition);
+      trouble = known;
+    }
+    return known;
+  }
+
+  void endTrouble() {
+    Trouble known = trouble;
+    if (known != null) {
+      known.end();
+    }
   }
 
   /// Goes on elsewhere, because the offset is not there.
@@ -182,6 +235,7 @@ public final class PartitionFeed {
         return;
       }
       place = new Place(place.topic, chunk.next(), leaderEpoch);
+      isAtStart = false;
       damages = 0;
       held += chunk.bytes().remaining();
       ahead.take(chunk.bytes().remaining());

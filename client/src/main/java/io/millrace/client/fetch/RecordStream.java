@@ -1,6 +1,7 @@
 package io.millrace.client.fetch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Clock;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,20 @@ public final class RecordStream implements AutoCloseable {
   /// Where partitions end for this stream. Those that are not here never end.
   private final Map<TopicPartition, Long> ends;
 
-  private final Map<TopicPartition, PartitionFeed> open = new TreeMap<>();
+  private final Map<TopicPartition, PartitionFeed> open = new ConcurrentSkipListMap<>();
+  private final Inbox inbox = new Inbox();
+
+  /// Held while partitions are added, and while the stream is closed.
+  private final ReentrantLock growing = new ReentrantLock();
+
+  /// The partition counts of the topics whose new partitions are read too.
+  @GuardedBy("growing")
+  private final Map<String, Integer> followed = new TreeMap<>();
+
+  @GuardedBy("growing")
+  private boolean isClosed;
+
+  private final Runnable onMetadata = this::addNewPartitions;
   private final ReentrantLock lock = new ReentrantLock();
 
   /// Partitions in which reading went on beyond the end.
@@ -54,9 +69,58 @@ public final class RecordStream implements AutoCloseable {
             wanted.put(partition, position);
           }
         });
-    Inbox inbox = new Inbox();
-    for (PartitionFeed feed : fetcher.start(wanted, partition -> inbox)) {
-      open.put(feed.partition(), feed);
+    start(wanted);
+  }
+
+  private void start(Map<TopicPartition, Long> positions) {
+    // With the lock, since chunks of partitions that are not open are dropped.
+    lock.lock();
+    try {
+      for (PartitionFeed feed : fetcher.start(positions, partition -> inbox)) {
+        open.put(feed.partition(), feed);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Also reads the partitions that are added to a topic, each from its beginning.
+  ///
+  /// @param topic as it was when the positions were chosen
+  public void followNewPartitions(TopicView topic) {
+    growing.lock();
+    try {
+      if (isClosed) {
+        return;
+      }
+      if (followed.isEmpty()) {
+        fetcher.cluster().metadata().watch();
+        fetcher.cluster().metadata().onChange(onMetadata);
+      }
+      followed.put(topic.name(), topic.partitions().size());
+    } finally {
+      growing.unlock();
+    }
+    addNewPartitions();
+  }
+
+  private void addNewPartitions() {
+    growing.lock();
+    try {
+      Map<TopicPartition, Long> added = new TreeMap<>();
+      for (Map.Entry<String, Integer> known : followed.entrySet()) {
+        TopicView now = fetcher.cluster().metadata().view().topic(known.getKey());
+        int count = Math.max(known.getValue(), now == null ? 0 : now.partitions().size());
+        for (int index = known.getValue(); index < count; index++) {
+          added.put(new TopicPartition(known.getKey(), index), 0L);
+        }
+        known.setValue(count);
+      }
+      if (!added.isEmpty()) {
+        start(added);
+      }
+    } finally {
+      growing.unlock();
     }
   }
 
@@ -202,10 +266,29 @@ public final class RecordStream implements AutoCloseable {
     return List.copyOf(open.keySet());
   }
 
+  /// May be called by another thread, to end a wait for records.
   @Override
   public void close() {
-    open.values().forEach(fetcher::stop);
-    open.clear();
+    growing.lock();
+    try {
+      if (!followed.isEmpty()) {
+        fetcher.cluster().metadata().ignore(onMetadata);
+        fetcher.cluster().metadata().unwatch();
+        followed.clear();
+      }
+      isClosed = true;
+    } finally {
+      growing.unlock();
+    }
+    lock.lock();
+    try {
+      open.values().forEach(fetcher::stop);
+      open.clear();
+      chunks.clear();
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
     fetcher.close();
   }
 }

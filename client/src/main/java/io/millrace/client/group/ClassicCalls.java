@@ -7,6 +7,8 @@ import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeGroupsRequest;
+import io.millrace.protocol.message.DescribeGroupsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.HeartbeatRequest;
 import io.millrace.protocol.message.HeartbeatResponse;
@@ -18,6 +20,8 @@ import io.millrace.protocol.message.SyncGroupRequest.SyncGroupRequestAssignment;
 import io.millrace.protocol.message.SyncGroupResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The requests of a [ClassicMember] to its coordinator. Each is sent once.
 final class ClassicCalls {
@@ -25,6 +29,7 @@ final class ClassicCalls {
   private static final int NEWEST_SYNC = 5;
   private static final int NEWEST_HEARTBEAT = 4;
   private static final int NEWEST_LEAVE = 5;
+  private static final int NEWEST_DESCRIBE = 5;
   private static final int FIRST_LEAVE_WITH_MEMBERS = 3;
   private static final String TYPE = "consumer";
 
@@ -67,6 +72,23 @@ final class ClassicCalls {
             .build();
     return (SyncGroupResponse)
         call(VersionedRequest.of(ApiKey.SYNC_GROUP, NEWEST_SYNC, request), rebalanceDeadline());
+  }
+
+  /// How many partitions of each topic the members have now.
+  SortedMap<String, Integer> assignedPartitionCounts() throws IOException {
+    DescribeGroupsRequest request =
+        DescribeGroupsRequest.builder().groups(List.of(settings.groupId())).build();
+    DescribeGroupsResponse response =
+        (DescribeGroupsResponse)
+            call(
+                VersionedRequest.of(ApiKey.DESCRIBE_GROUPS, NEWEST_DESCRIBE, request),
+                cluster.requestDeadline());
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    response.groups().stream()
+        .flatMap(group -> group.members().stream())
+        .flatMap(member -> ClassicAssignments.partitions(member.memberAssignment()).stream())
+        .forEach(partition -> counts.merge(partition.topic(), 1, Integer::sum));
+    return counts;
   }
 
   /// The answer comes when all members have joined, or their time is over.

@@ -7,6 +7,7 @@ import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.group.Assignor.Candidate;
+import io.millrace.client.internal.observe.Trouble;
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
@@ -80,10 +81,20 @@ public final class ClassicMember implements Membership {
 
   private List<Assignor> assignors = COOPERATIVE;
 
+  private final Trouble trouble;
+  private volatile List<String> topics;
+
+  /// The topics that the last join has named.
+  private volatile List<String> joinedTopics = List.of();
+
   public ClassicMember(Cluster cluster, GroupSettings settings, Owner owner) {
     this.cluster = cluster;
     this.settings = settings;
     this.owner = owner;
+    this.topics = settings.topics();
+    this.trouble = cluster.observation().trouble(settings.subject());
+    // The leader of the group has to notice new partitions.
+    cluster.metadata().watch();
     this.calls = new ClassicCalls(cluster, settings);
     settings.topics().forEach(cluster.metadata()::use);
     String name = "group " + settings.groupId();
@@ -104,6 +115,12 @@ public final class ClassicMember implements Membership {
   @Override
   public void refresh() {}
 
+  /// The next heartbeat notices the change.
+  @Override
+  public void subscribe(List<String> others) {
+    topics = others;
+  }
+
   private boolean isCooperative() {
     return assignors.equals(COOPERATIVE);
   }
@@ -123,6 +140,9 @@ public final class ClassicMember implements Membership {
           continue;
         }
       } catch (IOException e) {
+        if (!isClosed()) {
+          trouble.retry(e);
+        }
         cluster.forgetCoordinator(CoordinatorKind.GROUP, settings.groupId());
       } catch (ClientException e) {
         if (!isClosed()) {
@@ -261,14 +281,17 @@ public final class ClassicMember implements Membership {
   private boolean isUsable(ErrorCode error, String what) {
     switch (error) {
       case NONE -> {
+        trouble.end();
         return true;
       }
       case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION -> loseMembership(error);
       case REBALANCE_IN_PROGRESS,
           COORDINATOR_LOAD_IN_PROGRESS,
           COORDINATOR_NOT_AVAILABLE,
-          NOT_COORDINATOR ->
-          cluster.forgetCoordinator(CoordinatorKind.GROUP, settings.groupId());
+          NOT_COORDINATOR -> {
+        trouble.retry(error.message() + " (" + error + ")", null);
+        cluster.forgetCoordinator(CoordinatorKind.GROUP, settings.groupId());
+      }
       case FENCED_INSTANCE_ID ->
           throw new ClientException.Fenced(
               "another program is member '%s' of group '%s'"
@@ -297,12 +320,13 @@ public final class ClassicMember implements Membership {
 
   private JoinGroupResponse join() throws IOException {
     Member member = member();
+    joinedTopics = topics;
     List<JoinGroupRequest.JoinGroupRequestProtocol> protocols = new ArrayList<>();
     for (Assignor assignor : assignors) {
       protocols.add(
           JoinGroupRequest.JoinGroupRequestProtocol.builder()
               .name(assignor.name())
-              .metadata(ClassicProtocol.subscription(settings.topics(), owned, member.epoch()))
+              .metadata(ClassicProtocol.subscription(joinedTopics, owned, member.epoch()))
               .build());
     }
     return calls.join(member, protocols);
@@ -311,7 +335,21 @@ public final class ClassicMember implements Membership {
   private SyncGroupResponse sync(JoinGroupResponse joined) throws IOException {
     boolean isLeader = joined.leader().equals(joined.memberId()) && !joined.skipAssignment();
     remember(new TreeMap<>());
+    if (joined.skipAssignment()) {
+      // A static leader that comes back gives out nothing, but still has to notice new partitions,
+      // also those that were added while it was away (KIP-814).
+      SortedMap<String, Integer> counts = calls.assignedPartitionCounts();
+      candidates(joined)
+          .forEach(each -> each.topics().forEach(topic -> counts.putIfAbsent(topic, 0)));
+      remember(counts);
+    }
     return calls.sync(joined, isLeader ? assign(joined) : List.of());
+  }
+
+  private static List<Candidate> candidates(JoinGroupResponse joined) {
+    return joined.members().stream()
+        .map(member -> ClassicProtocol.candidate(member.memberId(), member.metadata()))
+        .toList();
   }
 
   private List<SyncGroupRequestAssignment> assign(JoinGroupResponse joined) {
@@ -320,10 +358,7 @@ public final class ClassicMember implements Membership {
             .filter(assignor -> assignor.name().equals(joined.protocolName()))
             .findFirst()
             .orElseThrow();
-    List<Candidate> members =
-        joined.members().stream()
-            .map(member -> ClassicProtocol.candidate(member.memberId(), member.metadata()))
-            .toList();
+    List<Candidate> members = candidates(joined);
     SortedMap<String, Integer> partitions = new TreeMap<>();
     for (Candidate member : members) {
       for (String topic : member.topics()) {
@@ -387,7 +422,9 @@ public final class ClassicMember implements Membership {
       try {
         ErrorCode error = calls.beat(member);
         if (isNews(member)) {
-          if (error == ErrorCode.REBALANCE_IN_PROGRESS || hasNewPartitions()) {
+          if (error == ErrorCode.REBALANCE_IN_PROGRESS
+              || hasNewPartitions()
+              || !topics.equals(joinedTopics)) {
             rebalanceAgain();
           } else {
             checkBeat(error);
@@ -395,6 +432,7 @@ public final class ClassicMember implements Membership {
         }
       } catch (IOException e) {
         cluster.forgetCoordinator(CoordinatorKind.GROUP, settings.groupId());
+        trouble.retry(e);
         next = cluster.host().clock().deadlineIn(Attempts.waitAfter(cluster.host(), 5));
       } catch (ClientException e) {
         owner.failed(e);
@@ -476,6 +514,7 @@ public final class ClassicMember implements Membership {
 
   @Override
   public void close() {
+    cluster.metadata().unwatch();
     try {
       end();
       joining.join();

@@ -5,6 +5,8 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.observe.ClientEvent;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
@@ -81,12 +83,23 @@ public final class ConsumerMember implements Membership {
   @GuardedBy("lock")
   private boolean isClosed;
 
+  @GuardedBy("lock")
+  private List<String> topics;
+
+  /// Whether the coordinator has to hear of other topics.
+  @GuardedBy("lock")
+  private boolean mustSubscribe;
+
+  private final Trouble trouble;
+
   private record Part(Uuid topic, List<Integer> partitions) {}
 
   public ConsumerMember(Cluster cluster, GroupSettings settings, Owner owner) {
     this.cluster = cluster;
     this.settings = settings;
     this.owner = owner;
+    this.topics = settings.topics();
+    this.trouble = cluster.observation().trouble(settings.subject());
     this.memberId =
         new Uuid(cluster.host().entropy().nextLong(), cluster.host().entropy().nextLong())
             .toString();
@@ -116,10 +129,37 @@ public final class ConsumerMember implements Membership {
     }
   }
 
+  @Override
+  public void subscribe(List<String> others) {
+    lock.lock();
+    try {
+      topics = others;
+      mustSubscribe = true;
+      refresh();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void reportIgnoredSessionTimeout() {
+    if (!settings.sessionTimeout().equals(GroupSettings.SESSION_TIMEOUT)) {
+      cluster
+          .observation()
+          .events()
+          .report(
+              ClientEvent.Kind.SETTING_IGNORED,
+              settings.subject(),
+              "sessionTimeout has no effect, because the group uses the consumer protocol (KIP-848), in which the cluster decides. Set consumer.session.timeout.ms=%d for the group: kafka-configs.sh --alter --entity-type groups"
+                  .formatted(settings.sessionTimeout().toMillis()),
+              null);
+    }
+  }
+
   /// The body of the task that sends heartbeats.
   private void beat() throws InterruptedException {
     int failures = 0;
     boolean isFull = true;
+    boolean hasJoined = false;
     Deadline next = cluster.host().clock().deadlineIn(Duration.ZERO);
     while (awaitBeat(next)) {
       Duration pause;
@@ -129,15 +169,22 @@ public final class ConsumerMember implements Membership {
         isFull = error != ErrorCode.NONE;
         if (error == ErrorCode.NONE) {
           accept(response);
+          trouble.end();
+          if (!hasJoined) {
+            hasJoined = true;
+            reportIgnoredSessionTimeout();
+          }
           failures = 0;
           pause = Duration.ofMillis(response.heartbeatIntervalMs());
         } else if (handle(error, response.errorMessage())) {
+          trouble.retry(error.message() + " (" + error + ")", null);
           pause = cluster.pause(failures++);
         } else {
           return;
         }
       } catch (IOException e) {
         cluster.forgetCoordinator(CoordinatorKind.GROUP, settings.groupId());
+        trouble.retry(e);
         isFull = true;
         pause = cluster.pause(failures++);
       } catch (ClientException e) {
@@ -185,10 +232,11 @@ public final class ConsumerMember implements Membership {
               .rebalanceTimeoutMs(-1)
               .subscribedTopicNames(null)
               .topicPartitions(null);
-      if (isFull || epoch == NOT_JOINED) {
+      if (isFull || epoch == NOT_JOINED || (mustSubscribe && epoch > NOT_JOINED)) {
+        mustSubscribe = false;
         request
             .rebalanceTimeoutMs((int) settings.announcedHandOver(cluster).toMillis())
-            .subscribedTopicNames(settings.topics());
+            .subscribedTopicNames(topics);
       }
       if (epoch >= NOT_JOINED && (isFull || mustReport || epoch == NOT_JOINED)) {
         request.topicPartitions(ownedByTopic());
@@ -259,7 +307,7 @@ public final class ConsumerMember implements Membership {
       }
     }
     end();
-    String group = "group '" + settings.groupId() + "'";
+    String group = settings.subject();
     owner.failed(
         error == ErrorCode.FENCED_INSTANCE_ID
             ? new ClientException.Fenced(
@@ -297,6 +345,7 @@ public final class ConsumerMember implements Membership {
   /// The body of the task that takes over assignments.
   private void follow() throws InterruptedException {
     int failures = 0;
+    Trouble assignment = cluster.observation().trouble("the assignment of " + settings.subject());
     while (awaitNews()) {
       News news = takeNews();
       try {
@@ -307,7 +356,9 @@ public final class ConsumerMember implements Membership {
           take(news.isLost ? Set.of() : news.before, resolve(news.target));
         }
         failures = 0;
+        assignment.end();
       } catch (ClientException.TimedOut e) {
+        assignment.retry(e);
         putBack(news);
         cluster.host().clock().sleep(cluster.pause(failures++));
       } catch (ClientException e) {

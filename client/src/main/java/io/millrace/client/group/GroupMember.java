@@ -7,6 +7,7 @@ import io.millrace.connection.SupportedVersions;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ public final class GroupMember implements Membership {
   private static final String GROUP_VERSION = "group.version";
 
   private final Cluster cluster;
-  private final GroupSettings settings;
+  private volatile GroupSettings settings;
   private final Owner owner;
   private final ReentrantLock lock = new ReentrantLock();
   private final Membership first;
@@ -99,6 +100,12 @@ public final class GroupMember implements Membership {
   @Override
   public void refresh() {
     current().refresh();
+  }
+
+  @Override
+  public void subscribe(List<String> topics) {
+    settings = settings.withTopics(topics);
+    current().subscribe(topics);
   }
 
   @Override

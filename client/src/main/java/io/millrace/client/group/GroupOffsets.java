@@ -111,6 +111,7 @@ public final class GroupOffsets {
     return OffsetCommitRequestPartition.builder()
         .partitionIndex(done.getKey().partition())
         .committedOffset(done.getValue().offset())
+        .committedLeaderEpoch(done.getValue().leaderEpoch())
         .committedMetadata("")
         .build();
   }
@@ -140,7 +141,18 @@ public final class GroupOffsets {
 
   /// The committed offsets of these partitions; those without one are left out.
   public Map<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
+    return withoutEpochs(committedWithEpochs(partitions));
+  }
+
+  /// The same, with the leader epochs that were committed.
+  public Map<TopicPartition, Done> committedWithEpochs(Collection<TopicPartition> partitions) {
     return fetch(topics(partitions));
+  }
+
+  private static Map<TopicPartition, Long> withoutEpochs(Map<TopicPartition, Done> committed) {
+    Map<TopicPartition, Long> offsets = new TreeMap<>();
+    committed.forEach((partition, done) -> offsets.put(partition, done.offset()));
+    return offsets;
   }
 
   private static List<OffsetFetchRequestTopics> topics(Collection<TopicPartition> partitions) {
@@ -152,7 +164,7 @@ public final class GroupOffsets {
 
   /// All committed offsets.
   public Map<TopicPartition, Long> committed() {
-    return fetch(null);
+    return withoutEpochs(fetch(null));
   }
 
   /// Those of the partitions with an offset in a transaction that has not ended yet. Where to begin
@@ -188,7 +200,7 @@ public final class GroupOffsets {
     return "asking for the offsets of group '" + groupId + "'";
   }
 
-  private Map<TopicPartition, Long> fetch(@Nullable List<OffsetFetchRequestTopics> topics) {
+  private Map<TopicPartition, Done> fetch(@Nullable List<OffsetFetchRequestTopics> topics) {
     OffsetFetchResponse response =
         ask(
             topics,
@@ -203,13 +215,13 @@ public final class GroupOffsets {
     if (error != ErrorCode.NONE) {
       throw ClientException.Refused.because(asking(), error, null);
     }
-    Map<TopicPartition, Long> offsets = new TreeMap<>();
+    Map<TopicPartition, Done> offsets = new TreeMap<>();
     for (OffsetFetchResponseTopics topic : group(response).topics()) {
       for (OffsetFetchResponsePartitions partition : topic.partitions()) {
         if (partition.committedOffset() >= 0) {
           offsets.put(
               new TopicPartition(topic.name(), partition.partitionIndex()),
-              partition.committedOffset());
+              new Done(Uuid.ZERO, partition.committedOffset(), partition.committedLeaderEpoch()));
         }
       }
     }

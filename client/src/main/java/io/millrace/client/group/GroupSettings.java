@@ -16,6 +16,16 @@ public record GroupSettings(
     @Nullable String instanceId,
     Duration sessionTimeout,
     Duration handOver) {
+  public static final Duration SESSION_TIMEOUT = Duration.ofSeconds(45);
+
+  GroupSettings withTopics(List<String> others) {
+    return new GroupSettings(groupId, others, instanceId, sessionTimeout, handOver);
+  }
+
+  /// The group, for messages.
+  String subject() {
+    return "group '" + groupId + "'";
+  }
 
   /// The time that the group is told. It has to be longer than the work: after that, its result is
   /// still to be committed.

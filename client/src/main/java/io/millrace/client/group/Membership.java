@@ -2,6 +2,7 @@ package io.millrace.client.group;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
+import java.util.List;
 import java.util.Set;
 
 /// This program's part in a group. Tells the owner which partitions are its own.
@@ -25,6 +26,11 @@ public interface Membership extends AutoCloseable {
 
   /// Something was refused because the group has moved on: asks for news.
   void refresh();
+
+  /// Changes the topics that this member wants. Does not wait.
+  default void subscribe(List<String> topics) {
+    throw new UnsupportedOperationException("the topics of this member are fixed");
+  }
 
   /// Leaves the group. The partitions have been given up before.
   @Override

@@ -1,6 +1,7 @@
 package io.millrace.client.produce;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import java.util.LinkedHashMap;
@@ -30,7 +31,10 @@ final class Announcements {
   void of(Supplier<List<Runnable>> change) {
     long number = begin();
     try {
-      change.get().forEach(Runnable::run);
+      List<Runnable> news = change.get();
+      if (!news.isEmpty()) {
+        CallbackScope.run(() -> news.forEach(Runnable::run));
+      }
     } finally {
       end(number);
     }

@@ -55,6 +55,10 @@ final class BufferMemory {
     }
   }
 
+  long used() {
+    return used.get();
+  }
+
   ClientException full() {
     return new ClientException.BufferFull(
         "%d bytes of records wait to be sent, and no more may (bufferBytes)".formatted(limit));

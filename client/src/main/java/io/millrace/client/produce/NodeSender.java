@@ -3,6 +3,8 @@ package io.millrace.client.produce;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.Node;
+import io.millrace.client.internal.observe.MetricValues;
+import io.millrace.client.observe.Metric;
 import io.millrace.client.produce.PartitionQueue.Shipment;
 import io.millrace.connection.ApiConnection;
 import io.millrace.connection.PendingResponse;
@@ -41,6 +43,9 @@ final class NodeSender implements Closeable {
   private static final int MAX_IN_FLIGHT = 5;
   private static final int MAX_REQUEST_BYTES = 1 << 20;
 
+  /// Without acknowledgements, a record that is written to a closed connection is lost unnoticed.
+  private static final Duration IDLE_BEFORE_PROBE = Duration.ofMillis(250);
+
   /// From this version on, topics are named by their ids.
   private static final int FIRST_WITH_IDS = 13;
 
@@ -49,8 +54,16 @@ final class NodeSender implements Closeable {
     /// After batches of the queue came back.
     void next(PartitionQueue queue, PartitionQueue.Next next);
 
+    /// A batch has failed for a reason that may pass.
+    void retries(PartitionQueue queue, String reason);
+
+    /// A batch was stored, or refused for good.
+    void answered(PartitionQueue queue);
+
     /// The node could not be reached, so others may have to take over.
-    void unreachable(List<PartitionQueue> queues);
+    ///
+    /// @param cause null if this sender was closed
+    void unreachable(List<PartitionQueue> queues, @Nullable IOException cause);
   }
 
   private final Cluster cluster;
@@ -81,7 +94,11 @@ final class NodeSender implements Closeable {
   /// Opened by the writing task, closed by the reading one.
   private volatile @Nullable ApiConnection connection;
 
-  private record Request(@Nullable PendingResponse response, List<Shipment> shipments) {}
+  /// Until when the connection counts as open without a probe. Used by the writing task.
+  private Deadline trustedUntil = Deadline.NEVER;
+
+  private record Request(
+      @Nullable PendingResponse response, List<Shipment> shipments, long sentNanos) {}
 
   NodeSender(Cluster cluster, Node node, ProduceSettings settings, Identity identity, Owner owner) {
     this.cluster = cluster;
@@ -163,7 +180,7 @@ final class NodeSender implements Closeable {
             open.versions(cluster.requestDeadline())
                 .newest(ApiKey.PRODUCE, identity.newestProduce());
       } catch (IOException e) {
-        owner.unreachable(takeReady());
+        owner.unreachable(takeReady(), e);
         continue;
       }
       List<Shipment> shipments = takeShipments();
@@ -172,7 +189,7 @@ final class NodeSender implements Closeable {
       }
     }
     unanswered.finish();
-    owner.unreachable(takeReady());
+    owner.unreachable(takeReady(), null);
   }
 
   /// Returns false once the sender is closed.
@@ -193,11 +210,24 @@ final class NodeSender implements Closeable {
 
   private ApiConnection connect() throws IOException {
     ApiConnection open = connection;
-    if (open == null || open.hasEnded()) {
+    if (open == null || open.hasEnded() || !passesProbe(open)) {
       open = cluster.pool().connect(node.endpoint(), cluster.requestDeadline());
       connection = open;
     }
     return open;
+  }
+
+  private boolean passesProbe(ApiConnection open) {
+    if (!cluster.host().clock().isPast(trustedUntil)) {
+      return true;
+    }
+    try {
+      open.probe(cluster.requestDeadline());
+      return true;
+    } catch (IOException e) {
+      open.close();
+      return false;
+    }
   }
 
   private List<PartitionQueue> takeReady() {
@@ -247,13 +277,15 @@ final class NodeSender implements Closeable {
       finish(shipments, shipment -> refused);
       return;
     }
+    long now = cluster.host().clock().nanos();
     try {
       if (settings.acks() == Acks.NONE) {
+        trustedUntil = Deadline.after(now, IDLE_BEFORE_PROBE);
         open.sendUnacknowledged(version, request);
-        unanswered.put(new Request(null, shipments));
+        unanswered.put(new Request(null, shipments, now));
       } else {
         PendingResponse response = open.send(ApiKey.PRODUCE, version, request, deadline(shipments));
-        unanswered.put(new Request(response, shipments));
+        unanswered.put(new Request(response, shipments, now));
       }
     } catch (IOException e) {
       finish(shipments, shipment -> Outcome.lost(String.valueOf(e.getMessage())));
@@ -310,6 +342,11 @@ final class NodeSender implements Closeable {
       }
       try {
         ProduceResponse response = (ProduceResponse) request.response.await();
+        MetricValues metrics = cluster.observation().metrics();
+        metrics.add(Metric.PRODUCE_REQUESTS, 1);
+        metrics.add(
+            Metric.PRODUCE_MICROS, (cluster.host().clock().nanos() - request.sentNanos) / 1000);
+        metrics.add(Metric.THROTTLE_MILLIS, response.throttleTimeMs());
         throttle(response.throttleTimeMs());
         Map<TopicPartition, PartitionProduceResponse> answers = answers(request, response);
         finish(request.shipments, shipment -> outcome(shipment, answers));
@@ -384,6 +421,7 @@ final class NodeSender implements Closeable {
     for (Shipment shipment : shipments) {
       Outcome outcome = verdict.of(shipment);
       hasFailed |= !outcome.isStored();
+      report(shipment, outcome);
       boolean isLate = cluster.host().clock().isPast(shipment.batch().deadline);
       PartitionQueue.Next step = shipment.queue().returned(shipment.batch(), outcome, isLate);
       next.add(() -> owner.next(shipment.queue(), step));
@@ -393,6 +431,17 @@ final class NodeSender implements Closeable {
     }
     next.forEach(Runnable::run);
     count(-1);
+  }
+
+  private void report(Shipment shipment, Outcome outcome) {
+    if (outcome.isStored()) {
+      cluster.observation().metrics().add(Metric.BYTES_SENT, shipment.batch().size());
+    }
+    if (!outcome.isStored() && outcome.canBeRetried()) {
+      owner.retries(shipment.queue(), outcome.describe());
+    } else {
+      owner.answered(shipment.queue());
+    }
   }
 
   private void count(int requests) {

@@ -53,4 +53,9 @@ record Outcome(
   boolean canBeRetried() {
     return code.isRetriable() || isOutOfOrder() || code == ErrorCode.UNKNOWN_TOPIC_ID;
   }
+
+  /// The reason of a failure, for people.
+  String describe() {
+    return message == null ? code.toString() : message;
+  }
 }

@@ -97,6 +97,10 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private boolean needsNewEpoch;
 
+  /// Whether a sequence number of this epoch is certainly not stored. No later batch can be then.
+  @GuardedBy("lock")
+  private boolean hasGap;
+
   /// Why nothing is sent any more; null as long as the topic is there.
   @GuardedBy("lock")
   private @Nullable ClientException closed;
@@ -358,6 +362,7 @@ final class PartitionQueue {
   private void countAnew(ProducerId under) {
     numbers.restart(under);
     needsNewEpoch = false;
+    hasGap = false;
     batches.forEach(batch -> batch.sequence = Batch.NO_SEQUENCE);
   }
 
@@ -402,7 +407,9 @@ final class PartitionQueue {
       Outcome outcome = each.outcome;
       batch.mayBeStored |= outcome.isUnknown();
       if (outcome.isOutOfOrder()) {
-        batch.mayBeStored = false;
+        // Only a gap proves that an earlier attempt was not stored either. After a restart, Apache
+        // Kafka remembers one batch of a producer, and gives the same error for those before it.
+        batch.mayBeStored &= !hasGap;
         // If others came back before it, they may be what was missing.
         needsNewEpoch |= again.isEmpty();
       }
@@ -410,6 +417,11 @@ final class PartitionQueue {
           outcome.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !again.isEmpty();
       if (closed != null) {
         fail(batch, closed, news);
+      } else if (outcome.isOutOfOrder()
+          && batch.mayBeStored
+          && again.isEmpty()
+          && identity.transactionalId() == null) {
+        fail(batch, undecided(outcome), news);
       } else if (outcome.isTooLarge() && batch.count() > 1) {
         // Not less than half of what was refused: one large record would make all batches small.
         batchBytes = Math.max(1, Math.min(batchBytes, batch.size() / 2));
@@ -440,6 +452,14 @@ final class PartitionQueue {
     return Next.NOTHING;
   }
 
+  private ClientException undecided(Outcome outcome) {
+    return new ClientException.TimedOut(
+        "a record for %s may or may not be stored: its acknowledgement was lost, and the broker no longer knows its sequence number (%s)"
+            .formatted(partition, outcome.code()),
+        true,
+        null);
+  }
+
   private boolean isPartlyBad(Batch batch, Outcome outcome) {
     return !outcome.badRecords().isEmpty()
         && outcome.badRecords().size() < batch.count()
@@ -450,6 +470,7 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private Batch withoutBad(Batch batch, Outcome outcome, List<Runnable> news) {
     needsNewEpoch = true;
+    hasGap = true;
     Set<Integer> good = new HashSet<>(IntStream.range(0, batch.count()).boxed().toList());
     outcome.badRecords().forEach(good::remove);
     ClientException reason = reason(batch, outcome);
@@ -472,9 +493,8 @@ final class PartitionQueue {
           "another program uses transactional id '" + identity.transactionalId() + "'");
     }
     if (outcome.code().isRetriable() || outcome.isUnknown()) {
-      String why = outcome.message() == null ? outcome.code().toString() : outcome.message();
       return new ClientException.TimedOut(
-          what + " was not acknowledged in time: " + why, batch.mayBeStored, null);
+          what + " was not acknowledged in time: " + outcome.describe(), batch.mayBeStored, null);
     }
     return ClientException.Refused.because(what, outcome.code(), outcome.message());
   }
@@ -482,6 +502,7 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private void fail(Batch batch, ClientException reason, List<Runnable> news) {
     needsNewEpoch |= batch.sequence != Batch.NO_SEQUENCE;
+    hasGap |= batch.sequence != Batch.NO_SEQUENCE && !batch.mayBeStored;
     ClientException told = identity.failed(reason);
     news.add(() -> finish(batch, () -> batch.fail(told)));
   }

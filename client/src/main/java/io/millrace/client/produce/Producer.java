@@ -5,20 +5,31 @@ import io.millrace.client.cluster.Metadata;
 import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.MetricValues;
+import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.observe.ClientEvent;
+import io.millrace.client.observe.Metric;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.SendCallback;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.StopSignal;
+import io.millrace.protocol.TopicPartition;
 import java.io.Closeable;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Sends records to the leaders of their partitions. Start here.
 ///
@@ -38,6 +49,12 @@ public final class Producer implements Closeable {
   private final Map<String, TopicQueue> topics = new ConcurrentSkipListMap<>();
   private final Map<Integer, NodeSender> senders = new ConcurrentHashMap<>();
   private final Runnable onMetadata = this::placeWaiting;
+  private final Consumer<ClientException> onFailure = this::breakDown;
+  private final Observation observation;
+  private final MetricValues.Gauge buffered;
+
+  /// The partitions whose last batch has failed.
+  private final Map<TopicPartition, Trouble> troubles = new ConcurrentHashMap<>();
 
   /// No more records are taken.
   private volatile boolean isClosed;
@@ -58,31 +75,36 @@ public final class Producer implements Closeable {
     this.settings = settings;
     this.memory = new BufferMemory(cluster.host().clock(), settings.bufferBytes());
     this.stop = new StopSignal(cluster.host().clock());
+    this.observation = cluster.observation();
+    this.buffered = observation.metrics().register(Metric.BUFFERED_BYTES, memory::used);
     this.identity = identity.apply(this);
+    cluster.supervisor().onFailure(onFailure);
     cluster.metadata().onChange(onMetadata);
     cluster.host().tasks().start("expiry of records", this::expire);
   }
 
   /// Sends a record without waiting for anything. If there is no room for it, that is its failure.
   public CompletableFuture<Receipt> send(String topic, Outgoing record) {
-    CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+    CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, false);
     send(topic, record, receipt);
     return receipt;
   }
 
   /// The same with a callback. It is registered first, so that no later outcome overtakes it.
   public void send(String topic, Outgoing record, SendCallback callback) {
-    CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+    CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, true);
     var unused =
         receipt.whenComplete(
             (stored, failure) -> {
               try {
                 callback.completed(stored, (ClientException) failure);
               } catch (Throwable e) {
-                System.getLogger(Producer.class.getName())
-                    .log(
-                        System.Logger.Level.ERROR,
-                        "a callback for topic '" + topic + "' failed",
+                observation
+                    .events()
+                    .report(
+                        ClientEvent.Kind.CALLBACK_FAILED,
+                        "topic '" + topic + "'",
+                        "a callback threw " + e,
                         e);
               }
             });
@@ -102,13 +124,33 @@ public final class Producer implements Closeable {
   /// Sends a record, and waits for room if there is none.
   public CompletableFuture<Receipt> sendWhenRoom(String topic, Outgoing record) {
     reserve(record);
-    return sendReserved(topic, record);
+    return sendReserved(topic, record, false);
+  }
+
+  /// Sends a record, and waits until it is acknowledged.
+  public Receipt sendAndWait(String topic, Outgoing record) {
+    reserve(record);
+    try {
+      return sendReserved(topic, record, true).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ClientException cause) {
+        throw cause;
+      }
+      throw e;
+    }
   }
 
   /// Waits for room for a record. The caller then calls [#sendReserved] or [#release].
   void reserve(Outgoing record) {
-    if (!memory.tryTake(record.size())) {
+    if (memory.tryTake(record.size())) {
+      return;
+    }
+    try {
+      CallbackScope.checkMayWait("waiting for room in the buffer");
       memory.take(record.size(), cluster.host().clock().deadlineIn(settings.deliveryTimeout()));
+    } catch (RuntimeException e) {
+      record.span().end(e);
+      throw e;
     }
   }
 
@@ -116,18 +158,34 @@ public final class Producer implements Closeable {
     memory.release(record.size());
   }
 
-  CompletableFuture<Receipt> sendReserved(String topic, Outgoing record) {
-    CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+  /// @param isWatched whether the program hears of a failure without looking at the future
+  CompletableFuture<Receipt> sendReserved(String topic, Outgoing record, boolean isWatched) {
     if (isClosed) {
+      ClientException refusal = closed();
       release(record);
-      throw closed();
+      record.span().end(refusal);
+      throw refusal;
     }
+    CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, isWatched);
     add(topic, record, receipt);
     return receipt;
   }
 
-  private static ClientException closed() {
-    return new ClientException.Closed("the client was closed");
+  private ClientException closed() {
+    ClientException failure = cluster.supervisor().failure();
+    return failure == null ? new ClientException.Closed("the client was closed") : failure;
+  }
+
+  /// Fails everything, also what is on its way: the task that would hear of it may be gone.
+  private void breakDown(ClientException reason) {
+    isClosed = true;
+    hasEnded = true;
+    abandon(reason);
+    announcements.of(
+        () ->
+            unfinished().stream()
+                .<Runnable>map(receipt -> () -> receipt.completeExceptionally(reason))
+                .toList());
   }
 
   private void add(String name, Outgoing record, CompletableFuture<Receipt> receipt) {
@@ -226,6 +284,7 @@ public final class Producer implements Closeable {
     }
     Node leader = cluster.leader(queue.partition());
     if (leader == null) {
+      trouble(queue).retry("it has no leader", null);
       queue.pause();
       placeLater(queue);
       return;
@@ -269,6 +328,11 @@ public final class Producer implements Closeable {
             });
   }
 
+  private Trouble trouble(PartitionQueue queue) {
+    return troubles.computeIfAbsent(
+        queue.partition(), partition -> observation.trouble("sending to " + partition));
+  }
+
   private final class Owner implements NodeSender.Owner {
     @Override
     public void next(PartitionQueue queue, PartitionQueue.Next next) {
@@ -276,9 +340,25 @@ public final class Producer implements Closeable {
     }
 
     @Override
-    public void unreachable(List<PartitionQueue> queues) {
+    public void retries(PartitionQueue queue, String reason) {
+      trouble(queue).retry(reason, null);
+    }
+
+    @Override
+    public void answered(PartitionQueue queue) {
+      Trouble over = troubles.isEmpty() ? null : troubles.remove(queue.partition());
+      if (over != null) {
+        over.end();
+      }
+    }
+
+    @Override
+    public void unreachable(List<PartitionQueue> queues, @Nullable IOException cause) {
       cluster.metadata().refresh();
       for (PartitionQueue queue : queues) {
+        if (cause != null) {
+          trouble(queue).retry(cause);
+        }
         queue.pause();
         placeLater(queue);
       }
@@ -328,14 +408,21 @@ public final class Producer implements Closeable {
   /// Waits until everything that was sent before is acknowledged or has failed, and whoever has
   /// sent it knows.
   public void flush() {
+    if (CallbackScope.isInside() && unfinished().stream().anyMatch(each -> !each.isDone())) {
+      CallbackScope.checkMayWait("flush");
+    }
     awaitReceipts(Deadline.NEVER);
     announcements.await(cluster.host().clock(), Deadline.NEVER);
   }
 
   private void awaitReceipts(Deadline deadline) {
+    unfinished().forEach(receipt -> announcements.await(receipt, cluster.host().clock(), deadline));
+  }
+
+  private List<CompletableFuture<Receipt>> unfinished() {
     List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
     topics.values().forEach(topic -> topic.addUnfinished(receipts));
-    receipts.forEach(receipt -> announcements.await(receipt, cluster.host().clock(), deadline));
+    return receipts;
   }
 
   /// Fails all that is not on its way.
@@ -362,6 +449,8 @@ public final class Producer implements Closeable {
     abandon(closed());
     stop.give();
     cluster.metadata().ignore(onMetadata);
+    cluster.supervisor().ignore(onFailure);
+    buffered.close();
     senders.values().forEach(NodeSender::close);
   }
 }

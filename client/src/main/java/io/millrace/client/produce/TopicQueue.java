@@ -3,10 +3,12 @@ package io.millrace.client.produce;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.record.Receipt;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Spreads the records of a topic over its partitions. Records that come before their partition is
@@ -126,7 +129,17 @@ final class TopicQueue {
 
   private void add(Partitions known, Outgoing record, CompletableFuture<Receipt> receipt) {
     int index = record.partition();
-    if (index < 0) {
+    IntUnaryOperator partitioner = record.partitioner();
+    if (index < 0 && partitioner != null) {
+      try {
+        index = choose(partitioner, known.queues.size());
+      } catch (ClientException e) {
+        ClientException told = identity.failed(e);
+        memory.release(record.size());
+        CallbackScope.run(() -> receipt.completeExceptionally(told));
+        return;
+      }
+    } else if (index < 0) {
       index =
           record.key() == null
               ? sticky.choose(record.size(), known.queues, known.topic)
@@ -134,6 +147,25 @@ final class TopicQueue {
     }
     PartitionQueue queue = known.queues.get(index);
     listener.next(queue, queue.append(record, receipt));
+  }
+
+  private int choose(IntUnaryOperator partitioner, int count) {
+    String what = "the partitioner of topic '" + name + "'";
+    int index;
+    try {
+      index = partitioner.applyAsInt(count);
+    } catch (Throwable e) {
+      ClientException refusal =
+          new ClientException.Refused(ErrorCode.INVALID_RECORD, what + " threw " + e);
+      refusal.addSuppressed(e);
+      throw refusal;
+    }
+    if (index < 0 || index >= count) {
+      throw new ClientException.Refused(
+          ErrorCode.INVALID_RECORD,
+          "%s chose partition %d, but there are 0 to %d".formatted(what, index, count - 1));
+    }
+    return index;
   }
 
   /// Takes in a description of the topic.

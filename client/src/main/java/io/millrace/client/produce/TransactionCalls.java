@@ -3,6 +3,7 @@ package io.millrace.client.produce;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.group.Done;
 import io.millrace.client.group.Membership.Member;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.ApiMessage;
@@ -132,7 +133,7 @@ final class TransactionCalls {
 
   /// Commits offsets of a group with the transaction.
   void addOffsets(
-      ProducerId producer, String groupId, Member member, Map<TopicPartition, Long> offsets) {
+      ProducerId producer, String groupId, Member member, Map<TopicPartition, Done> offsets) {
     if (!isSecondVersion) {
       AddOffsetsToTxnRequest request =
           AddOffsetsToTxnRequest.builder()
@@ -163,7 +164,8 @@ final class TransactionCalls {
                     offset ->
                         TxnOffsetCommitRequestPartition.builder()
                             .partitionIndex(offset.getKey().partition())
-                            .committedOffset(offset.getValue())
+                            .committedOffset(offset.getValue().offset())
+                            .committedLeaderEpoch(offset.getValue().leaderEpoch())
                             .committedMetadata("")
                             .build(),
                     (name, partitions) ->

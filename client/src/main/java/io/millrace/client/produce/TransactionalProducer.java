@@ -2,13 +2,16 @@ package io.millrace.client.produce;
 
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.group.Done;
 import io.millrace.client.group.Membership.Member;
 import io.millrace.client.record.Receipt;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -109,7 +112,7 @@ public final class TransactionalProducer implements Closeable {
         producer.release(record);
         throw new IllegalStateException("the transaction has ended; nothing can be sent in it");
       }
-      return producer.sendReserved(topic, record);
+      return producer.sendReserved(topic, record, true);
     } finally {
       sending.unlock();
     }
@@ -127,6 +130,13 @@ public final class TransactionalProducer implements Closeable {
 
   /// Has offsets of a group count with the transaction.
   public void commitOffsets(String groupId, Member member, Map<TopicPartition, Long> offsets) {
+    Map<TopicPartition, Done> done = new TreeMap<>();
+    offsets.forEach((partition, offset) -> done.put(partition, new Done(Uuid.ZERO, offset)));
+    commitRead(groupId, member, done);
+  }
+
+  /// The same with leader epochs.
+  public void commitRead(String groupId, Member member, Map<TopicPartition, Done> offsets) {
     if (!offsets.isEmpty()) {
       hasOffsets = true;
       calls.addOffsets(last, groupId, member, offsets);

@@ -27,6 +27,31 @@ public interface Format<T> {
     };
   }
 
+  /// A function that may throw a checked exception.
+  @FunctionalInterface
+  interface Conversion<A, B> {
+    B apply(A value) throws Exception;
+  }
+
+  /// Like [#of], for functions that throw checked exceptions, as those of Jackson 2 do. Such an
+  /// exception becomes the cause of an `IllegalArgumentException`.
+  static <T> Format<T> ofChecked(Conversion<T, byte[]> encoder, Conversion<byte[], T> decoder) {
+    return of(value -> convert(encoder, value), bytes -> convert(decoder, bytes));
+  }
+
+  private static <A, B> B convert(Conversion<A, B> conversion, A value) {
+    try {
+      return conversion.apply(value);
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new IllegalArgumentException(e);
+    }
+  }
+
   /// UTF-8.
   static Format<String> text() {
     return of(

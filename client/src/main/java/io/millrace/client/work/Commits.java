@@ -6,6 +6,8 @@ import io.millrace.client.group.Done;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.group.Membership;
 import io.millrace.client.group.Membership.Member;
+import io.millrace.client.observe.ClientEvent;
+import io.millrace.client.observe.Metric;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
@@ -61,17 +63,24 @@ final class Commits {
           ErrorCode error = offsets.commitRead(done, member, instanceId);
           if (error == ErrorCode.NONE) {
             onCommitted.accept(done);
+            cluster.observation().metrics().add(Metric.COMMITS, 1);
             return true;
           }
           if (!isAhead(error) || !joined.member().id().equals(member.id())) {
+            report(error.toString(), null);
             return false;
           }
           joined.refresh();
         }
         cluster.host().clock().sleep(cluster.pause(i));
       }
+      report("the group is rebalancing", null);
       return false;
+    } catch (ClientException.TimedOut e) {
+      report(e.getMessage(), e);
+      throw e;
     } catch (ClientException.Refused e) {
+      report(e.getMessage(), e);
       if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
           || e.code() == ErrorCode.UNKNOWN_TOPIC_ID) {
         // Another topic may have the name by now.
@@ -86,6 +95,18 @@ final class Commits {
     }
   }
 
+  private void report(@Nullable String reason, @Nullable Throwable cause) {
+    cluster.observation().metrics().add(Metric.COMMIT_FAILURES, 1);
+    cluster
+        .observation()
+        .events()
+        .report(
+            ClientEvent.Kind.COMMIT_FAILED,
+            "group '" + offsets.groupId() + "'",
+            "offsets were not committed, so their records may be handled again: " + reason,
+            cause);
+  }
+
   /// Whether the coordinator is one epoch ahead of the member, which is about to hear of it.
   private static boolean isAhead(ErrorCode error) {
     return switch (error) {
@@ -97,11 +118,11 @@ final class Commits {
   /// Commits an offset with a transaction.
   ///
   /// @throws ClientException.Aborted if the group does not take it now
-  void commit(TransactionalProducer transaction, TopicPartition partition, long offset) {
+  void commit(TransactionalProducer transaction, TopicPartition partition, Done done) {
     Membership joined = membership.get();
     Member member = joined == null ? Member.NONE : joined.member();
     try {
-      transaction.commitOffsets(offsets.groupId(), member, Map.of(partition, offset));
+      transaction.commitRead(offsets.groupId(), member, Map.of(partition, done));
     } catch (ClientException.Refused e) {
       if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
         cluster.metadata().refresh();

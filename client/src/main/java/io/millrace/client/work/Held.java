@@ -1,6 +1,7 @@
 package io.millrace.client.work;
 
 import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Chunk;
 import io.millrace.client.fetch.PartitionFeed;
@@ -31,6 +32,7 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
   }
 
   final TopicPartition partition;
+  final LeaderEpochs epochs = new LeaderEpochs();
   private final Cluster cluster;
   private final GroupOffsets offsets;
   private final Commits commits;
@@ -69,6 +71,7 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
   @Override
   public void take(Chunk chunk) {
     topic = chunk.feed().topic();
+    epochs.note(chunk);
     PartitionTask taker = work;
     if (taker != null) {
       taker.take(chunk);
@@ -104,7 +107,28 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
 
   /// What the group is told if all before an offset is done.
   Done doneTo(long offset) {
-    return new Done(topic, offset);
+    return new Done(topic, offset, plausible(epochs.before(offset)));
+  }
+
+  /// Returns -1 for an epoch that no leader is known to have had. No checksum covers the epoch of a
+  /// batch, and committed offsets may come from another cluster.
+  int plausible(int epoch) {
+    TopicView view = cluster.metadata().view().topic(partition.topic());
+    return view != null && epoch <= view.partition(partition.partition()).leaderEpoch()
+        ? epoch
+        : -1;
+  }
+
+  /// How many offsets were not handled at the last fetch.
+  long lag() {
+    PartitionTask task = work;
+    PartitionFeed read = feed;
+    return task == null || read == null ? 0 : Math.max(0, read.end() - task.position());
+  }
+
+  @Override
+  public TopicPartition partition() {
+    return partition;
   }
 
   private Origin origin() {
@@ -159,6 +183,6 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
     if (origin.isReplaced()) {
       throw new ClientException.Aborted(partition + " belongs to another topic by now", null);
     }
-    commits.commit(transaction, partition, origin.inLog(offset));
+    commits.commit(transaction, partition, doneTo(origin.inLog(offset)));
   }
 }

@@ -65,10 +65,19 @@ final class ManualWork implements PartitionTask {
     work.stop();
   }
 
-  /// A handler that still runs may commit until it returns.
   @Override
-  public long finish(Deadline deadline) {
-    long unused = work.finish(deadline);
+  public void setPaused(boolean isPaused) {
+    work.setPaused(isPaused);
+  }
+
+  @Override
+  public boolean finish(Deadline deadline) {
+    return work.finish(deadline);
+  }
+
+  /// Until now, a handler and `onRevoked` could commit.
+  @Override
+  public long release() {
     isReleased = true;
     return doneTo();
   }

@@ -39,6 +39,7 @@ final class PartitionWork implements PartitionTask {
   private final TopicPartition partition;
   private final WorkSettings settings;
   private final Slots slots;
+  private final HandlerCalls calls;
   private final Handler handler;
   private final Group group;
   private final int mostWaiting;
@@ -72,6 +73,13 @@ final class PartitionWork implements PartitionTask {
   @GuardedBy("lock")
   private boolean isStopping;
 
+  @GuardedBy("lock")
+  private boolean isPaused;
+
+  /// The first record that its format has refused. No later one is begun.
+  @GuardedBy("lock")
+  private ClientException.@Nullable Unreadable unreadable;
+
   private record Item(StoredRecord<byte[], byte[]> record, Entry entry) {}
 
   PartitionWork(
@@ -80,12 +88,14 @@ final class PartitionWork implements PartitionTask {
       long start,
       WorkSettings settings,
       Slots slots,
+      HandlerCalls calls,
       Handler handler,
       Group group) {
     this.host = host;
     this.partition = partition;
     this.settings = settings;
     this.slots = slots;
+    this.calls = calls;
     this.handler = handler;
     this.group = group;
     this.mostWaiting = Math.max(LEAST_WAITING, WAITING_PER_HANDLER * settings.concurrency());
@@ -112,7 +122,7 @@ final class PartitionWork implements PartitionTask {
   /// The body of the task that puts records into lanes.
   private void distribute() throws InterruptedException {
     for (Chunk chunk = chunks.take(); chunk != null; chunk = chunks.take()) {
-      if (settings.commitsFirst() && !isCommitted(chunk.next())) {
+      if (settings.commitsFirst() && !(awaitResumed() && commitFirst(chunk.next()))) {
         return;
       }
       try (ChunkReader records = chunk.records()) {
@@ -147,7 +157,7 @@ final class PartitionWork implements PartitionTask {
 
   /// Commits records before they are handled, as often as it takes. Returns false if the partition
   /// is being given back.
-  private boolean isCommitted(long offset) {
+  private boolean commitFirst(long offset) {
     for (int failures = 1; ; failures++) {
       try {
         if (group.commit(offset)) {
@@ -159,7 +169,7 @@ final class PartitionWork implements PartitionTask {
         group.failed(e);
         return false;
       }
-      if (isStoppedWithin(Retry.FOREVER.pause(failures))) {
+      if (!sleep(Retry.FOREVER.pause(failures))) {
         return false;
       }
     }
@@ -175,7 +185,7 @@ final class PartitionWork implements PartitionTask {
     chunk.release();
   }
 
-  /// Returns false if the partition is being given back.
+  /// Returns false if the partition is being given back, or has come to an unreadable record.
   private boolean add(StoredRecord<byte[], byte[]> record) throws InterruptedException {
     ByteBuffer key = lane(record);
     ArrayDeque<Item> lane;
@@ -184,7 +194,7 @@ final class PartitionWork implements PartitionTask {
       while (waiting >= mostWaiting && !isStopping) {
         changed.await();
       }
-      if (isStopping) {
+      if (isStopping || unreadable != null) {
         return false;
       }
       Item item = new Item(record, progress.begin(record.offset()));
@@ -222,24 +232,7 @@ final class PartitionWork implements PartitionTask {
   private void work(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
     try {
       for (Item item = next(key, lane); item != null; item = next(key, lane)) {
-        boolean isDone = handle(item.record);
-        boolean hasMore;
-        lock.lock();
-        try {
-          toFinish--;
-          if (isDone) {
-            progress.end(item.entry);
-          } else if (!settings.commitsFirst()) {
-            leaveRest(lane);
-          }
-          if (isStopping || progress.isAllDone()) {
-            changed.signalAll();
-          }
-          hasMore = !lane.isEmpty();
-        } finally {
-          lock.unlock();
-        }
-        if (hasMore) {
+        if (end(item, handle(item), lane)) {
           slots.giveWay();
         }
       }
@@ -248,95 +241,139 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// What comes after a record that is given back is for the next owner, too.
-  @GuardedBy("lock")
-  private void leaveRest(ArrayDeque<Item> lane) {
-    for (Item item = lane.pollFirst(); item != null; item = lane.pollFirst()) {
-      if (item.entry.offset <= last) {
-        toFinish--;
+  /// Returns whether the record is done.
+  private boolean handle(Item item) {
+    try {
+      return calls.deliver(item.record, handler, this::sleepWithoutSlot);
+    } catch (ClientException.Unreadable e) {
+      lock.lock();
+      try {
+        unreadable = unreadable == null || e.offset() < unreadable.offset() ? e : unreadable;
+      } finally {
+        lock.unlock();
       }
+      return false;
     }
   }
 
-  private @Nullable Item next(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
+  /// Returns whether the lane has more records.
+  private boolean end(Item item, boolean isDone, ArrayDeque<Item> lane) {
+    ClientException failure;
+    boolean hasMore;
     lock.lock();
     try {
-      Item item = lane.pollFirst();
-      while (item != null && item.entry.offset > last) {
-        item = lane.pollFirst();
-      }
-      if (item == null) {
-        if (key != null) {
-          lanes.remove(key);
+      if (isDone) {
+        toFinish--;
+        progress.end(item.entry);
+      } else {
+        leave(item);
+        // What follows a record that is given back is for the next owner too, unless it is
+        // committed already.
+        while (!settings.commitsFirst() && !lane.isEmpty()) {
+          leave(lane.removeFirst());
         }
-        return null;
       }
-      highestBegun = Math.max(highestBegun, item.entry.offset);
-      if (waiting-- == mostWaiting) {
+      if (isStopping || progress.isAllDone()) {
         changed.signalAll();
       }
-      return item;
+      // A program that hears of the record moves its group past it, so all before must be done.
+      failure = unreadable != null && progress.doneTo() >= unreadable.offset() ? unreadable : null;
+      hasMore = !lane.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+    if (failure != null) {
+      group.failed(failure);
+    }
+    return hasMore;
+  }
+
+  @GuardedBy("lock")
+  private void leave(Item item) {
+    progress.leave(item.entry);
+    if (item.entry.offset <= last) {
+      toFinish--;
+      changed.signalAll();
+    }
+  }
+
+  /// The next record of a lane; null at its end. Waits while the partition is paused.
+  private @Nullable Item next(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
+    while (true) {
+      lock.lock();
+      try {
+        if (!isPaused || isStopping || lane.isEmpty()) {
+          return take(key, lane);
+        }
+      } finally {
+        lock.unlock();
+      }
+      boolean unused = sleepWithoutSlot(Duration.ZERO);
+    }
+  }
+
+  @GuardedBy("lock")
+  private @Nullable Item take(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
+    Item item = lane.pollFirst();
+    while (item != null && !mayBegin(item.entry.offset)) {
+      leave(item);
+      item = lane.pollFirst();
+    }
+    if (item == null) {
+      if (key != null) {
+        lanes.remove(key);
+      }
+      return null;
+    }
+    highestBegun = Math.max(highestBegun, item.entry.offset);
+    if (waiting-- == mostWaiting) {
+      changed.signalAll();
+    }
+    return item;
+  }
+
+  @GuardedBy("lock")
+  private boolean mayBegin(long offset) {
+    return offset <= last && !isPaused && (unreadable == null || offset < unreadable.offset());
+  }
+
+  /// Like [#sleep], without the slot, which others can use meanwhile.
+  private boolean sleepWithoutSlot(Duration pause) {
+    slots.release();
+    boolean goesOn = sleep(pause);
+    slots.takeUninterruptibly();
+    return goesOn;
+  }
+
+  private boolean awaitResumed() {
+    return sleep(Duration.ZERO);
+  }
+
+  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
+  /// is given back.
+  private boolean sleep(Duration pause) {
+    Deadline deadline = host.clock().deadlineIn(pause);
+    lock.lock();
+    try {
+      while (!isStopping && (isPaused || !host.clock().isPast(deadline))) {
+        host.clock().await(lock, changed, isPaused ? Deadline.NEVER : deadline);
+      }
+      return !isStopping;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Runs the handler until it succeeds or has had its attempts. Returns false if the partition is
-  /// given back before.
-  private boolean handle(StoredRecord<byte[], byte[]> record) {
-    for (int failures = 0; ; ) {
-      try {
-        handler.handle(record);
-        return true;
-      } catch (Throwable e) {
-        // The client interrupts no handler, so an interrupt is a failure like others.
-        Thread.interrupted();
-        failures++;
-        if (settings.retry().isOver(failures) && isGivenUp(record, e)) {
-          return true;
-        }
-        if (isStoppedWithoutSlot(settings.retry().pause(failures))) {
-          return false;
-        }
-      }
-    }
-  }
-
-  private boolean isGivenUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-    try {
-      handler.giveUp(record, reason);
-      return true;
-    } catch (Throwable e) {
-      Thread.interrupted();
-      reason.addSuppressed(e);
-      return false;
-    }
-  }
-
-  /// Waits before a record is tried again, without the slot, which others can use meanwhile.
-  private boolean isStoppedWithoutSlot(Duration pause) {
-    slots.release();
-    boolean isStopped = isStoppedWithin(pause);
-    try {
-      slots.take();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      isStopped = true;
-    }
-    return isStopped;
-  }
-
-  private boolean isStoppedWithin(Duration pause) {
-    Deadline deadline = host.clock().deadlineIn(pause);
+  @Override
+  public void setPaused(boolean value) {
     lock.lock();
     try {
-      while (!isStopping && !host.clock().isPast(deadline)) {
-        host.clock().await(lock, changed, deadline);
-      }
-      return isStopping;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return true;
+      // Lanes that have left records behind must not be overtaken.
+      isPaused = value || (isPaused && isStopping);
+      changed.signalAll();
     } finally {
       lock.unlock();
     }
@@ -358,9 +395,8 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// Returns where the next owner has to begin.
   @Override
-  public long finish(Deadline deadline) {
+  public boolean finish(Deadline deadline) {
     lock.lock();
     try {
       while (toFinish > 0 && !host.clock().isPast(deadline)) {
@@ -369,9 +405,20 @@ final class PartitionWork implements PartitionTask {
       if (toFinish > 0) {
         last = -1;
       }
-      return settings.commitsFirst() ? highestBegun + 1 : progress.doneTo();
+      return toFinish <= 0;
     } catch (InterruptedException e) {
       throw new ClientException.Interrupted("finishing the work on " + partition);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns where the next owner has to begin.
+  @Override
+  public long release() {
+    lock.lock();
+    try {
+      return settings.commitsFirst() ? highestBegun + 1 : progress.doneTo();
     } finally {
       lock.unlock();
     }

@@ -10,6 +10,9 @@ final class Progress {
     final long offset;
     private boolean isDone;
 
+    /// Whether it is left to the next owner of the partition.
+    private boolean isLeft;
+
     private Entry(long offset) {
       this.offset = offset;
     }
@@ -43,6 +46,10 @@ final class Progress {
     }
   }
 
+  void leave(Entry entry) {
+    entry.isLeft = true;
+  }
+
   boolean isAllDone() {
     return open.isEmpty();
   }
@@ -52,14 +59,14 @@ final class Progress {
     return open.isEmpty() ? next : open.element().offset;
   }
 
-  /// How many records up to this offset are not done.
+  /// How many records up to this offset are neither done nor left.
   int openUpTo(long offset) {
     int count = 0;
     for (Entry entry : open) {
       if (entry.offset > offset) {
         break;
       }
-      count += entry.isDone ? 0 : 1;
+      count += entry.isDone || entry.isLeft ? 0 : 1;
     }
     return count;
   }

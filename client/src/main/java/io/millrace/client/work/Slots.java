@@ -28,6 +28,19 @@ final class Slots {
     }
   }
 
+  /// For a task that gives its slot back in any case.
+  void takeUninterruptibly() {
+    lock.lock();
+    try {
+      while (free == 0) {
+        freed.awaitUninterruptibly();
+      }
+      free--;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Lets the handlers that wait run first. A lane that is never empty would starve them otherwise.
   void giveWay() {
     lock.lock();

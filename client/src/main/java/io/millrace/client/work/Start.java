@@ -9,4 +9,10 @@ import java.util.Map;
 public interface Start {
   /// Leaves out those whose leaders do not answer by the deadline.
   Map<TopicPartition, Long> of(Collection<TopicPartition> partitions, Deadline deadline);
+
+  /// Whether asking later may give a later offset, so that a restart would skip records unless the
+  /// first answer is committed.
+  default boolean movesWithTime() {
+    return false;
+  }
 }

@@ -16,12 +16,13 @@ record TransactionMaker(
     ProduceSettings produce,
     GroupOffsets offsets,
     Retry retry,
+    HandlerCalls calls,
     TransactionHandler handler)
     implements Maker {
   @Override
   public PartitionTask make(Held held, long start) {
     return new TransactionWork(
-        cluster, produce, id(held.partition), held.partition, retry, handler, held);
+        cluster, produce, id(held.partition), start, retry, calls, handler, held);
   }
 
   private String id(TopicPartition partition) {

@@ -1,10 +1,14 @@
 package io.millrace.client.work;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Chunk;
 import io.millrace.client.fetch.ChunkReader;
+import io.millrace.client.fetch.PartitionFeed;
+import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.observe.Metric;
 import io.millrace.client.produce.ProduceSettings;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.record.StoredRecord;
@@ -15,6 +19,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,8 @@ final class TransactionWork implements PartitionTask {
 
   /// The operations of the group that the partition uses.
   interface Group {
+    TopicPartition partition();
+
     /// The next offset to be handled, as the group knows it; -1 if it knows none.
     long committed();
 
@@ -43,6 +50,8 @@ final class TransactionWork implements PartitionTask {
   private final String transactionalId;
   private final TopicPartition partition;
   private final Retry retry;
+  private final HandlerCalls calls;
+  private final Trouble trouble;
   private final TransactionHandler handler;
   private final Group group;
   private final TransactionLimit limit;
@@ -62,6 +71,25 @@ final class TransactionWork implements PartitionTask {
   @GuardedBy("lock")
   private boolean hasEnded;
 
+  @GuardedBy("lock")
+  private boolean isPaused;
+
+  private volatile long position;
+
+  /// Whether the position has to be committed although no record has come.
+  private volatile boolean mustRenew;
+
+  /// The failures of the record that has failed last.
+  private @Nullable Failure blamed;
+
+  /// @param verdict null when it was carried out
+  private record Failure(
+      long offset,
+      int attempts,
+      Throwable reason,
+      HandlerCalls.@Nullable Verdict verdict,
+      boolean isPutAside) {}
+
   /// What is worked on, by the only task. It outlives a producer that cannot go on.
   private List<StoredRecord<byte[], byte[]>> records = List.of();
 
@@ -72,7 +100,7 @@ final class TransactionWork implements PartitionTask {
   private long next;
 
   /// The damage that follows the records. It is reported when they are committed.
-  private ClientException.@Nullable Unreadable damage;
+  private @Nullable ClientException damage;
 
   /// How often the cluster has refused a transaction since it last took an offset.
   private int refusals;
@@ -84,14 +112,20 @@ final class TransactionWork implements PartitionTask {
       Cluster cluster,
       ProduceSettings produce,
       String transactionalId,
-      TopicPartition partition,
+      long start,
       Retry retry,
+      HandlerCalls calls,
       TransactionHandler handler,
       Group group) {
     this.cluster = cluster;
     this.produce = produce;
     this.transactionalId = transactionalId;
-    this.partition = partition;
+    this.partition = group.partition();
+    this.calls = calls;
+    this.next = start;
+    this.position = start;
+    this.trouble =
+        cluster.observation().trouble("the transactions of " + calls.subject() + ", " + partition);
     this.retry = retry;
     this.handler = handler;
     this.group = group;
@@ -115,10 +149,12 @@ final class TransactionWork implements PartitionTask {
             new TransactionalProducer(cluster, produce, transactionalId, limit.now())) {
           producer.begin();
           committed = group.committed();
+
           skipCommitted();
           failures = 0;
           work(producer);
         } catch (ClientException.Fenced | ClientException.TimedOut | ClientException.Aborted e) {
+          trouble.retry(e);
           if (!limit.lengthen()) {
             pause(retry.pause(++failures));
           }
@@ -141,14 +177,19 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  /// Waits before something is tried again, unless the partition is given back.
-  private void pause(Duration wait) throws InterruptedException {
+  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
+  /// is given back.
+  @CanIgnoreReturnValue
+  private boolean pause(Duration wait) {
     Deadline end = cluster.host().clock().deadlineIn(wait);
     lock.lock();
     try {
-      while (!isStopping && !cluster.host().clock().isPast(end)) {
-        cluster.host().clock().await(lock, changed, end);
+      while (!isStopping && (isPaused || !cluster.host().clock().isPast(end))) {
+        cluster.host().clock().await(lock, changed, isPaused ? Deadline.NEVER : end);
       }
+      return !isStopping;
+    } catch (InterruptedException e) {
+      throw new ClientException.Interrupted("working on " + partition);
     } finally {
       lock.unlock();
     }
@@ -165,6 +206,7 @@ final class TransactionWork implements PartitionTask {
   private void work(TransactionalProducer producer) throws InterruptedException {
     workOnRecords(producer);
     reportDamage();
+    commitIdle(producer, false);
     // What has come during a commit shares the next one.
     for (var all = chunks.takeAll(); !all.isEmpty() && !isStopping(); all = chunks.takeAll()) {
       records = new ArrayList<>();
@@ -173,18 +215,32 @@ final class TransactionWork implements PartitionTask {
       skipCommitted();
       workOnRecords(producer);
       reportDamage();
-      if (records.isEmpty() && all.stream().anyMatch(Chunk::isGap) && next > committed) {
-        // The group counts what is gone as waiting until it hears of it.
-        producer.begin();
-        boolean unused = commit(producer, 0);
-      }
+      commitIdle(producer, records.isEmpty() && all.stream().anyMatch(Chunk::isGap));
     }
+  }
+
+  /// Commits the position without any record.
+  ///
+  /// @param followsGap whether records were deleted, which the group counts as lag until then
+  private void commitIdle(TransactionalProducer producer, boolean followsGap) {
+    boolean isDue = (mustRenew && next >= committed) || (followsGap && next > committed);
+    if (isDue && done == records.size() && !isStopping()) {
+      producer.begin();
+      mustRenew = !commit(producer, done) && mustRenew;
+    }
+  }
+
+  @Override
+  public void renewCommit(PartitionFeed feed) {
+    mustRenew = true;
+    chunks.put(Chunk.gap(feed, 0, 0));
   }
 
   /// Adds the records of a chunk, up to the first damage.
   private void read(Chunk chunk) {
     if (damage == null) {
-      next = chunk.next();
+      long before = next;
+      next = Math.max(next, chunk.next());
       try (ChunkReader reader = chunk.records()) {
         for (var record = reader.next(); record != null; record = reader.next()) {
           records.add(record);
@@ -192,6 +248,9 @@ final class TransactionWork implements PartitionTask {
       } catch (ClientException.Unreadable e) {
         damage = e;
         next = e.offset();
+      } catch (ClientException e) {
+        damage = e;
+        next = records.isEmpty() ? before : Math.max(before, records.getLast().offset() + 1);
       }
     }
     // The records are copies.
@@ -213,29 +272,26 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  private void workOnRecords(TransactionalProducer producer) throws InterruptedException {
-    int failures = 0;
+  private void workOnRecords(TransactionalProducer producer) {
     // Less than all after a failure, so that the others do not have to be repeated with it.
     int most = records.size();
-    while (done < records.size() && !isStopping()) {
+    while (done < records.size() && pause(Duration.ZERO)) {
+      if (awaitsVerdict(done)) {
+        most = carryOutVerdict(producer) ? records.size() : done + 1;
+        continue;
+      }
       producer.begin();
       int[] handled = {done};
-      Throwable failure = null;
-      try {
-        handle(producer, handled, most);
-      } catch (Throwable e) {
-        // The client interrupts no handler, so an interrupt is a failure like others.
-        Thread.interrupted();
-        failure = e;
-        producer.abort();
-      }
+      Throwable failure = handle(producer, handled, most);
+      boolean isOfHandler = failure != null;
       int count = handled[0] - done;
-      if (failure == null) {
+      if (failure != null) {
+        producer.abort();
+      } else {
         try {
           if (commit(producer, handled[0])) {
             done = handled[0];
             most = records.size();
-            failures = 0;
           }
           continue;
         } catch (ClientException.Aborted e) {
@@ -250,43 +306,96 @@ final class TransactionWork implements PartitionTask {
       }
       if (producer.wasForgotten()) {
         // After a long silence. No record is to blame for that.
+        trouble.retry(failure);
         pause(cluster.pause(refusals++));
         continue;
       }
-      if (count > 0) {
-        most = done + count;
-        continue;
-      }
-      failures++;
-      most = done + 1;
-      if (retry.isOver(failures) && isGivenUp(producer, failure)) {
-        done++;
-        most = records.size();
-        failures = 0;
-      } else {
-        pause(retry.pause(failures));
+      most = done + Math.max(1, count);
+      if (isOfHandler || count == 0) {
+        blame(records.get(done + count), failure);
       }
     }
   }
 
-  /// Handles records up to the one with number `most`.
+  private int attempt(StoredRecord<byte[], byte[]> record) {
+    return blamed != null && blamed.offset == record.offset() ? blamed.attempts + 1 : 1;
+  }
+
+  /// The verdict is carried out when the records before this one are committed.
+  private void blame(StoredRecord<byte[], byte[]> record, Throwable reason) {
+    int attempt = attempt(record);
+    blamed =
+        new Failure(
+            record.offset(), attempt, reason, calls.judge(List.of(record), attempt, reason), false);
+  }
+
+  private boolean awaitsVerdict(int index) {
+    return blamed != null && blamed.verdict != null && blamed.offset == records.get(index).offset();
+  }
+
+  /// Returns whether the record is done.
+  private boolean carryOutVerdict(TransactionalProducer producer) {
+    Failure failure = Objects.requireNonNull(blamed);
+    if (failure.verdict == HandlerCalls.Verdict.STOP) {
+      throw (ClientException.Unreadable) failure.reason;
+    }
+    if (failure.verdict == HandlerCalls.Verdict.RETRY) {
+      blamed = new Failure(failure.offset, failure.attempts, failure.reason, null, false);
+      pause(retry.pause(failure.attempts));
+      return false;
+    }
+    StoredRecord<byte[], byte[]> record = records.get(done);
+    if (!failure.isPutAside
+        && !calls.giveUp(
+            record, failure.attempts, () -> handler.giveUp(record, failure.reason), this::pause)) {
+      return false;
+    }
+    blamed = new Failure(failure.offset, failure.attempts, failure.reason, failure.verdict, true);
+    producer.begin();
+    if (!commit(producer, done + 1)) {
+      return false;
+    }
+    done++;
+    return true;
+  }
+
+  /// Handles records up to the one with number `most`. Returns the exception of a handler; null if
+  /// there is none.
   ///
   /// @param handled counts up with every record
-  private void handle(TransactionalProducer producer, int[] handled, int most) throws Exception {
+  private @Nullable Throwable handle(TransactionalProducer producer, int[] handled, int most) {
     Deadline enough = cluster.host().clock().deadlineIn(LONGEST);
     limit.begin();
     try {
       do {
-        handler.handle(records.get(handled[0]), producer);
+        StoredRecord<byte[], byte[]> record = records.get(handled[0]);
+        Throwable failure =
+            calls.call(List.of(record), attempt(record), () -> handler.handle(record, producer));
+        if (failure != null) {
+          return failure;
+        }
         handled[0]++;
-      } while (handled[0] < most && !cluster.host().clock().isPast(enough) && !isStopping());
+      } while (handled[0] < most
+          && !awaitsVerdict(handled[0])
+          && !cluster.host().clock().isPast(enough)
+          && isRunning());
+      return null;
     } finally {
       limit.end();
     }
   }
 
+  private boolean isRunning() {
+    lock.lock();
+    try {
+      return !isStopping && !isPaused;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Commits with what is done of the records. Returns false if the group does not take it now.
-  private boolean commit(TransactionalProducer producer, int count) throws InterruptedException {
+  private boolean commit(TransactionalProducer producer, int count) {
     if (isAbandoned()) {
       producer.abort();
       return false;
@@ -298,10 +407,14 @@ final class TransactionWork implements PartitionTask {
     } catch (ClientException.Aborted e) {
       // The group has moved on, perhaps without this member.
       producer.abort();
+      trouble.retry(e);
       pause(cluster.pause(refusals++));
       return false;
     }
     producer.commit();
+    position = offset;
+    trouble.end();
+    cluster.observation().metrics().add(Metric.COMMITS, 1);
     return true;
   }
 
@@ -314,17 +427,20 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  private boolean isGivenUp(TransactionalProducer producer, Throwable reason)
-      throws InterruptedException {
+  @Override
+  public long position() {
+    return position;
+  }
+
+  @Override
+  public void setPaused(boolean value) {
+    lock.lock();
     try {
-      handler.giveUp(records.get(done), reason);
-    } catch (Throwable e) {
-      Thread.interrupted();
-      reason.addSuppressed(e);
-      return false;
+      isPaused = value;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
     }
-    producer.begin();
-    return commit(producer, done + 1);
   }
 
   @Override
@@ -345,13 +461,13 @@ final class TransactionWork implements PartitionTask {
   }
 
   @Override
-  public long finish(Deadline deadline) {
+  public boolean finish(Deadline deadline) {
     lock.lock();
     try {
       while (!hasEnded && !cluster.host().clock().isPast(deadline)) {
         cluster.host().clock().await(lock, changed, deadline);
       }
-      return -1;
+      return hasEnded;
     } catch (InterruptedException e) {
       throw new ClientException.Interrupted("finishing the work on " + partition);
     } finally {

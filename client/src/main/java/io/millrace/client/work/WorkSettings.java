@@ -1,6 +1,7 @@
 package io.millrace.client.work;
 
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /// How records are handed out.
 ///
@@ -9,10 +10,32 @@ import java.time.Duration;
 ///   twice then, and some perhaps never
 /// @param commitInterval how often it is stored what was done
 /// @param handOver how long a partition that is taken away may be worked on
+/// @param isFinal the failures that are not retried
+/// @param canGiveUp whether a record that has failed for good has somewhere to go
 public record WorkSettings(
     Order order,
     int concurrency,
     Retry retry,
     boolean commitsFirst,
     Duration commitInterval,
-    Duration handOver) {}
+    Duration handOver,
+    Predicate<Throwable> isFinal,
+    boolean canGiveUp) {
+  public WorkSettings(
+      Order order,
+      int concurrency,
+      Retry retry,
+      boolean commitsFirst,
+      Duration commitInterval,
+      Duration handOver) {
+    this(
+        order,
+        concurrency,
+        retry,
+        commitsFirst,
+        commitInterval,
+        handOver,
+        failure -> false,
+        retry.attempts() > 0);
+  }
+}

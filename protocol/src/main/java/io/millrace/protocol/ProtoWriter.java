@@ -1,4 +1,4 @@
-package io.millrace.broker.telemetry;
+package io.millrace.protocol;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /// Writes a message in the format of Protocol Buffers.
-final class ProtoWriter {
+public final class ProtoWriter {
   private static final int VARINT = 0;
   private static final int FIXED64 = 1;
   private static final int BYTES = 2;
@@ -26,20 +26,20 @@ final class ProtoWriter {
     message.write((int) rest);
   }
 
-  ProtoWriter number(int field, long value) {
+  public ProtoWriter number(int field, long value) {
     tag(field, VARINT);
     varint(value);
     return this;
   }
 
-  ProtoWriter fixed64(int field, long value) {
+  public ProtoWriter fixed64(int field, long value) {
     tag(field, FIXED64);
     message.writeBytes(
         ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(value).array());
     return this;
   }
 
-  ProtoWriter real(int field, double value) {
+  public ProtoWriter real(int field, double value) {
     return fixed64(field, Double.doubleToRawLongBits(value));
   }
 
@@ -50,23 +50,23 @@ final class ProtoWriter {
     return this;
   }
 
-  ProtoWriter text(int field, String value) {
+  public ProtoWriter text(int field, String value) {
     return bytes(field, value.getBytes(StandardCharsets.UTF_8));
   }
 
-  ProtoWriter message(int field, ProtoWriter value) {
+  public ProtoWriter message(int field, ProtoWriter value) {
     return bytes(field, value.toBytes());
   }
 
-  int size() {
+  public int size() {
     return message.size();
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return message.size() == 0;
   }
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     return message.toByteArray();
   }
 }

@@ -1,0 +1,50 @@
+package io.millrace.client;
+
+import io.millrace.client.fetch.Offsets;
+import io.millrace.client.work.Start;
+import io.millrace.protocol.TopicPartition;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The places where a new group can begin.
+final class Starts {
+  private Starts() {}
+
+  /// A start that depends on when it is asked for.
+  private interface Moving extends Start {
+    @Override
+    default boolean movesWithTime() {
+      return true;
+    }
+  }
+
+  static Start beginning(Offsets offsets) {
+    return (partitions, deadline) -> offsets.onceUntil(deadline).start(partitions);
+  }
+
+  static Start since(Offsets offsets, Instant time) {
+    return (Moving) (partitions, deadline) -> offsets.onceUntil(deadline).since(partitions, time);
+  }
+
+  /// The end of the partitions that exist now, and the beginning of those that are added: records
+  /// reach a new partition before the group has assigned it.
+  ///
+  /// @param existing the partition counts of the topics
+  static Start end(Offsets offsets, Map<String, Integer> existing) {
+    return (Moving)
+        (partitions, deadline) -> {
+          List<TopicPartition> old = new ArrayList<>();
+          List<TopicPartition> added = new ArrayList<>();
+          for (TopicPartition each : partitions) {
+            (each.partition() < existing.getOrDefault(each.topic(), 0) ? old : added).add(each);
+          }
+          Offsets once = offsets.onceUntil(deadline);
+          Map<TopicPartition, Long> positions = new TreeMap<>(once.end(old));
+          positions.putAll(once.start(added));
+          return positions;
+        };
+  }
+}

@@ -1,0 +1,65 @@
+package io.millrace.client.internal.observe;
+
+import io.millrace.client.observe.ClientEvent.Kind;
+import io.millrace.client.observe.Metric;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The retries of one activity, such as sending to a partition. A change of leader takes a few of
+/// them, so they become a warning only when they last.
+public final class Trouble {
+  private static final Duration ROUTINE = Duration.ofSeconds(3);
+
+  private final Observation observation;
+  private final String subject;
+
+  /// When the failures in a row began, on the monotonic clock; null after a success.
+  private volatile @Nullable Long sinceNanos;
+
+  private volatile boolean wasLogged;
+
+  Trouble(Observation observation, String subject) {
+    this.observation = observation;
+    this.subject = subject;
+  }
+
+  /// Notes a failure after which the activity is tried again.
+  public void retry(String reason, @Nullable Throwable cause) {
+    observation.metrics().add(Metric.RETRIES, 1);
+    Long since = sinceNanos;
+    Duration lasted = since == null ? Duration.ZERO : elapsed(since);
+    if (since == null) {
+      sinceNanos = observation.clock().nanos();
+    }
+    if (lasted.compareTo(ROUTINE) < 0) {
+      observation.events().reportQuietly(Kind.RETRYING, subject, "retrying: " + reason, cause);
+      return;
+    }
+    String text = "failing for " + lasted.toSeconds() + " s, and still retrying: " + reason;
+    if (observation.events().report(Kind.RETRYING, subject, text, cause)) {
+      wasLogged = true;
+    }
+  }
+
+  public void retry(Throwable cause) {
+    retry(String.valueOf(cause.getMessage()), cause);
+  }
+
+  /// Notes a success. It costs one read if there was no failure.
+  public void end() {
+    Long since = sinceNanos;
+    if (since == null) {
+      return;
+    }
+    sinceNanos = null;
+    if (wasLogged) {
+      wasLogged = false;
+      String text = "works again after " + elapsed(since).toSeconds() + " s";
+      observation.events().report(Kind.RECOVERED, subject, text, null);
+    }
+  }
+
+  private Duration elapsed(long since) {
+    return Duration.ofNanos(observation.clock().nanos() - since);
+  }
+}

@@ -1,0 +1,5 @@
+/// Pushes the metrics of a client to its cluster (KIP-714).
+@NullMarked
+package io.millrace.client.internal.telemetry;
+
+import org.jspecify.annotations.NullMarked;
