@@ -44,7 +44,7 @@ public final class QuorumChannel implements ControllerChannel {
   /// The voters, as of the last heartbeat before the view became stale.
   private volatile List<Net.Endpoint> voters = List.of();
 
-  /// Counts the voters that were asked in vain while the view is stale.
+  /// Counts the voters that were asked in vain.
   private final AtomicInteger guesses = new AtomicInteger();
 
   /// Carries out requests on this node, as its controller listener would.
@@ -75,18 +75,13 @@ public final class QuorumChannel implements ControllerChannel {
     String lastProblem = "none is known";
     while (true) {
       try {
-        if (api == ApiKey.BROKER_HEARTBEAT && !isViewStale.getAsBoolean()) {
-          voters =
-              controller.quorum().describe().voters().stream().map(QuorumChannel::address).toList();
-        } else if (api == ApiKey.BROKER_HEARTBEAT && voters.size() > 1) {
-          return beatAtAnyVoter(version, request, attempt(api).earlier(deadline));
-        }
-        if (controller.isLeading()) {
-          return local.handle(api, version, request);
-        }
-        Optional<Net.Endpoint> leader = leader();
-        if (leader.isPresent()) {
-          return pool.call(leader.get(), api, version, request, attempt(api).earlier(deadline));
+        Deadline limit = attempt(api).earlier(deadline);
+        Optional<ApiMessage> response =
+            api == ApiKey.BROKER_HEARTBEAT
+                ? beat(version, request, limit)
+                : sendToLeader(api, version, request, limit);
+        if (response.isPresent()) {
+          return response.get();
         }
       } catch (IOException e) {
         lastProblem = String.valueOf(e.getMessage());
@@ -99,6 +94,39 @@ public final class QuorumChannel implements ControllerChannel {
     }
   }
 
+  /// Returns nothing if no leader is known.
+  private Optional<ApiMessage> sendToLeader(
+      ApiKey api, short version, ApiMessage request, Deadline deadline)
+      throws IOException, InterruptedException {
+    if (controller.isLeading()) {
+      return Optional.of(local.handle(api, version, request));
+    }
+    Optional<Net.Endpoint> leader = leader();
+    return leader.isEmpty()
+        ? Optional.empty()
+        : Optional.of(pool.call(leader.get(), api, version, request, deadline));
+  }
+
+  /// A voter learns of a new leader only after it has written the new term, which a slow disk
+  /// delays for longer than a session lasts. So the other voters are tried too.
+  private Optional<ApiMessage> beat(short version, ApiMessage request, Deadline deadline)
+      throws IOException, InterruptedException {
+    if (!isViewStale.getAsBoolean() || voters.size() <= 1) {
+      voters =
+          controller.quorum().describe().voters().stream().map(QuorumChannel::address).toList();
+      Optional<ApiMessage> response =
+          sendToLeader(ApiKey.BROKER_HEARTBEAT, version, request, deadline);
+      if (voters.size() <= 1 || response.filter(each -> !isNotController(each)).isPresent()) {
+        return response;
+      }
+    }
+    return Optional.of(beatAtAnyVoter(version, request, deadline));
+  }
+
+  private static boolean isNotController(ApiMessage response) {
+    return ((BrokerHeartbeatResponse) response).errorCode() == ErrorCode.NOT_CONTROLLER.code();
+  }
+
   /// Heartbeats have to go on, or the partitions that only this broker has would lose their leader.
   private ApiMessage beatAtAnyVoter(short version, ApiMessage request, Deadline deadline)
       throws IOException {
@@ -106,7 +134,7 @@ public final class QuorumChannel implements ControllerChannel {
     Net.Endpoint voter = all.get(Math.floorMod(guesses.get(), all.size()));
     try {
       ApiMessage response = pool.call(voter, ApiKey.BROKER_HEARTBEAT, version, request, deadline);
-      if (((BrokerHeartbeatResponse) response).errorCode() == ErrorCode.NOT_CONTROLLER.code()) {
+      if (isNotController(response)) {
         throw new IOException(voter + " is not the controller");
       }
       return response;
