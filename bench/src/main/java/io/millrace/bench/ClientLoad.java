@@ -58,7 +58,7 @@ public final class ClientLoad {
 
   /// Latencies in nanoseconds, the shortest first.
   private static long[] latencies(RecordSender sender, byte[] value, End end, long secondsNs) {
-    int rate = LatencyPart.RECORDS_PER_SECOND;
+    int rate = LatencyClient.RECORDS_PER_SECOND;
     long[] latencies =
         Schedule.latencies(
             (int) (rate * secondsNs / 1_000_000_000L),

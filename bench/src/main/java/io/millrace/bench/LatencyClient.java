@@ -13,13 +13,16 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 ///
 /// Usage: `LatencyClient BOOTSTRAP TOPIC WARM-UP-SECONDS MEASURED-SECONDS`
 public final class LatencyClient {
+  static final int RECORDS_PER_SECOND = 3000;
+  static final int RECORD_BYTES = 1024;
+
   private LatencyClient() {}
 
   public static void main(String[] args) {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", args[0], "acks", "all", "linger.ms", "0");
-    int warmUpCount = Integer.parseInt(args[2]) * LatencyPart.RECORDS_PER_SECOND;
-    int measuredCount = Integer.parseInt(args[3]) * LatencyPart.RECORDS_PER_SECOND;
+    int warmUpCount = Integer.parseInt(args[2]) * RECORDS_PER_SECOND;
+    int measuredCount = Integer.parseInt(args[3]) * RECORDS_PER_SECOND;
     long[] latencies;
     try (var producer =
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
@@ -38,13 +41,13 @@ public final class LatencyClient {
   private static long[] send(KafkaProducer<byte[], byte[]> producer, String topic, int count) {
     var failure = new AtomicReference<Exception>();
     var acknowledged = new AtomicLong();
-    var value = new byte[LatencyPart.RECORD_BYTES];
+    var value = new byte[RECORD_BYTES];
     new SplittableRandom(1).nextBytes(value);
     producer.partitionsFor(topic);
     long[] latencies =
         Schedule.latencies(
             count,
-            LatencyPart.RECORDS_PER_SECOND,
+            RECORDS_PER_SECOND,
             onEnd -> {
               var _ =
                   producer.send(

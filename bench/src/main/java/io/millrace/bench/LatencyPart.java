@@ -9,8 +9,6 @@ import java.util.List;
 /// Produce latency at a fixed rate, by [LatencyClient] in a JVM of its own: with a few partitions,
 /// and with many.
 final class LatencyPart implements Part {
-  static final int RECORDS_PER_SECOND = 3000;
-  static final int RECORD_BYTES = 1024;
   private static final int FEW_PARTITIONS = 6;
   private static final int MANY_PARTITIONS = 100;
 

@@ -167,9 +167,10 @@ public final class BrokerServer {
     ControllerPart controller =
         new ControllerPart(node, logs.open(host.with(home.disk()), config, home, network), network);
     metadata = controller.metadata();
-    ConnectionsPart connections = new ConnectionsPart(node, controller, listeners);
+    SecurityPart security = new SecurityPart(node, controller);
+    ConnectionsPart connections = new ConnectionsPart(node, controller, security, listeners);
 
-    List<Part> parts = new ArrayList<>(List.of(controller));
+    List<Part> parts = new ArrayList<>(List.of(controller, security));
     BrokerDisks disks = new BrokerDisks(directories, config, controller.metadata(), host.clock());
     Optional<BrokerLifecycle> broker = Optional.empty();
     if (config.node().isBroker()) {
@@ -190,9 +191,9 @@ public final class BrokerServer {
       parts.add(coordinators);
       parts.add(new ClusterPart(node, controller));
       parts.add(new TelemetryPart(node, controller));
-      controller
+      security
           .audit()
-          .ifPresent(queue -> parts.add(new AuditPart(node, controller, replicas, peers, queue)));
+          .ifPresent(queue -> parts.add(new AuditPart(node, queue, replicas.producer())));
       broker = Optional.of(self);
     }
     parts.add(connections);
@@ -209,7 +210,7 @@ public final class BrokerServer {
     connections.serveClients(parts, handler -> gate.apply(health.over(handler)));
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
-    pages.begin(metrics, controller.pageAccess(), this::obstacle);
+    pages.begin(metrics, security.pageAccess(), this::obstacle);
     closings.push(pages::end);
     config.push().ifPresent(this::push);
   }

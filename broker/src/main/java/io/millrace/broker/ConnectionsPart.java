@@ -1,12 +1,12 @@
 package io.millrace.broker;
 
+import io.millrace.broker.api.AccessRoutes;
 import io.millrace.broker.api.ApiVersionsHandler;
 import io.millrace.broker.api.CheckedSettings;
-import io.millrace.broker.api.ForwardedToController;
 import io.millrace.broker.api.LatestMetadata;
-import io.millrace.broker.api.LoginHandlers;
 import io.millrace.broker.api.NodeSecurityChecks;
 import io.millrace.broker.api.NodeUserCheck;
+import io.millrace.broker.api.Route;
 import io.millrace.broker.config.Budgets;
 import io.millrace.broker.listeners.Listeners;
 import io.millrace.broker.metrics.Exposition;
@@ -49,6 +49,8 @@ import java.util.stream.Stream;
 final class ConnectionsPart implements Part {
   private final Node node;
   private final ControllerPart controller;
+
+  private final SecurityPart security;
   private final Listeners listeners;
   private final ConnectionSettings settings;
   private final ClientQuotas quotas;
@@ -58,7 +60,9 @@ final class ConnectionsPart implements Part {
   private final Observer observer;
   private final SocketServer server;
 
-  ConnectionsPart(Node node, ControllerPart controller, Listeners listeners) {
+  ConnectionsPart(
+      Node node, ControllerPart controller, SecurityPart security, Listeners listeners) {
+    this.security = security;
     this.node = node;
     this.controller = controller;
     this.listeners = listeners;
@@ -147,13 +151,10 @@ final class ConnectionsPart implements Part {
   @Override
   public void start() throws IOException {
     authentication.start();
-    List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
-    controller.controllerHandlers().forEach(handler -> handlers.add(observer.over(handler)));
+    List<Route<?>> routes = new ArrayList<>(AccessRoutes.authentication(node.host().clock()));
+    controller.listenerRoutes().forEach(route -> routes.add(route.decorate(observer::over)));
     serve(
-        listeners.controllers(),
-        checked(handlers, true),
-        UnaryOperator.identity(),
-        ApiRegistry::new);
+        listeners.controllers(), checked(routes, true), UnaryOperator.identity(), ApiRegistry::new);
   }
 
   /// Closes the connections of clients and other brokers, which connect again.
@@ -165,44 +166,41 @@ final class ConnectionsPart implements Part {
   void serveClients(List<Part> parts, UnaryOperator<ApiHandler<?>> gate) {
     // A broker has caught up by now.
     followStores(controller.metadata().committed(), node.config().node().isBroker());
-    List<ApiHandler<?>> handlers = new ArrayList<>(LoginHandlers.all(node.host().clock()));
-    handlers.replaceAll(gate);
+    List<Route<?>> routes = new ArrayList<>(AccessRoutes.authentication(node.host().clock()));
     for (Part part : parts) {
-      part.handlers().forEach(handler -> handlers.add(gate.apply(observer.over(handler))));
+      part.routes().forEach(route -> routes.add(route.decorate(observer::over)));
     }
     Metering metering =
         new Metering(quotas, controller.metadata(), node.host().clock(), node.config().topics());
-    handlers.replaceAll(metering::over);
-    serve(
-        listeners.clients(), checked(handlers, false), gate, all -> new ApiRegistry(all, metering));
+    routes.replaceAll(route -> route.decorate(gate).decorate(metering::over));
+    serve(listeners.clients(), checked(routes, false), gate, all -> new ApiRegistry(all, metering));
   }
 
-  /// The handlers behind what this node does before the controller or its metadata are asked.
-  private List<ApiHandler<?>> checked(List<ApiHandler<?>> handlers, boolean isForController) {
+  /// Adds the checks that this node makes before it asks the controller or its metadata.
+  private List<Route<?>> checked(List<Route<?>> routes, boolean isForController) {
     NodeSecurityChecks checks =
         new NodeSecurityChecks(
             node.config(), controller.metadata(), listeners.stores(), isForController);
     Map<String, String> passwords = authentication.nodePasswords();
-    LatestMetadata latest =
-        new LatestMetadata(
-            new ForwardedToController.Route(
-                controller.runtime()::isLeading,
-                controller.channel(),
-                controller.metadata(),
-                node.host().clock()));
-    List<ApiHandler<?>> all = new ArrayList<>(handlers);
-    all.replaceAll(handler -> CheckedSettings.over(handler, checks));
-    all.replaceAll(handler -> NodeUserCheck.over(handler, passwords));
-    all.replaceAll(latest::before);
+    LatestMetadata latest = new LatestMetadata(controller.link());
+    List<Route<?>> all = new ArrayList<>(routes);
+    all.replaceAll(
+        route ->
+            route
+                .decorate(handler -> CheckedSettings.over(handler, checks))
+                .decorate(handler -> NodeUserCheck.over(handler, passwords))
+                .decorate(latest::before));
     return all;
   }
 
   private void serve(
       List<Listeners.Bound> bound,
-      List<ApiHandler<?>> handlers,
+      List<Route<?>> routes,
       UnaryOperator<ApiHandler<?>> gate,
       Function<List<ApiHandler<?>>, ApiRegistry> registry) {
-    List<ApiHandler<?>> all = new ArrayList<>(controller.guarded(handlers));
+    List<ApiHandler<?>> all = new ArrayList<>(security.protect(routes));
+    // Clients ask for the versions before they authenticate.
+
     all.add(
         gate.apply(
             ApiVersionsHandler.announcing(

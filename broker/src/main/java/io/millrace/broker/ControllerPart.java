@@ -1,29 +1,21 @@
 package io.millrace.broker;
 
-import io.millrace.broker.access.Authorizer;
-import io.millrace.broker.api.ConfigDescriber;
-import io.millrace.broker.api.ControllerHandlers;
-import io.millrace.broker.api.FollowMetadataHandler;
-import io.millrace.broker.api.QuorumMessageHandler;
-import io.millrace.broker.audit.AuditQueue;
-import io.millrace.broker.config.ListenerSecurity;
-import io.millrace.broker.guard.Guards;
-import io.millrace.broker.login.NodeCredentials;
+import io.millrace.broker.api.ControllerLink;
+import io.millrace.broker.api.ControllerRoutes;
+import io.millrace.broker.api.LocalController;
+import io.millrace.broker.api.Route;
 import io.millrace.broker.membership.ConnectionProbe;
 import io.millrace.broker.membership.HeartbeatTiming;
 import io.millrace.broker.membership.InitialAdministrator;
 import io.millrace.broker.membership.InitialFeatures;
-import io.millrace.broker.membership.SupportedFeatures;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataFeed;
 import io.millrace.broker.metadata.MetadataLogFactory;
 import io.millrace.broker.metadata.QuorumDescriber;
 import io.millrace.broker.metrics.ClusterMetrics;
 import io.millrace.broker.metrics.MetricSource;
-import io.millrace.broker.pages.PageAccess;
 import io.millrace.broker.peer.ControllerChannel;
 import io.millrace.broker.peer.QuorumChannel;
-import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.OwnRequests;
 import io.millrace.broker.settings.UnusableSettings;
@@ -39,7 +31,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// The metadata of the cluster on a node. Every node follows the metadata log. A node that keeps
 /// the log also sends it to others, and decides about changes while it leads.
@@ -50,13 +41,10 @@ final class ControllerPart implements Part {
   private final ClusterMetadata metadata;
   private final BrokerSessions sessions;
   private final MetadataFeed feed;
-  private final ControllerHandlers decisions;
-  private final List<ApiHandler<?>> handlers;
+  private final ControllerRoutes routes;
+  private final List<Route<?>> listenerRoutes;
   private final ControllerChannel channel;
-  private final Optional<AuditQueue> audit;
-  private final Optional<Authorizer> authorizer;
-  private final boolean areTopicsAutomatic;
-  private final PageAccess access;
+  private final ControllerLink link;
 
   /// @param opened the metadata log, which [#close] closes
   ControllerPart(Node node, MetadataLogFactory.Opened opened, ConnectionPool network) {
@@ -84,47 +72,18 @@ final class ControllerPart implements Part {
         .find(BrokerKeys.INITIAL_ADMINISTRATOR)
         .ifPresent(
             named -> runtime.addLeadershipListener(new InitialAdministrator(host, runtime, named)));
-    audit =
-        node.config()
-            .settings()
-            .find(BrokerKeys.ACCESS_AUDIT_TOPIC)
-            .filter(topic -> !topic.isBlank())
-            .map(topic -> new AuditQueue(topic.strip()));
-    authorizer =
-        Authorizer.of(
-            node.config().settings(),
-            metadata,
-            refusal -> audit.ifPresent(queue -> queue.offer(refusal)),
-            clock);
-    areTopicsAutomatic = node.config().topics().autoCreate();
-    access =
-        new PageAccess(
-            host,
-            authorizer,
-            metadata,
-            NodeCredentials.of(node.config().network().nodes()),
-            node.config().network().web().stream()
-                .filter(listener -> listener.security().tls().isPresent())
-                .map(listener -> listener.security().names())
-                .reduce(ListenerSecurity.NONE.names(), (_, last) -> last),
-            node.config().settings().get(BrokerKeys.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
-    decisions =
-        new ControllerHandlers(
-            runtime,
-            metadata,
-            new ControllerHandlers.Node(
-                node.id(), node.clusterId(), SupportedFeatures.ranges(), authorizer.isPresent()),
-            clock,
-            new ConfigDescriber(node.settings()),
+    routes =
+        ControllerRoutes.of(
+            new LocalController(node.id(), node.clusterId(), runtime, metadata, clock),
+            node.settings(),
+            node.config(),
             new QuorumDescriber(runtime.quorum(), sessions, metadata, clock)::describe);
-    handlers = new ArrayList<>(decisions.all(sessions));
-    handlers.add(
-        new QuorumMessageHandler(
-            node.clusterId(), opened.messages()::answer, opened.messages()::onDisconnected));
-    handlers.add(new FollowMetadataHandler(feed));
+    listenerRoutes = new ArrayList<>(routes.atController(sessions));
+    listenerRoutes.addAll(routes.ofMetadataLog(opened, feed));
+
     OwnRequests own =
         new OwnRequests(
-            new ApiRegistry(handlers),
+            new ApiRegistry(Route.unguarded(listenerRoutes)),
             node.config().settings().get(BrokerKeys.CONTROLLER_LISTENER_NAMES).getFirst());
     channel =
         new QuorumChannel(
@@ -133,15 +92,7 @@ final class ControllerPart implements Part {
             runtime,
             own::answer,
             () -> node.directories().metadata().state().hangs());
-  }
-
-  /// The handlers, each behind its guard if there are access rules.
-  List<ApiHandler<?>> guarded(List<ApiHandler<?>> handlers) {
-    if (authorizer.isEmpty()) {
-      return handlers;
-    }
-    Guards guards = new Guards(authorizer.get(), metadata, areTopicsAutomatic);
-    return handlers.stream().<ApiHandler<?>>map(guards::over).toList();
+    link = new ControllerLink(runtime::isLeading, channel, metadata, clock);
   }
 
   private static BrokerSessions.Settings timing(Node node) {
@@ -173,14 +124,18 @@ final class ControllerPart implements Part {
     return channel;
   }
 
-  /// The handlers of requests that brokers forward to the controller.
-  ControllerHandlers decisions() {
-    return decisions;
+  ControllerLink link() {
+    return link;
   }
 
-  /// The handlers of the controller listener, for other nodes and for tools.
-  List<ApiHandler<?>> controllerHandlers() {
-    return handlers;
+  /// The APIs of the controller, by subject.
+  ControllerRoutes subjects() {
+    return routes;
+  }
+
+  /// The APIs of the controller listener, for other nodes and for tools.
+  List<Route<?>> listenerRoutes() {
+    return listenerRoutes;
   }
 
   /// Begins to follow the metadata log. Returns when the metadata are up to date on this node.
@@ -191,23 +146,8 @@ final class ControllerPart implements Part {
   @Override
   public void onImage(ImageDelta delta) {
     unusable.onImage(delta);
-    authorizer.ifPresent(rules -> rules.warnOfIdleRules(delta));
+
     metrics.onImage(delta);
-  }
-
-  /// The refusals for the audit topic, if there is one.
-  Optional<AuditQueue> audit() {
-    return audit;
-  }
-
-  /// Decides who may do what, if the settings ask for that.
-  Optional<Authorizer> authorizer() {
-    return authorizer;
-  }
-
-  /// Decides who sees the metrics.
-  PageAccess pageAccess() {
-    return access;
   }
 
   @Override

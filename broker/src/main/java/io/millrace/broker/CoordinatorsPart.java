@@ -1,9 +1,9 @@
 package io.millrace.broker;
 
-import io.millrace.broker.api.FindCoordinatorHandler;
-import io.millrace.broker.api.GroupHandlers;
+import io.millrace.broker.api.GroupRoutes;
+import io.millrace.broker.api.Route;
 import io.millrace.broker.api.SeenPartitions;
-import io.millrace.broker.api.TransactionHandlers;
+import io.millrace.broker.api.TransactionRoutes;
 import io.millrace.broker.config.Budgets;
 import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.metadata.ClusterMetadata;
@@ -14,7 +14,6 @@ import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.replicas.ReplicaRoles;
-import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.broker.topics.StateTopics;
 import io.millrace.broker.topics.TopicRequests;
@@ -40,7 +39,7 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   private final Transactions transactions;
   private final List<Coordinator<?>> all;
   private final GroupMetrics metrics;
-  private final List<ApiHandler<?>> handlers = new ArrayList<>();
+  private final List<Route<?>> routes = new ArrayList<>();
 
   /// @param self the registration of this broker
   /// @param partitions those that this broker leads
@@ -89,21 +88,11 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
             node.config().settings(),
             () -> controller.runtime().quorum().describe().voters().size(),
             host.clock());
-    handlers.add(new FindCoordinatorHandler(metadata, topics, groups, transactions.coordinator()));
-    handlers.addAll(
-        GroupHandlers.handlers(
-            groups,
-            host.entropy(),
-            transactions.verification(),
-            new SeenPartitions(controller.runtime()::isLeading, metadata, host.clock())));
-    handlers.addAll(
-        TransactionHandlers.all(
-            transactions.coordinator(),
-            groups,
-            transactions.ownMarkers(),
-            producerIds,
-            topics,
-            metadata));
+    SeenPartitions seen =
+        new SeenPartitions(controller.runtime()::isLeading, metadata, host.clock());
+    routes.add(GroupRoutes.findCoordinator(metadata, topics, groups, transactions.coordinator()));
+    routes.addAll(GroupRoutes.all(groups, host.entropy(), seen));
+    routes.addAll(TransactionRoutes.all(transactions, groups, producerIds, topics, seen));
   }
 
   private static GroupSettings groupSettings(BrokerSettings settings, ClusterMetadata metadata) {
@@ -129,8 +118,8 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   }
 
   @Override
-  public List<ApiHandler<?>> handlers() {
-    return handlers;
+  public List<Route<?>> routes() {
+    return routes;
   }
 
   @Override

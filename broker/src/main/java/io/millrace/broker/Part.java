@@ -1,7 +1,7 @@
 package io.millrace.broker;
 
+import io.millrace.broker.api.Route;
 import io.millrace.broker.metrics.MetricSource;
-import io.millrace.broker.request.ApiHandler;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import java.io.IOException;
@@ -10,8 +10,8 @@ import java.util.List;
 /// A part of a node. [BrokerServer] puts the parts in order. In this order they start and act upon
 /// changes of the metadata, and in the reverse order they close.
 interface Part extends ImageListener {
-  /// The handlers of the APIs that this part serves to clients and other brokers.
-  default List<ApiHandler<?>> handlers() {
+  /// The APIs that this part serves to clients and other brokers.
+  default List<Route<?>> routes() {
     return List.of();
   }
 

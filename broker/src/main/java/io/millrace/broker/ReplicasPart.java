@@ -1,21 +1,18 @@
 package io.millrace.broker;
 
-import io.millrace.broker.api.AlterReplicaLogDirsHandler;
-import io.millrace.broker.api.DeleteRecordsHandler;
-import io.millrace.broker.api.DescribeBacklogHandler;
-import io.millrace.broker.api.DescribeLogDirsHandler;
-import io.millrace.broker.api.DescribeProducersHandler;
-import io.millrace.broker.api.FetchHandler;
-import io.millrace.broker.api.ListOffsetsHandler;
-import io.millrace.broker.api.OffsetForLeaderEpochHandler;
-import io.millrace.broker.api.ProduceHandler;
+import io.millrace.broker.api.ClusterRoutes;
 import io.millrace.broker.api.ProduceVerification;
+import io.millrace.broker.api.RecordRoutes;
+import io.millrace.broker.api.Route;
 import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.RegisteredImages;
 import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.metrics.ReplicaMetrics;
 import io.millrace.broker.peer.BrokerPeers;
+import io.millrace.broker.peer.PeerConnections;
+import io.millrace.broker.producer.ClusterProducer;
+import io.millrace.broker.producer.NodeProducer;
 import io.millrace.broker.replicas.ControllerIsrChanges;
 import io.millrace.broker.replicas.DataChecks;
 import io.millrace.broker.replicas.DirectoryAssignments;
@@ -27,7 +24,9 @@ import io.millrace.broker.replicas.ReplicaMoves;
 import io.millrace.broker.replicas.ReplicaRoles;
 import io.millrace.broker.replicas.Replication;
 import io.millrace.broker.replicas.UnopenedReview;
-import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.ApiRegistry;
+import io.millrace.broker.request.OwnRequests;
+import io.millrace.broker.topics.TopicRequests;
 import io.millrace.host.Host;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
@@ -36,6 +35,7 @@ import io.millrace.replication.FetchSessions;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.Partitions;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The replicas on this broker, which clients write to and read from.
@@ -53,7 +53,9 @@ final class ReplicasPart implements Part {
   private final ReplicaMoves moves;
   private final FetchSessions sessions;
   private final ReplicaMetrics metrics;
-  private final List<ApiHandler<?>> handlers;
+
+  private final NodeProducer producer;
+  private final List<Route<?>> routes = new ArrayList<>();
 
   /// @param self the registration of this broker
   /// @param partitions the partitions that this broker leads or follows
@@ -109,22 +111,45 @@ final class ReplicasPart implements Part {
                 node.settings()
                     .effective(metadata.committed())
                     .get(BrokerKeys.TRANSACTION_PARTITION_VERIFICATION_ENABLE));
-    handlers =
-        List.of(
-            new ProduceHandler(locator, host.clock(), verification),
-            new FetchHandler(sessions, host.clock(), node.config().fetch().maxBytes()),
-            new ListOffsetsHandler(locator),
-            new OffsetForLeaderEpochHandler(locator),
-            new DeleteRecordsHandler(locator, host.clock()),
-            new DescribeProducersHandler(locator),
-            new DescribeBacklogHandler(locator),
-            new AlterReplicaLogDirsHandler(moves),
-            new DescribeLogDirsHandler(node.directories(), host.disk()));
+    routes.addAll(
+        RecordRoutes.all(
+            locator,
+            verification,
+            sessions,
+            node.config().fetch().maxBytes(),
+            metadata,
+            host.clock()));
+    routes.addAll(ClusterRoutes.ofDirectories(node.directories(), moves, host.disk()));
+
+    producer =
+        new ClusterProducer(
+            host,
+            new TopicRequests(controller.channel(), metadata, host.clock()),
+            metadata,
+            withSelf(node, routes, peers));
+  }
+
+  /// Handles requests to this broker in the process: a single node may be unable to authenticate to
+  /// itself.
+  private static PeerConnections withSelf(
+      Node node, List<Route<?>> routes, PeerConnections others) {
+    OwnRequests own =
+        new OwnRequests(
+            new ApiRegistry(Route.unguarded(routes)), node.config().network().interBroker());
+    return (broker, api, version, request, deadline) ->
+        broker == node.id()
+            ? own.answer(api, version, request)
+            : others.send(broker, api, version, request, deadline);
+  }
+
+  /// Writes records that this node makes itself.
+  NodeProducer producer() {
+    return producer;
   }
 
   @Override
-  public List<ApiHandler<?>> handlers() {
-    return handlers;
+  public List<Route<?>> routes() {
+    return routes;
   }
 
   @Override

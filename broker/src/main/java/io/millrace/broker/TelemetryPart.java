@@ -1,7 +1,7 @@
 package io.millrace.broker;
 
+import io.millrace.broker.api.Route;
 import io.millrace.broker.metrics.MetricSource;
-import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.telemetry.TelemetryHandlers;
 import io.millrace.metadata.config.BrokerKeys;
 import java.util.List;
@@ -19,8 +19,8 @@ final class TelemetryPart implements Part {
   }
 
   @Override
-  public List<ApiHandler<?>> handlers() {
-    return handlers.all();
+  public List<Route<?>> routes() {
+    return handlers.routes();
   }
 
   @Override

@@ -2,10 +2,10 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.api.ConfigDescriber;
-import io.millrace.broker.api.ControllerHandlers;
+import io.millrace.broker.api.ControllerRoutes;
+import io.millrace.broker.api.LocalController;
+import io.millrace.broker.api.Route;
 import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.membership.SupportedFeatures;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.ApiRegistry;
@@ -92,14 +92,18 @@ final class ControllerHandlersTest {
     controller.addLeadershipListener(sessions);
     controller.start();
     handlers =
-        new ControllerHandlers(
-                controller,
-                new ClusterMetadata(controller::image, clock),
-                new ControllerHandlers.Node(1, CLUSTER, SupportedFeatures.ranges(), false),
-                clock,
-                new ConfigDescriber(new BrokerSettings(1, config.settings())),
-                controller.quorum()::describe)
-            .all(sessions);
+        Route.unguarded(
+            ControllerRoutes.of(
+                    new LocalController(
+                        1,
+                        CLUSTER,
+                        controller,
+                        new ClusterMetadata(controller::image, clock),
+                        clock),
+                    new BrokerSettings(1, config.settings()),
+                    config,
+                    controller.quorum()::describe)
+                .atController(sessions));
     apis = new ApiRegistry(handlers);
   }
 

@@ -3,13 +3,15 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.api.AccessRoutes;
 import io.millrace.broker.api.ConfigDescriber;
-import io.millrace.broker.api.ControllerHandlers;
+import io.millrace.broker.api.ControllerLink;
+import io.millrace.broker.api.ControllerRoutes;
 import io.millrace.broker.api.CreateTopicsHandler;
-import io.millrace.broker.api.ForwardedHandlers;
 import io.millrace.broker.api.ForwardedToController;
+import io.millrace.broker.api.LocalController;
+import io.millrace.broker.api.Route;
 import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.membership.SupportedFeatures;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.FollowedMetadataLog;
 import io.millrace.broker.metadata.MetadataFeed;
@@ -62,6 +64,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -185,30 +188,42 @@ final class FollowingNodeTest {
     }
 
     ApiRegistry apis(ControllerChannel channel) {
-      ControllerHandlers here = handlers(runtime, metadata, FOLLOWER);
-      return new ApiRegistry(
-          ForwardedHandlers.all(
-              here, new ForwardedToController.Route(runtime::isLeading, channel, metadata, clock)));
+      return forwarding(
+          new LocalController(FOLLOWER, CLUSTER, runtime, metadata, clock),
+          runtime::isLeading,
+          channel);
     }
   }
 
-  private ControllerHandlers handlers(
-      ControllerRuntime runtime, ClusterMetadata metadata, int nodeId) {
-    return new ControllerHandlers(
-        runtime,
-        metadata,
-        new ControllerHandlers.Node(nodeId, CLUSTER, SupportedFeatures.ranges(), true),
-        clock,
-        new ConfigDescriber(new BrokerSettings(nodeId, config.settings())),
-        runtime.quorum()::describe);
+  private ApiRegistry forwarding(
+      LocalController local, BooleanSupplier isLeading, ControllerChannel channel) {
+    return new ApiRegistry(
+        forwarded(local, new ControllerLink(isLeading, channel, local.metadata(), clock)));
+  }
+
+  private List<ApiHandler<?>> forwarded(LocalController local, ControllerLink link) {
+
+    BrokerSettings settings = new BrokerSettings(local.nodeId(), config.settings());
+    ControllerRoutes usual =
+        ControllerRoutes.of(local, settings, config, local.runtime().quorum()::describe);
+    ControllerRoutes withAcls =
+        new ControllerRoutes(
+            local,
+            usual.topics(),
+            usual.settings(),
+            usual.cluster(),
+            new AccessRoutes(local, true));
+    List<Route<?>> routes = new ArrayList<>(withAcls.forwarded(link));
+    routes.addAll(withAcls.access().atBroker());
+    return Route.unguarded(routes);
   }
 
   private ControllerChannel toKeeper() {
-    List<ApiHandler<?>> handlers =
-        ForwardedHandlers.all(
-            handlers(keeper, keeperMetadata, KEEPER),
-            new ForwardedToController.Route(() -> true, NOBODY, keeperMetadata, clock));
-    return to(new ApiRegistry(handlers));
+    return to(
+        forwarding(
+            new LocalController(KEEPER, CLUSTER, keeper, keeperMetadata, clock),
+            () -> true,
+            NOBODY));
   }
 
   private static ControllerChannel to(ApiRegistry apis) {
@@ -469,11 +484,11 @@ final class FollowingNodeTest {
   @Test
   void whatANodeCannotDecideAnyMoreIsSentOn() throws Exception {
     Follower follower = new Follower();
-    ForwardedToController.Route route =
-        new ForwardedToController.Route(() -> true, NOBODY, follower.metadata, clock);
-    ControllerHandlers here = handlers(follower.runtime, follower.metadata, FOLLOWER);
-    List<ApiHandler<?>> handlers = new ArrayList<>(ForwardedHandlers.all(here, route));
-    handlers.add(ForwardedHandlers.writeToken(here, route));
+    LocalController local =
+        new LocalController(FOLLOWER, CLUSTER, follower.runtime, follower.metadata, clock);
+    ControllerLink link = new ControllerLink(() -> true, NOBODY, follower.metadata, clock);
+    List<ApiHandler<?>> handlers = new ArrayList<>(forwarded(local, link));
+    handlers.add(new AccessRoutes(local, true).forwardTokenWrites(link).handler());
     handlers.removeIf(handler -> !(handler instanceof ForwardedToController));
     assertThat(handlers).hasSizeGreaterThan(15);
     ApiRegistry apis = new ApiRegistry(handlers);

@@ -1,6 +1,8 @@
 package io.millrace.protocol;
 
+import io.millrace.host.Disk;
 import java.io.Closeable;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /// Record batches in a message: the content of a field of type `records`.
@@ -13,6 +15,16 @@ public interface RecordData extends Closeable {
 
   int sizeInBytes();
 
+  /// Passes the batches to a sink, in order. They can be sent again until they are closed.
+  void sendTo(Sink sink) throws IOException;
+
+  /// Where records are sent, usually a socket.
+  interface Sink {
+    void send(ByteBuffer bytes) throws IOException;
+
+    void send(Disk.File file, long position, long count) throws IOException;
+  }
+
   /// Releases whatever holds the bytes, such as an open file. Closing again does nothing.
   @Override
   void close();
@@ -22,6 +34,11 @@ public interface RecordData extends Closeable {
     @Override
     public int sizeInBytes() {
       return bytes.remaining();
+    }
+
+    @Override
+    public void sendTo(Sink sink) throws IOException {
+      sink.send(bytes.duplicate());
     }
 
     /// Does nothing, because the buffer has another owner.

@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// it that the client lacks. After it gave records it goes to the end of the queue, so that it
 /// cannot starve others.
 ///
-/// News arrive while other sessions fetch: the fetch of one replica moves the high watermark, which
-/// is news to others. So a task that brings news takes only `newsLock`, which is held for moments,
-/// and never waits for a session that reads. Locks are taken in this order: lock of a session, lock
-/// of a partition, `newsLock`.
+/// A read may wait for a disk, so no lock is held during one. The task that has the session's turn
+/// owns its partitions. An update or a close that comes meanwhile is queued, and that task applies
+/// it when it ends its turn. Only another fetch of the same session waits for the turn. `lock` is
+/// held for moments, and is taken after the lock of a partition.
+
 public final class FetchSession {
   /// The id that stands for "no session".
   public static final int NO_SESSION = 0;
@@ -45,32 +46,36 @@ public final class FetchSession {
   private final Function<PartitionKey, ErrorCode> whyMissing;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final ReentrantLock newsLock = new ReentrantLock();
-  private final Condition news = newsLock.newCondition();
+  private final Condition news = lock.newCondition();
+  private final Condition turnEnded = lock.newCondition();
 
-  @GuardedBy("lock")
+  // Used by the task that has the turn.
   private final LinkedHashMap<PartitionKey, PartitionFetch> fetches = new LinkedHashMap<>();
-
-  @GuardedBy("lock")
   private final ArrayDeque<PartitionFetch> ready = new ArrayDeque<>();
 
+  @GuardedBy("lock")
+  private boolean isTurnTaken;
+
+  /// The changes of the partitions that wait for the end of the turn.
+  @GuardedBy("lock")
+  private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
+
   /// The partitions that have had news since the session last looked at its queue.
-  @GuardedBy("newsLock")
+  @GuardedBy("lock")
   private final ArrayDeque<PartitionFetch> arrived = new ArrayDeque<>();
 
   /// Counts the news, so that a waiting fetch knows whether to look again.
-  @GuardedBy("newsLock")
+  @GuardedBy("lock")
   private long newsCount;
+
+  @GuardedBy("lock")
+  private int nextEpoch = 1;
 
   /// When the first records may be sent that a throttle held back at the last look.
   private volatile Deadline release = Deadline.NEVER;
 
   private volatile boolean closed;
-
-  @GuardedBy("lock")
-  private int nextEpoch = 1;
-
-  /// Written under the lock.
+  private volatile int size;
   private final AtomicLong heapBytes = new AtomicLong();
 
   /// `partitions` finds a partition that the reader may read here. `whyMissing` gives the error if
@@ -105,12 +110,7 @@ public final class FetchSession {
   }
 
   public int size() {
-    lock.lock();
-    try {
-      return fetches.size();
-    } finally {
-      lock.unlock();
-    }
+    return size;
   }
 
   /// An estimate of the heap that the partitions of the session take.
@@ -139,29 +139,82 @@ public final class FetchSession {
 
   /// Adds partitions or changes their positions, then removes those in `forgotten`.
   public void update(Map<PartitionKey, FetchPosition> positions, List<PartitionKey> forgotten) {
+    change(() -> apply(positions, forgotten));
+  }
+
+  private void apply(Map<PartitionKey, FetchPosition> positions, List<PartitionKey> forgotten) {
+    if (closed) {
+      return;
+    }
+    for (Map.Entry<PartitionKey, FetchPosition> entry : positions.entrySet()) {
+      PartitionFetch fetch = fetches.get(entry.getKey());
+      if (fetch == null) {
+        fetch = new PartitionFetch(this, entry.getKey(), entry.getValue());
+        fetches.put(entry.getKey(), fetch);
+        heapBytes.addAndGet(heapBytes(entry.getKey()));
+      } else {
+        fetch.moveTo(entry.getValue());
+      }
+      enqueue(fetch);
+    }
+    for (PartitionKey key : forgotten) {
+      PartitionFetch fetch = fetches.remove(key);
+      if (fetch != null) {
+        heapBytes.addAndGet(-heapBytes(key));
+        fetch.remove();
+      }
+    }
+    size = fetches.size();
+  }
+
+  /// Applies a change now, or leaves it to the task that has the turn.
+  private void change(Runnable change) {
     lock.lock();
     try {
-      if (closed) {
+      changes.add(change);
+      if (isTurnTaken) {
         return;
       }
-      for (Map.Entry<PartitionKey, FetchPosition> entry : positions.entrySet()) {
-        PartitionFetch fetch = fetches.get(entry.getKey());
-        if (fetch == null) {
-          fetch = new PartitionFetch(this, entry.getKey(), entry.getValue());
-          fetches.put(entry.getKey(), fetch);
-          heapBytes.addAndGet(heapBytes(entry.getKey()));
-        } else {
-          fetch.moveTo(entry.getValue());
-        }
-        enqueue(fetch);
+      isTurnTaken = true;
+    } finally {
+      lock.unlock();
+    }
+    endTurn();
+  }
+
+  private void takeTurn() {
+    lock.lock();
+    try {
+      while (isTurnTaken) {
+        turnEnded.awaitUninterruptibly();
       }
-      for (PartitionKey key : forgotten) {
-        PartitionFetch fetch = fetches.remove(key);
-        if (fetch != null) {
-          heapBytes.addAndGet(-heapBytes(key));
-          fetch.remove();
-        }
+      isTurnTaken = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Applies the queued changes, and gives the turn up.
+  private void endTurn() {
+    for (Runnable change = nextChange(); change != null; change = nextChange()) {
+      try {
+        change.run();
+      } catch (RuntimeException | Error e) {
+        endTurn();
+        throw e;
       }
+    }
+  }
+
+  /// Returns null, and ends the turn, if no change is queued.
+  private @Nullable Runnable nextChange() {
+    lock.lock();
+    try {
+      if (changes.isEmpty()) {
+        isTurnTaken = false;
+        turnEnded.signal();
+      }
+      return changes.poll();
     } finally {
       lock.unlock();
     }
@@ -174,12 +227,12 @@ public final class FetchSession {
   }
 
   private Optional<List<FetchedPartition>> poll(FetchLimits limits, boolean evenIfTooLittle) {
-    lock.lock();
+    takeTurn();
     try {
       takeNews();
-      return pollLocked(limits, evenIfTooLittle);
+      return read(limits, evenIfTooLittle);
     } finally {
-      lock.unlock();
+      endTurn();
     }
   }
 
@@ -200,52 +253,51 @@ public final class FetchSession {
   }
 
   private long newsCount() {
-    newsLock.lock();
+    lock.lock();
     try {
       return newsCount;
     } finally {
-      newsLock.unlock();
+      lock.unlock();
     }
   }
 
   private void awaitNews(long seen, Deadline deadline) throws InterruptedException {
-    newsLock.lock();
+    lock.lock();
     try {
       while (seen == newsCount && !clock.isPast(deadline)) {
-        clock.await(newsLock, news, deadline);
+        clock.await(lock, news, deadline);
       }
     } finally {
-      newsLock.unlock();
+      lock.unlock();
     }
   }
 
   /// Ends the session. Its partitions are unregistered, and a waiting fetch is answered at once.
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      fetches.values().forEach(PartitionFetch::remove);
-      fetches.clear();
-      ready.clear();
-    } finally {
-      lock.unlock();
-    }
+    closed = true;
+    change(
+        () -> {
+          fetches.values().forEach(PartitionFetch::remove);
+          fetches.clear();
+          ready.clear();
+          size = 0;
+        });
     wake();
   }
 
   /// Makes a waiting fetch look again.
   public void wake() {
-    newsLock.lock();
+    lock.lock();
     try {
       newsCount++;
       news.signalAll();
     } finally {
-      newsLock.unlock();
+      lock.unlock();
     }
   }
 
   void markReady(PartitionFetch fetch) {
-    newsLock.lock();
+    lock.lock();
     try {
       if (!fetch.hasArrived) {
         fetch.hasArrived = true;
@@ -254,20 +306,19 @@ public final class FetchSession {
       newsCount++;
       news.signalAll();
     } finally {
-      newsLock.unlock();
+      lock.unlock();
     }
   }
 
-  @GuardedBy("lock")
   private void takeNews() {
-    newsLock.lock();
+    lock.lock();
     try {
       for (PartitionFetch fetch = arrived.poll(); fetch != null; fetch = arrived.poll()) {
         fetch.hasArrived = false;
         enqueue(fetch);
       }
     } finally {
-      newsLock.unlock();
+      lock.unlock();
     }
   }
 
@@ -283,7 +334,6 @@ public final class FetchSession {
     return whyMissing.apply(key);
   }
 
-  @GuardedBy("lock")
   private void enqueue(PartitionFetch fetch) {
     if (!fetch.isReady) {
       fetch.isReady = true;
@@ -291,8 +341,7 @@ public final class FetchSession {
     }
   }
 
-  @GuardedBy("lock")
-  private Optional<List<FetchedPartition>> pollLocked(FetchLimits limits, boolean evenIfTooLittle) {
+  private Optional<List<FetchedPartition>> read(FetchLimits limits, boolean evenIfTooLittle) {
     List<PartitionFetch> looked = new ArrayList<>(ready.size());
     List<FetchedPartition> results = new ArrayList<>(ready.size());
     int bytes = 0;
@@ -320,7 +369,6 @@ public final class FetchSession {
 
   /// Decides which partitions stay in the queue and which results the client gets. Partitions that
   /// gave records go to the end.
-  @GuardedBy("lock")
   private List<FetchedPartition> settle(
       List<PartitionFetch> looked, List<FetchedPartition> results, boolean onlyNews) {
     List<FetchedPartition> told = new ArrayList<>(results.size());

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /// One partition in a [FetchSession]: the position of the client, and what it was told last.
 ///
-/// Guarded by the lock of the session, except for [#onChange] and `hasArrived`.
+/// Used by the task that has the session's turn, except for [#onChange] and `hasArrived`.
 final class PartitionFetch implements HostedPartition.Watcher {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFetch.class);
 
@@ -48,8 +48,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
   /// Whether the partition is in the queue of the session.
   boolean isReady;
 
-  /// Whether the partition has had news that the session has not looked at yet. Guarded by the
-  /// `newsLock` of the session.
+  /// Whether the partition has had news that the session has not looked at yet. Guarded by the lock
+  /// of the session.
   boolean hasArrived;
 
   PartitionFetch(FetchSession session, PartitionKey key, FetchPosition position) {

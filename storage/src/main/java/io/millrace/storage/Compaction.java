@@ -89,7 +89,7 @@ final class Compaction {
     checkRoom(groups(end).getFirst()); // before all of it is read
     long first = segments.getFirst().baseOffset();
     List<AbortedTransaction> aborted = log.abortedTransactions(first, end);
-    log.guarded.change(state -> state.producers().all().forEach(this::remember));
+    log.forEachProducer(this::remember);
     try (LatestOffsets latest = new LatestOffsets(hash, from, Math.max(0, end - from), keyBytes)) {
       long mapped = collect(latest, from, end, new PassingTransactions(aborted));
       PassingTransactions transactions = new PassingTransactions(aborted);

@@ -66,6 +66,7 @@ final class FlushQueue {
   List<FlushedLog> takeAll() {
     lock.lock();
     try {
+      checkTurnTaken();
       List<FlushedLog> taken = List.copyOf(logs);
       logs.clear();
       return taken;
@@ -77,8 +78,21 @@ final class FlushQueue {
   void endTurn() {
     lock.lock();
     try {
+      checkTurnTaken();
       isTurnTaken = false;
       signalIfDue();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Two rounds at a time could report a later flush as durable before an earlier one.
+  void checkTurnTaken() {
+    lock.lock();
+    try {
+      if (!isTurnTaken) {
+        throw new IllegalStateException("a flush round runs without the turn");
+      }
     } finally {
       lock.unlock();
     }

@@ -157,6 +157,11 @@ final class Flusher {
   }
 
   private void settle(List<FlushedLog> logs) {
+    queue.checkTurnTaken();
+    if (settling != null && !settling.isDone()) {
+      throw new IllegalStateException(
+          "the journal overwrites a file whose segments are not forced");
+    }
     List<Helpers.Job> jobs = new ArrayList<>();
     logs.forEach(log -> jobs.add(() -> flush(log)));
     settling = helpers.begin(jobs, MOST_SETTLING);

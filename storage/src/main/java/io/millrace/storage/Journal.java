@@ -155,6 +155,9 @@ final class Journal {
     lock.lock();
     try {
       Half full = halves.get(current);
+      if (!halves.get((current + 1) % FILES).logs.isEmpty()) {
+        throw broken("the file to be overwritten has logs that were never handed out to be forced");
+      }
       List<FlushedLog> logs = List.copyOf(full.logs);
       full.logs.clear();
       current = (current + 1) % FILES;
@@ -285,9 +288,18 @@ final class Journal {
   @GuardedBy("lock")
   private Half append(ByteBuffer bytes) throws IOException {
     Half half = halves.get(current);
+    if (half.position + bytes.remaining() > half.size) {
+      throw broken(
+          "a frame ends at %d in a file of %d bytes"
+              .formatted(half.position + bytes.remaining(), half.size));
+    }
     half.append(bytes);
     sequence++;
     return half;
+  }
+
+  private IllegalStateException broken(String problem) {
+    return new IllegalStateException("the journal of " + directory + ": " + problem);
   }
 
   /// Removes the files, durably: all segments have been forced.

@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
 /// Recognises a log directory of Apache Kafka, which has the same layout as ours, before anything
 /// is written there. Once Millrace has started on a directory, Kafka no longer starts on it.
 public final class KafkaDirectory {
+  /// The file that marks a directory into which an import has begun and not ended.
+  static final String UNFINISHED_IMPORT = "millrace-import-unfinished";
+
   /// Files that Kafka creates and Millrace does not.
   private static final List<String> MARKS =
       List.of(
@@ -49,7 +52,7 @@ public final class KafkaDirectory {
   private static void refuseUnfinished(Disk disk, Path directory) throws LogDirectoryException {
     boolean isUnfinished;
     try {
-      isUnfinished = disk.exists(directory.resolve(LogImport.UNFINISHED));
+      isUnfinished = disk.exists(directory.resolve(UNFINISHED_IMPORT));
     } catch (IOException unreadable) {
       return;
     }

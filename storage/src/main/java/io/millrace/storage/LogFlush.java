@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import io.millrace.host.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -11,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 /// How far a log is on stable storage, and whether it waits for its next flush. A part of
 /// [LogState].
 final class LogFlush {
-  private final LogHome home;
+  private final Clock clock;
+  private final Flusher flusher;
   private final FlushedLog log;
   private final Path path;
   private final TailCopy tail = new TailCopy();
@@ -39,8 +41,15 @@ final class LogFlush {
   private int truncations;
   private FlushTerm term = new FlushTerm();
 
-  LogFlush(LogHome home, FlushedLog log, Path path, boolean isDirectoryNew, Segment active) {
-    this.home = home;
+  LogFlush(
+      Clock clock,
+      Flusher flusher,
+      FlushedLog log,
+      Path path,
+      boolean isDirectoryNew,
+      Segment active) {
+    this.clock = clock;
+    this.flusher = flusher;
     this.log = log;
     this.path = path;
     this.isDirectoryNew = isDirectoryNew;
@@ -78,7 +87,7 @@ final class LogFlush {
       request();
     } else if (config.flushing().ms() != Long.MAX_VALUE && unflushed > 0 && !isAging) {
       isAging = true;
-      unflushedSinceNanos = home.host().clock().nanos();
+      unflushedSinceNanos = clock.nanos();
     }
   }
 
@@ -86,13 +95,13 @@ final class LogFlush {
   void request() {
     if (!isQueued) {
       isQueued = true;
-      home.flusher().enqueue(log);
+      flusher.enqueue(log);
     }
   }
 
   /// Queues the log if `flush.ms` have passed since an append.
   void requestIfOld(LogConfig config) {
-    long ageNanos = home.host().clock().nanos() - unflushedSinceNanos;
+    long ageNanos = clock.nanos() - unflushedSinceNanos;
     if (isAging && ageNanos >= TimeUnit.MILLISECONDS.toNanos(config.flushing().ms())) {
       request();
     }
@@ -143,6 +152,11 @@ final class LogFlush {
     }
     if (inSegments) {
       noteForced(flushed);
+    }
+    if (isAfter(forced, point) && isAfter(forced, end)) {
+      throw new IllegalStateException(
+          "%s is forced up to offset %d, but durable only up to %d"
+              .formatted(path, forced.offset(), point.offset()));
     }
     if (!isAfter(end, point)) {
       return false;

@@ -20,8 +20,6 @@ import java.util.TreeMap;
 /// Until [#finish] a file in the new directory says that it is not complete. No broker starts
 /// there, and the next import to it starts over.
 public final class LogImport implements Closeable {
-  static final String UNFINISHED = "millrace-import-unfinished";
-
   private final Disk disk;
   private final Path target;
   private final LogDirectory directory;
@@ -39,14 +37,14 @@ public final class LogImport implements Closeable {
   public static LogImport begin(
       Host host, Path target, int nodeId, String clusterId, List<Path> sources) throws IOException {
     Disk disk = host.disk();
-    boolean isAgain = disk.exists(target.resolve(UNFINISHED));
+    boolean isAgain = disk.exists(target.resolve(KafkaDirectory.UNFINISHED_IMPORT));
     if (!isAgain && disk.exists(target) && !disk.list(target).isEmpty()) {
       throw new LogDirectoryException(
           target + " is not empty: an import needs a new directory. Name another one with --to");
     }
     Disk.Lock lock = DirectoryLock.take(disk, target);
     try {
-      SmallFile.replace(disk, target.resolve(UNFINISHED), "");
+      SmallFile.replace(disk, target.resolve(KafkaDirectory.UNFINISHED_IMPORT), "");
       clear(disk, target);
       copyCheckpoints(disk, sources, target);
     } finally {
@@ -64,7 +62,8 @@ public final class LogImport implements Closeable {
     for (String name : disk.list(target)) {
       Path path = target.resolve(name);
       if (!disk.isDirectory(path)) {
-        if (!name.equals(UNFINISHED) && !name.equals(DirectoryLock.LOCK_FILE)) {
+        if (!name.equals(KafkaDirectory.UNFINISHED_IMPORT)
+            && !name.equals(DirectoryLock.LOCK_FILE)) {
           disk.delete(path);
         }
       } else if (LogNames.partition(name).isPresent()) {
@@ -190,7 +189,7 @@ public final class LogImport implements Closeable {
     directory.closeUnder(brokerEpoch);
     directory.close();
     disk.forceDirectory(target);
-    disk.delete(target.resolve(UNFINISHED));
+    disk.delete(target.resolve(KafkaDirectory.UNFINISHED_IMPORT));
     disk.forceDirectory(target);
   }
 

@@ -21,7 +21,26 @@ final class LogRecovery {
       LeaderEpochs epochs,
       ProducerStates producers,
       long snapshotOffset,
-      Findings findings) {}
+      Findings findings) {
+    Opened {
+      long previous = -1;
+      for (Segment segment : segments) {
+        if (segment.baseOffset() <= previous) {
+          throw new IllegalStateException(
+              "recovered segment " + segment.baseOffset() + " follows segment " + previous);
+        }
+        previous = segment.baseOffset();
+      }
+      if (segments.isEmpty()
+          || endOffset < previous
+          || endOffset < logStartOffset
+          || endOffset < snapshotOffset) {
+        throw new IllegalStateException(
+            "a recovered log ends at offset %d, but starts at %d, with its last segment at %d and a producer snapshot at %d"
+                .formatted(endOffset, logStartOffset, previous, snapshotOffset));
+      }
+    }
+  }
 
   /// The defects that recovery found in the log.
   ///

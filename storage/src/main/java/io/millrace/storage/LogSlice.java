@@ -101,6 +101,13 @@ public final class LogSlice implements RecordData, Closeable {
     return sizeInBytes;
   }
 
+  @Override
+  public void sendTo(Sink sink) throws IOException {
+    for (Range range : ranges) {
+      sink.send(file(), range.position(), range.sizeInBytes());
+    }
+  }
+
   /// An offset that is above all records of the slice, but not always the lowest such.
   public long endOffset() {
     return endOffset;

@@ -63,7 +63,7 @@ public final class PartitionLog {
             config,
             opened,
             this.checkpointedHighWatermark,
-            new LogFlush(home, flushed, path, isNew, active),
+            new LogFlush(home.host().clock(), home.flusher(), flushed, path, isNew, active),
             new LogLeadership(partition, clock));
     this.guarded = new GuardedState(path, home.failure(), state);
     this.view = state;
@@ -366,6 +366,7 @@ public final class PartitionLog {
   /// Takes over the ended transactions whose markers are not committed, from a log with the same
   /// records.
   void inheritUndecided(PartitionLog other) {
+
     List<EndedTransaction> ended = other.guarded.ask(state -> state.undecided().ended());
     guarded.change(state -> state.undecided().inherit(ended));
   }
@@ -557,5 +558,10 @@ public final class PartitionLog {
   @Override
   public String toString() {
     return path.toString();
+  }
+
+  /// Visits the state of every producer, under the lock of the log.
+  void forEachProducer(Consumer<ProducerState> visitor) {
+    guarded.change(state -> state.producers().all().forEach(visitor));
   }
 }

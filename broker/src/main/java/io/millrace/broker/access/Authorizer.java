@@ -59,7 +59,7 @@ public final class Authorizer {
   public static Optional<Authorizer> of(
       Config settings, CommittedMetadata metadata, Consumer<Refusal> audit, Clock clock) {
 
-    if (settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank()) {
+    if (!isConfigured(settings)) {
       return Optional.empty();
     }
     Set<String> superUsers = new HashSet<>();
@@ -74,6 +74,11 @@ public final class Authorizer {
             settings.get(BrokerKeys.ALLOW_EVERYONE_IF_NO_ACL_FOUND),
             audit,
             clock));
+  }
+
+  /// Whether the settings turn ACLs on.
+  public static boolean isConfigured(Config settings) {
+    return !settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
   }
 
   /// What the sender of a request may do.

@@ -1,7 +1,6 @@
 package io.millrace.broker.api;
 
 import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
@@ -40,7 +39,8 @@ public final class AlterPartitionReassignmentsHandler
   @Override
   public Optional<ApiMessage> failure(ErrorCode error, short version) {
     return Optional.of(
-        Refusals.of(AlterPartitionReassignmentsRequest.builder().build(), error, error.message()));
+        ClusterRefusals.of(
+            AlterPartitionReassignmentsRequest.builder().build(), error, error.message()));
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class AlterPartitionReassignmentsHandler
         new AlterPartitionReassignments(wanted, mayChangeFactor),
         request.timeoutMs(),
         outcomes -> response(outcomes, mayChangeFactor),
-        failure -> Refusals.of(request, failure.error(), failure.message()));
+        failure -> ClusterRefusals.of(request, failure.error(), failure.message()));
   }
 
   private static ApiMessage response(List<PartitionOutcome> outcomes, boolean mayChangeFactor) {

@@ -1,13 +1,10 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.peer.ControllerAnswers;
-import io.millrace.broker.peer.ControllerChannel;
 import io.millrace.broker.peer.ControllerUnavailableException;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
-import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ApiMessage;
@@ -18,7 +15,6 @@ import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
@@ -38,19 +34,10 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
   private static final Duration VISIBLE_LIMIT = Duration.ofMillis(300);
 
   private final ApiHandler<Q> here;
-  private final Route route;
+  private final ControllerLink link;
   private final ToIntFunction<Q> timeoutMs;
   private final Visibility<Q> visibility;
   private final LatestMetadata latest;
-
-  /// The way to the controller.
-  ///
-  /// @param isLeading whether this node is the controller
-  public record Route(
-      BooleanSupplier isLeading,
-      ControllerChannel channel,
-      ClusterMetadata metadata,
-      Clock clock) {}
 
   /// Whether an image shows the change that a response reports. A client that has created a topic
   /// asks this broker for it next.
@@ -80,12 +67,15 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
   }
 
   ForwardedToController(
-      ApiHandler<Q> here, Route route, ToIntFunction<Q> timeoutMs, Visibility<Q> visibility) {
+      ApiHandler<Q> here,
+      ControllerLink link,
+      ToIntFunction<Q> timeoutMs,
+      Visibility<Q> visibility) {
     this.here = here;
-    this.route = route;
+    this.link = link;
     this.timeoutMs = timeoutMs;
     this.visibility = visibility;
-    this.latest = new LatestMetadata(route);
+    this.latest = new LatestMetadata(link);
   }
 
   @Override
@@ -101,7 +91,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
   @Override
   public Reply handle(Q request, RequestContext context) throws IOException, InterruptedException {
     Forwarding forwarding = new Forwarding(copy(request, context.version()), context);
-    if (!route.isLeading().getAsBoolean()) {
+    if (!link.isLeading().getAsBoolean()) {
       return new Reply.Later(forwarding);
     }
     return switch (here.handle(request, context)) {
@@ -123,14 +113,14 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
 
   /// Waits until the committed image is in force on this node.
   private void awaitInForce() throws InterruptedException {
-    long offset = route.metadata().committed().offset();
+    long offset = link.metadata().committed().offset();
     awaitImage(image -> image.offset() >= offset);
   }
 
   /// Waits a limited time. A client that is answered too early asks again, as with any other
   /// broker.
   private void awaitImage(Predicate<ClusterImage> wanted) throws InterruptedException {
-    route.metadata().awaitInForce(wanted, route.clock().deadlineIn(VISIBLE_LIMIT));
+    link.metadata().awaitInForce(wanted, link.clock().deadlineIn(VISIBLE_LIMIT));
   }
 
   /// A request that was decided here and is being committed. If the leadership ends before that,
@@ -172,16 +162,15 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
       this.request = request;
       this.context = context;
       this.deadline =
-          route
-              .clock()
+          link.clock()
               .deadlineIn(
                   Duration.ofMillis(Math.max(timeoutMs.applyAsInt(request), SHORTEST_TIMEOUT_MS)));
     }
 
     @Override
     public ApiMessage await() throws IOException, InterruptedException {
-      while (!isAbandoned && !route.clock().isPast(deadline)) {
-        boolean isLeading = route.isLeading().getAsBoolean();
+      while (!isAbandoned && !link.clock().isPast(deadline)) {
+        boolean isLeading = link.isLeading().getAsBoolean();
         Optional<ApiMessage> response = isLeading ? Optional.of(answerHere()) : send();
         if (response.isPresent() && !ControllerAnswers.isNotController(response.get())) {
           if (isLeading) {
@@ -194,14 +183,14 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
           }
           return response.get();
         }
-        route.clock().sleep(PAUSE);
+        link.clock().sleep(PAUSE);
       }
       return answerHere();
     }
 
     private Optional<ApiMessage> send() throws InterruptedException {
       try {
-        return Optional.of(route.channel().send(api(), context.version(), request, deadline));
+        return Optional.of(link.channel().send(api(), context.version(), request, deadline));
       } catch (ControllerUnavailableException _) {
         return Optional.empty();
       }

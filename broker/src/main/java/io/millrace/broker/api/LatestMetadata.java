@@ -33,12 +33,12 @@ public final class LatestMetadata {
   private static final FollowMetadataRequest QUESTION =
       FollowMetadataRequest.builder().clusterId(null).offset(Long.MAX_VALUE).maxWaitMs(0).build();
 
-  private final ForwardedToController.Route route;
+  private final ControllerLink link;
   private volatile Deadline restEnd;
 
-  public LatestMetadata(ForwardedToController.Route route) {
-    this.route = route;
-    this.restEnd = route.clock().deadlineIn(Duration.ZERO);
+  public LatestMetadata(ControllerLink link) {
+    this.link = link;
+    this.restEnd = link.clock().deadlineIn(Duration.ZERO);
   }
 
   /// A handler that describes settings, ACLs, users, tokens or quotas, behind a wait for the latest
@@ -70,21 +70,21 @@ public final class LatestMetadata {
 
   /// Waits a limited time until this node has everything that is committed now.
   void await() throws InterruptedException {
-    if (route.isLeading().getAsBoolean() || !route.clock().isPast(restEnd)) {
+    if (link.isLeading().getAsBoolean() || !link.clock().isPast(restEnd)) {
       return;
     }
-    if (!catchUp(route.clock().deadlineIn(LIMIT))) {
-      restEnd = route.clock().deadlineIn(REST);
+    if (!catchUp(link.clock().deadlineIn(LIMIT))) {
+      restEnd = link.clock().deadlineIn(REST);
     }
   }
 
   private boolean catchUp(Deadline deadline) throws InterruptedException {
     try {
       ApiMessage response =
-          route.channel().send(ApiKey.FOLLOW_METADATA, VERSION, QUESTION, deadline);
+          link.channel().send(ApiKey.FOLLOW_METADATA, VERSION, QUESTION, deadline);
       long offset = ((FollowMetadataResponse) response).committedOffset();
-      return route.metadata().committed().offset() >= offset
-          || route.metadata().awaitInForce(image -> image.offset() >= offset, deadline);
+      return link.metadata().committed().offset() >= offset
+          || link.metadata().awaitInForce(image -> image.offset() >= offset, deadline);
     } catch (ControllerUnavailableException e) {
       LOG.debug("Answers with metadata that may be old: {}", e.getMessage());
       return false;

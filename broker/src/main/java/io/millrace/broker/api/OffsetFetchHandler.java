@@ -1,7 +1,6 @@
 package io.millrace.broker.api;
 
 import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Coordinator;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Reads the committed offsets of groups.
@@ -114,7 +114,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
       OffsetFetchResponseGroup answer, OffsetFetchRequest request, short version) {
     if (answer.errorCode() != ErrorCode.NONE.code()) {
       return version < FIRST_VERSION_WITH_ERROR
-          ? Refusals.ofOldVersion(request, ErrorCode.forCode(answer.errorCode())).orElseThrow()
+          ? failedPartitions(request, ErrorCode.forCode(answer.errorCode()))
           : OffsetFetchResponse.builder().errorCode(answer.errorCode()).build();
     }
     return OffsetFetchResponse.builder()
@@ -148,6 +148,32 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         .committedLeaderEpoch(partition.committedLeaderEpoch())
         .metadata(partition.metadata())
         .errorCode(partition.errorCode())
+        .build();
+  }
+
+  /// The error response of the versions that have no error for the whole request.
+  static OffsetFetchResponse failedPartitions(OffsetFetchRequest request, ErrorCode error) {
+    var refused =
+        OffsetFetchResponse.OffsetFetchResponsePartition.builder()
+            .committedOffset(-1)
+            .metadata("")
+            .errorCode(error.code())
+            .build();
+    List<OffsetFetchRequest.OffsetFetchRequestTopic> topics =
+        Objects.requireNonNullElse(request.topics(), List.of());
+    return OffsetFetchResponse.builder()
+        .topics(
+            topics.stream()
+                .map(
+                    topic ->
+                        OffsetFetchResponse.OffsetFetchResponseTopic.builder()
+                            .name(topic.name())
+                            .partitions(
+                                topic.partitionIndexes().stream()
+                                    .map(index -> refused.toBuilder().partitionIndex(index).build())
+                                    .toList())
+                            .build())
+                .toList())
         .build();
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.broker.api;
 
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.FlushGroup;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
@@ -20,7 +21,6 @@ import io.millrace.protocol.record.RecordBatches;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
 import io.millrace.storage.AppendResult;
-import io.millrace.storage.DeferredFlushes;
 import io.millrace.storage.LogDirectoryFailedException;
 import io.millrace.storage.LogDirectoryFullException;
 import io.millrace.storage.LogDirectoryHangsException;
@@ -188,7 +188,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             "the producer's first batch was refused, and comes before this one");
       }
       boolean awaitsFlush = acks == ACKS_ALL || (acks == ACKS_LEADER && partition.commitsAlone());
-      DeferredFlushes flushes = awaitsFlush ? context.caller().connection().flushes() : null;
+      FlushGroup flushes = awaitsFlush ? context.caller().connection().flushes() : FlushGroup.NONE;
       return append(partition, data.index(), batches, verdict.guard(), flushes, version);
     } catch (InvalidBatchException e) {
       LOG.info("Refused records for {}: {}", partition.name(), e.getMessage());
@@ -226,7 +226,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       int index,
       ByteBuffer batches,
       VerificationGuard guard,
-      @Nullable DeferredFlushes flushes,
+      FlushGroup flushes,
       short version) {
     // After either error clients ask who leads the partition, and send the batch again.
     ErrorCode failure =
@@ -234,7 +234,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             ? ErrorCode.KAFKA_STORAGE_ERROR
             : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     try {
-      AppendResult result = partition.append(batches, guard, flushes);
+      AppendResult result = partition.append(batches, guard, flushes.deferred());
       return new Append(index, partition, result, ErrorCode.NONE, null, List.of());
     } catch (LogDirectoryFailedException
         | LogDirectoryFullException

@@ -13,7 +13,6 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
-import io.millrace.storage.DeferredFlushes;
 import io.millrace.storage.VerificationGuard;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -99,10 +98,9 @@ public final class ProduceVerification {
         }
         return verified;
       }
-      DeferredFlushes ofEarlierRequests = context.caller().connection().flushes();
-      if (ofEarlierRequests != null) {
-        ofEarlierRequests.handOver();
-      }
+      // Earlier requests must not wait for the coordinator too.
+      context.caller().connection().flushes().handOver();
+
       ask(transactionalId, openings, version, verified);
       if (attempt == MAX_ATTEMPTS || openings.stream().allMatch(Opening::isGuardGood)) {
         return verified;

@@ -1,25 +1,13 @@
 package io.millrace.broker.audit;
 
 import io.millrace.broker.access.Refusal;
-import io.millrace.broker.peer.ControllerUnavailableException;
-import io.millrace.broker.peer.PeerConnections;
-import io.millrace.broker.topics.TopicRequests;
+import io.millrace.broker.producer.NodeProducer;
 import io.millrace.host.Host;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
-import io.millrace.metadata.CommittedMetadata;
-import io.millrace.metadata.Partition;
-import io.millrace.metadata.Topic;
-import io.millrace.protocol.RecordData;
-import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopic;
-import io.millrace.protocol.message.ErrorCode;
-import io.millrace.protocol.message.ProduceRequest;
-import io.millrace.protocol.message.ProduceRequest.PartitionProduceData;
-import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
-import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,32 +34,22 @@ public final class AuditTrail {
   private static final int OTHER_TEXT = 200;
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Duration LIMIT = Duration.ofSeconds(10);
-
-  /// The last one in which topics have names.
-  private static final short VERSION = 12;
 
   private final Host host;
   private final String topic;
   private final AuditQueue queue;
-  private final TopicRequests topics;
-  private final CommittedMetadata metadata;
-  private final PeerConnections peers;
+  private final NodeProducer producer;
+
   private final StopSignal stopping;
   private Tasks.@Nullable Task task;
 
-  public AuditTrail(
-      Host host,
-      AuditQueue queue,
-      TopicRequests topics,
-      CommittedMetadata metadata,
-      PeerConnections peers) {
+  public AuditTrail(Host host, AuditQueue queue, NodeProducer producer) {
+
     this.host = host;
     this.topic = queue.topic();
     this.queue = queue;
-    this.topics = topics;
-    this.metadata = metadata;
-    this.peers = peers;
+    this.producer = producer;
+
     this.stopping = new StopSignal(host.clock());
   }
 
@@ -119,45 +97,16 @@ public final class AuditTrail {
 
   private boolean write(List<Refusal> refusals) throws InterruptedException {
     try {
-      if (metadata.committed().topic(topic).isEmpty()) {
-        var _ =
-            topics.create(
-                List.of(
-                    CreatableTopic.builder()
-                        .name(topic)
-                        .numPartitions(-1)
-                        .replicationFactor((short) -1)
-                        .build()));
-      }
-      Topic known = metadata.committed().topic(topic).orElse(null);
-      if (known == null) {
-        throw new IOException("there is no such topic, and it cannot be created");
-      }
-      int index = Math.floorMod(host.entropy().nextLong(), known.partitionCount());
-      Partition partition = known.partitions().get(index);
-      if (partition == null || !partition.hasLeader()) {
-        throw new IOException("partition " + index + " has no leader");
-      }
-      ProduceResponse response =
-          (ProduceResponse)
-              peers.send(
-                  partition.leader(),
-                  ApiKey.PRODUCE,
-                  VERSION,
-                  request(index, refusals),
-                  host.clock().deadlineIn(LIMIT));
-      short error = response.responses().getFirst().partitionResponses().getFirst().errorCode();
-      if (error != ErrorCode.NONE.code()) {
-        throw new IOException(ErrorCode.forCode(error).toString());
-      }
+      producer.produce(topic, batch(refusals));
       return true;
-    } catch (IOException | ControllerUnavailableException e) {
+    } catch (IOException e) {
+
       LOG.warn("Refusals cannot be written to the topic {} yet: {}", topic, e.getMessage());
       return false;
     }
   }
 
-  private ProduceRequest request(int partition, List<Refusal> refusals) {
+  private static ByteBuffer batch(List<Refusal> refusals) {
     RecordBatchBuilder batch = new RecordBatchBuilder();
     for (Refusal refusal : refusals) {
       batch.append(
@@ -165,22 +114,7 @@ public final class AuditTrail {
           refusal.user().getBytes(StandardCharsets.UTF_8),
           json(refusal).getBytes(StandardCharsets.UTF_8));
     }
-    return ProduceRequest.builder()
-        .transactionalId(null)
-        .acks((short) -1)
-        .timeoutMs((int) LIMIT.toMillis())
-        .topicData(
-            List.of(
-                TopicProduceData.builder()
-                    .name(topic)
-                    .partitionData(
-                        List.of(
-                            PartitionProduceData.builder()
-                                .index(partition)
-                                .records(new RecordData.Buffer(batch.build()))
-                                .build()))
-                    .build()))
-        .build();
+    return batch.build();
   }
 
   private static String json(Refusal refusal) {

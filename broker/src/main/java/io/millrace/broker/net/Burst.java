@@ -1,7 +1,7 @@
 package io.millrace.broker.net;
 
+import io.millrace.broker.request.FlushGroup;
 import io.millrace.broker.request.Reply;
-import io.millrace.storage.DeferredFlushes;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.Predicate;
@@ -18,7 +18,7 @@ final class Burst {
   private final FrameReader frames;
   private final ResponseQueue responses;
   private final TaskKind kind;
-  private final DeferredFlushes flushes = new DeferredFlushes();
+  private final FlushGroup flushes = new FlushGroup();
   private final ArrayDeque<Held> held = new ArrayDeque<>();
 
   /// A reply that waits for the end of the burst.
@@ -35,7 +35,7 @@ final class Burst {
     this.kind = kind;
   }
 
-  DeferredFlushes flushes() {
+  FlushGroup flushes() {
     return flushes;
   }
 

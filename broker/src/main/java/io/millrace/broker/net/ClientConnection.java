@@ -4,6 +4,7 @@ import io.millrace.broker.login.LoginSession;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.BareLogin;
 import io.millrace.broker.request.Caller;
+import io.millrace.broker.request.FlushGroup;
 import io.millrace.broker.request.Notices;
 import io.millrace.host.BrokenStateError;
 import io.millrace.host.Deadline;
@@ -13,7 +14,6 @@ import io.millrace.host.StopSignal;
 import io.millrace.protocol.MalformedMessageException;
 import io.millrace.security.tls.NotTlsException;
 import io.millrace.security.tls.TlsException;
-import io.millrace.storage.DeferredFlushes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -120,11 +120,11 @@ public final class ClientConnection {
 
       @Override
       public boolean awaitPause() throws IOException, InterruptedException {
-        return !isClosedInPause();
+        return awaitEndOfPause();
       }
 
       @Override
-      public DeferredFlushes flushes() {
+      public FlushGroup flushes() {
         return burst.flushes();
       }
 
@@ -158,7 +158,7 @@ public final class ClientConnection {
         boolean goOn;
         try {
           // A response may have been sent meanwhile that asks for a pause.
-          goOn = !isClosedInPause() && answer(frame);
+          goOn = awaitEndOfPause() && answer(frame);
         } finally {
           frames.release();
         }
@@ -191,21 +191,21 @@ public final class ClientConnection {
     }
   }
 
-  /// Waits until the pause is over. Returns whether the connection was closed meanwhile.
-  private boolean isClosedInPause() throws IOException, InterruptedException {
+  /// Waits until the pause is over. Returns false if the connection was closed meanwhile.
+  private boolean awaitEndOfPause() throws IOException, InterruptedException {
     Deadline until = pause;
     if (until.isNever()) {
-      return false;
+      return true;
     }
     pause = Deadline.NEVER;
     // The requests before the pause are not held up by it.
-    return !host.clock().isPast(until) && (!burst.end() || closed.await(until));
+    return host.clock().isPast(until) || (burst.end() && !closed.await(until));
   }
 
   /// Waits for the next request. A pause comes before that, if it is known by now: a large request
   /// would hold memory meanwhile that others need.
   private @Nullable ByteBuffer next() throws IOException, InterruptedException {
-    if (isClosedInPause()) {
+    if (!awaitEndOfPause()) {
       return null;
     }
     frames.limit(

@@ -1,12 +1,12 @@
 package io.millrace.broker.net;
 
 import io.millrace.host.Clock;
+import io.millrace.host.Disk;
 import io.millrace.host.Net;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageWriter;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ResponseHeader;
-import io.millrace.storage.LogSlice;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -131,52 +131,55 @@ final class ResponseWriter {
     hasRecords = false;
     progress.begin();
     try {
-      List<ByteBuffer> gathered = new ArrayList<>();
-      int gatheredBytes = 0;
+      Pieces pieces = new Pieces();
       for (MessageWriter.Chunk chunk : chunks) {
         switch (chunk) {
-          case MessageWriter.Chunk.Bytes(ByteBuffer bytes) -> {
-            ByteBuffer rest = bytes.duplicate();
-            while (rest.hasRemaining()) {
-              int count = Math.min(rest.remaining(), PIECE_BYTES - gatheredBytes);
-              gathered.add(rest.slice(rest.position(), count));
-              rest.position(rest.position() + count);
-              gatheredBytes += count;
-              if (gatheredBytes == PIECE_BYTES) {
-                flush(gathered);
-                gatheredBytes = 0;
-              }
-            }
-          }
-          case MessageWriter.Chunk.Foreign(RecordData records) -> {
-            hasRecords = true;
-            flush(gathered);
-            gatheredBytes = 0;
-            sendSlice((LogSlice) records);
-          }
+          case MessageWriter.Chunk.Bytes(ByteBuffer bytes) -> pieces.send(bytes.duplicate());
+          case MessageWriter.Chunk.Foreign(RecordData records) -> records.sendTo(pieces);
         }
       }
-      flush(gathered);
+      pieces.flush();
     } finally {
       progress.end();
     }
   }
 
-  private void sendSlice(LogSlice slice) throws IOException {
-    for (LogSlice.Range range : slice.ranges()) {
-      long end = range.position() + (long) range.sizeInBytes();
-      for (long next = range.position(); next < end; next += PIECE_BYTES) {
-        socket.send(slice.file(), next, Math.min(PIECE_BYTES, end - next));
+  /// Writes to the socket in pieces of at most [#PIECE_BYTES]. Small buffers share a write.
+  private final class Pieces implements RecordData.Sink {
+    private final List<ByteBuffer> gathered = new ArrayList<>();
+    private int gatheredBytes;
+
+    @Override
+    public void send(ByteBuffer bytes) throws IOException {
+      while (bytes.hasRemaining()) {
+        int count = Math.min(bytes.remaining(), PIECE_BYTES - gatheredBytes);
+        gathered.add(bytes.slice(bytes.position(), count));
+        bytes.position(bytes.position() + count);
+        gatheredBytes += count;
+        if (gatheredBytes == PIECE_BYTES) {
+          flush();
+        }
+      }
+    }
+
+    @Override
+    public void send(Disk.File file, long position, long count) throws IOException {
+      hasRecords = true;
+      flush();
+      long end = position + count;
+      for (long next = position; next < end; next += PIECE_BYTES) {
+        socket.send(file, next, Math.min(PIECE_BYTES, end - next));
         progress.begin();
       }
     }
-  }
 
-  private void flush(List<ByteBuffer> gathered) throws IOException {
-    if (!gathered.isEmpty()) {
-      socket.write(gathered.toArray(NO_BUFFERS));
-      gathered.clear();
-      progress.begin();
+    void flush() throws IOException {
+      if (!gathered.isEmpty()) {
+        socket.write(gathered.toArray(NO_BUFFERS));
+        gathered.clear();
+        gatheredBytes = 0;
+        progress.begin();
+      }
     }
   }
 }

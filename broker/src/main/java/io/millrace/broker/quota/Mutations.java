@@ -1,7 +1,7 @@
 package io.millrace.broker.quota;
 
+import io.millrace.broker.api.TopicRefusals;
 import io.millrace.broker.config.TopicDefaults;
-import io.millrace.broker.request.Refusals;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.TopicNames;
@@ -195,21 +195,24 @@ final class Mutations {
     return switch (request) {
       case CreateTopicsRequest create ->
           CreateTopicsResponse.builder()
-              .topics(create.topics().stream().map(topic -> Refusals.of(topic, error)).toList())
+              .topics(
+                  create.topics().stream().map(topic -> TopicRefusals.of(topic, error)).toList())
               .build();
       case CreatePartitionsRequest more ->
           CreatePartitionsResponse.builder()
-              .results(more.topics().stream().map(topic -> Refusals.of(topic, error)).toList())
+              .results(more.topics().stream().map(topic -> TopicRefusals.of(topic, error)).toList())
               .build();
       case DeleteTopicsRequest delete ->
           DeleteTopicsResponse.builder()
               .responses(
                   joined(
                       delete.topicNames().stream()
-                          .map(name -> Refusals.ofDeletion(name, Uuid.ZERO, error))
+                          .map(name -> TopicRefusals.ofDeletion(name, Uuid.ZERO, error))
                           .toList(),
                       delete.topics().stream()
-                          .map(topic -> Refusals.ofDeletion(topic.name(), topic.topicId(), error))
+                          .map(
+                              topic ->
+                                  TopicRefusals.ofDeletion(topic.name(), topic.topicId(), error))
                           .toList()))
               .build();
       default -> throw new IllegalArgumentException("a request that changes no partitions");

@@ -3,10 +3,8 @@ package io.millrace.broker.request;
 import io.millrace.broker.login.LoginSession;
 import io.millrace.broker.login.Principal;
 import io.millrace.host.Net;
-import io.millrace.storage.DeferredFlushes;
 import java.io.IOException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /// The sender of requests, at the other end of a connection.
 ///
@@ -46,11 +44,10 @@ public record Caller(
     /// same subject.
     void whenClosed(String subject, Runnable action);
 
-    /// Takes the flushes that the response waits for, so that requests which have arrived together
-    /// share one. Their time does not count against the quota of the client. Null if every append
-    /// has to wake the flusher.
-    default @Nullable DeferredFlushes flushes() {
-      return null;
+    /// Collects the flushes that responses wait for. Their time does not count against the quota of
+    /// the client.
+    default FlushGroup flushes() {
+      return FlushGroup.NONE;
     }
 
     /// Lets the next request wait.

@@ -1,5 +1,7 @@
 package io.millrace.broker.telemetry;
 
+import io.millrace.broker.api.Guard;
+import io.millrace.broker.api.Route;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.request.ApiHandler;
@@ -43,8 +45,10 @@ public final class TelemetryHandlers {
     this.received = new ClientMetrics(host.clock(), Runtime.getRuntime().maxMemory() / HEAP_SHARE);
   }
 
-  public List<ApiHandler<?>> all() {
-    return List.of(new Subscriptions(), new Push());
+  /// Every client that may connect may also push its own metrics.
+  public List<Route<?>> routes() {
+    return List.of(
+        new Route<>(new Subscriptions(), Guard.none()), new Route<>(new Push(), Guard.none()));
   }
 
   /// What clients have pushed.

@@ -1,6 +1,5 @@
 package io.millrace.broker.net;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.config.ListenerSecurity;
@@ -280,14 +279,18 @@ final class BurstTest {
       batch.append(host.clock().wallMs(), null, new byte[10]);
       var connection = context.caller().connection();
       log.append(
-          batch.build(), 0, AppendOrigin.CLIENT, VerificationGuard.NONE, connection.flushes());
+          batch.build(),
+          0,
+          AppendOrigin.CLIENT,
+          VerificationGuard.NONE,
+          connection.flushes().deferred());
       return switch (List.of(Then.values()).get(request.timeoutMs())) {
         case ACKNOWLEDGES -> whenFlushed(log.logEndOffset());
         case NEVER_ANSWERS -> whenFlushed(Long.MAX_VALUE);
         case ANSWERS_AT_ONCE -> new Reply.Now(ProduceResponse.builder().build());
         case LOSES_ITS_LEADERSHIP -> new Reply.Later(new FromOtherNodes());
         case HANDS_OVER -> {
-          requireNonNull(connection.flushes()).handOver();
+          connection.flushes().handOver();
           yield new Reply.Now(ProduceResponse.builder().build());
         }
         case THROWS -> throw new IllegalStateException("planted");

@@ -12,6 +12,7 @@ import io.millrace.coordinator.group.consumer.ConsumerGroup;
 import io.millrace.coordinator.group.consumer.ConsumerMember;
 import io.millrace.coordinator.group.consumer.ConsumerRecords;
 import io.millrace.coordinator.group.consumer.ConsumerSettings;
+import io.millrace.coordinator.group.consumer.MemberAssignment;
 import io.millrace.coordinator.group.consumer.MemberState;
 import io.millrace.coordinator.group.consumer.OwnedPartitions;
 import io.millrace.coordinator.group.consumer.ProtocolChanges;
@@ -142,7 +143,7 @@ final class Migration implements ProtocolChanges {
     return new ConsumerMember(
         member.id(),
         metadata(member, subscription),
-        new ConsumerMember.Current(
+        new MemberAssignment(
             group.generation(),
             group.generation(),
             MemberState.STABLE,

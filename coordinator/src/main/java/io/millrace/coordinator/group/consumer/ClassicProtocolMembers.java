@@ -41,7 +41,7 @@ public final class ClassicProtocolMembers {
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
   private final ConsumerRebalance rebalance;
-  private final TargetAssignments targets;
+  private final TargetAssignments<ConsumerGroup> targets;
   private final ConsumerLeave leaving;
   private final ProtocolChanges changes;
 
@@ -50,7 +50,7 @@ public final class ClassicProtocolMembers {
       ConsumerSettings settings,
       ConsumerTimers timers,
       ConsumerRebalance rebalance,
-      TargetAssignments targets,
+      TargetAssignments<ConsumerGroup> targets,
       ConsumerLeave leaving,
       ProtocolChanges changes) {
     this.context = context;

@@ -8,7 +8,7 @@ import java.util.List;
 /// A consumer group while a command is decided. A draft collects the records to write, the group as
 /// they change it, and the changes of soft state that follow. All of that takes effect when the
 /// records have been applied, or not at all.
-public final class ConsumerDraft {
+public final class ConsumerDraft implements GroupDraft<ConsumerGroup> {
   private final List<StateRecord> records = new ArrayList<>();
   private final List<Integer> cuts = new ArrayList<>();
   private final List<Runnable> changes = new ArrayList<>();
@@ -18,7 +18,7 @@ public final class ConsumerDraft {
     this.group = group;
   }
 
-  /// The group with the records that were written so far.
+  @Override
   public ConsumerGroup group() {
     return group;
   }
@@ -27,6 +27,7 @@ public final class ConsumerDraft {
     return records;
   }
 
+  @Override
   public void write(StateRecord record) {
     records.add(record);
     ConsumerGroup next = group.with(record);
@@ -44,13 +45,12 @@ public final class ConsumerDraft {
     records.addAll(more);
   }
 
-  /// Lets the log lose the records that follow while it keeps those before: they may be in
-  /// different batches.
-  void cut() {
+  @Override
+  public void cut() {
     cuts.add(records.size());
   }
 
-  /// Has soft state, such as timers, changed after the records are applied.
+  @Override
   public void afterwards(Runnable change) {
     changes.add(change);
   }

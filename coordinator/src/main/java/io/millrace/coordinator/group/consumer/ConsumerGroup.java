@@ -64,18 +64,7 @@ public record ConsumerGroup(
     Target target,
     PSortedMap<String, ConsumerGroupRegularExpressionValue> regexes,
     MemberIndex index)
-    implements Group {
-
-  /// The target assignment of the members.
-  ///
-  /// @param epoch of the group for which it was computed
-  /// @param computedMs when it was computed, in milliseconds since the Unix epoch; 0 if it never
-  ///   was
-  /// @param heapBytes an estimate of the heap that the assignments take
-  public record Target(
-      int epoch, long computedMs, PSortedMap<String, Assignment> byMember, long heapBytes) {
-    static final Target NONE = new Target(0, 0, TreePMap.empty(), 0);
-  }
+    implements Group, Membership {
 
   /// A group without records. The first member takes it to epoch 2, as in Kafka.
   static ConsumerGroup empty(String id) {
@@ -168,7 +157,7 @@ public record ConsumerGroup(
     }
     ConsumerMember after =
         (before == null ? ConsumerMember.joining(memberId) : before)
-            .with(value == null ? ConsumerMember.Current.NEW : ConsumerMember.Current.of(value));
+            .with(value == null ? MemberAssignment.NEW : ConsumerRecords.memberAssignment(value));
     return withMembers(members.plus(memberId, after), index.changed(before, after))
         .withEpochOf(after.epoch());
   }
@@ -247,12 +236,11 @@ public record ConsumerGroup(
   }
 
   Assignment targetOf(String memberId) {
-    Assignment found = target.byMember().get(memberId);
-    return found == null ? Assignment.EMPTY : found;
+    return target.of(memberId);
   }
 
-  /// Whether another member has the partition, or may still read it.
-  boolean isOwnedByAnother(String memberId, Uuid topic, int partition) {
+  @Override
+  public boolean isOwnedByAnother(String memberId, Uuid topic, int partition) {
     String owner = index.ownerOf(topic, partition);
     return owner != null && !owner.equals(memberId);
   }

@@ -38,7 +38,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
   private final ProtocolChanges changes;
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
-  private final TargetAssignments targets;
+  private final TargetAssignments<ConsumerGroup> targets;
   private final ConsumerRebalance rebalance;
   private final ConsumerLeave leaving;
   private final ClassicProtocolMembers classicMembers;
@@ -48,7 +48,8 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     this.changes = changes;
     this.settings = new ConsumerSettings(context.settings());
     this.timers = new ConsumerTimers(context.timeouts(), settings);
-    this.targets = new TargetAssignments(context, settings, timers);
+    this.targets =
+        new TargetAssignments<>(context, new ConsumerAssignments(context, settings, timers));
     this.rebalance = new ConsumerRebalance(context, settings, timers, targets);
     this.leaving = new ConsumerLeave(rebalance, timers, changes);
     this.classicMembers =
@@ -143,7 +144,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
       case ConsumerTimeout.NextAssignment _ -> assign(group, now);
       case ConsumerTimeout.Computed computed -> {
         ConsumerDraft draft = new ConsumerDraft(group);
-        targets.take(draft, computed, now);
+        targets.take(draft, computed.computation(), computed.targets(), now);
         yield draft.decision();
       }
     };

@@ -30,7 +30,7 @@ final class ConsumerHeartbeat {
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
   private final ConsumerRebalance rebalance;
-  private final TargetAssignments targets;
+  private final TargetAssignments<ConsumerGroup> targets;
   private final ConsumerGroupHeartbeatRequest request;
   private final Caller caller;
   private final Now now;
@@ -41,7 +41,7 @@ final class ConsumerHeartbeat {
       ConsumerSettings settings,
       ConsumerTimers timers,
       ConsumerRebalance rebalance,
-      TargetAssignments targets,
+      TargetAssignments<ConsumerGroup> targets,
       ConsumerGroupHeartbeatRequest request,
       Caller caller,
       Now now) {

@@ -52,8 +52,8 @@ final class ConsumerLeave {
   /// its partitions.
   private ConsumerDraft setAside(ConsumerDraft draft, ConsumerMember member) {
     String groupId = draft.group().id();
-    ConsumerMember.Current left =
-        new ConsumerMember.Current(
+    MemberAssignment left =
+        new MemberAssignment(
             ConsumerMember.LEAVE_STATIC_EPOCH,
             member.current().previousEpoch(),
             member.current().state(),

@@ -1,7 +1,6 @@
 package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.group.embedded.Bytes;
-import io.millrace.coordinator.group.record.ConsumerGroupCurrentMemberAssignmentValue;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue.ClassicMemberMetadata;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue.ClassicProtocol;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param metadata the properties that it has told, such as its subscription
 /// @param current its epoch and partitions
 public record ConsumerMember(
-    String id, ConsumerGroupMemberMetadataValue metadata, Current current) {
+    String id, ConsumerGroupMemberMetadataValue metadata, MemberAssignment current) {
   /// The epoch in the request of a member that joins.
   static final int JOIN_EPOCH = 0;
 
@@ -35,38 +34,8 @@ public record ConsumerMember(
           .classicMemberMetadata(null)
           .build();
 
-  /// The epoch and the partitions of a member.
-  ///
-  /// @param epoch the assignment epoch that the member has reached
-  /// @param previousEpoch the epoch before, which the member still uses until it gets the answer
-  ///   with `epoch`
-  /// @param assigned the partitions that it may read
-  /// @param pendingRevocation the partitions that it has to give up and may still read
-  public record Current(
-      int epoch,
-      int previousEpoch,
-      MemberState state,
-      OwnedPartitions assigned,
-      OwnedPartitions pendingRevocation) {
-    static final Current NEW =
-        new Current(0, -1, MemberState.STABLE, OwnedPartitions.NONE, OwnedPartitions.NONE);
-
-    static Current of(ConsumerGroupCurrentMemberAssignmentValue value) {
-      return new Current(
-          value.memberEpoch(),
-          value.previousMemberEpoch(),
-          MemberState.forCode(value.state()),
-          OwnedPartitions.of(value.assignedPartitions()),
-          OwnedPartitions.of(value.partitionsPendingRevocation()));
-    }
-
-    Current withEpochs(int newEpoch, int newPreviousEpoch) {
-      return new Current(newEpoch, newPreviousEpoch, state, assigned, pendingRevocation);
-    }
-  }
-
   static ConsumerMember joining(String id) {
-    return new ConsumerMember(id, NO_METADATA, Current.NEW);
+    return new ConsumerMember(id, NO_METADATA, MemberAssignment.NEW);
   }
 
   /// A copy without references to the buffers from which the record was read, and with the topics
@@ -92,7 +61,7 @@ public record ConsumerMember(
     return new ConsumerMember(id, newMetadata, current);
   }
 
-  ConsumerMember with(Current newCurrent) {
+  ConsumerMember with(MemberAssignment newCurrent) {
     return new ConsumerMember(id, metadata, newCurrent);
   }
 
@@ -124,7 +93,7 @@ public record ConsumerMember(
   }
 
   boolean isReconciledTo(int assignmentEpoch) {
-    return current.state() == MemberState.STABLE && current.epoch() == assignmentEpoch;
+    return current.isReconciledTo(assignmentEpoch);
   }
 
   /// The epoch in which the member got a partition; -1 if it does not have it.

@@ -8,8 +8,11 @@ import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Rebalances.Departure;
 import io.millrace.coordinator.group.context.SubscribedTopics;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.protocol.Uuid;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The steps by which a consumer group gets a new assignment. A change of a member or a topic
@@ -21,7 +24,7 @@ final class ConsumerRebalance {
   private final GroupContext<ConsumerTimeout> context;
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
-  private final TargetAssignments targets;
+  private final TargetAssignments<ConsumerGroup> targets;
   private final TopicRegexes regexes;
   private final SubscribedTopics topics = new SubscribedTopics();
 
@@ -32,7 +35,7 @@ final class ConsumerRebalance {
       GroupContext<ConsumerTimeout> context,
       ConsumerSettings settings,
       ConsumerTimers timers,
-      TargetAssignments targets) {
+      TargetAssignments<ConsumerGroup> targets) {
     this.context = context;
     this.settings = settings;
     this.timers = timers;
@@ -96,7 +99,7 @@ final class ConsumerRebalance {
   static ConsumerMember replaceStatic(ConsumerDraft draft, ConsumerMember old, String newId) {
     String groupId = draft.group().id();
     Assignment target = draft.group().targetOf(old.id());
-    ConsumerMember.Current current = old.current().withEpochs(0, 0);
+    MemberAssignment current = old.current().withEpochs(0, 0);
     draft.write(ConsumerRecords.noMember(groupId, old.id()));
     draft.write(ConsumerRecords.member(groupId, newId, old.metadata()));
     draft.write(ConsumerRecords.target(groupId, newId, target));
@@ -148,8 +151,12 @@ final class ConsumerRebalance {
   ConsumerMember reconcile(
       ConsumerDraft draft, ConsumerMember member, @Nullable Assignment reported) {
     String groupId = draft.group().id();
-    ConsumerMember.Current next =
-        new Reconciliation(draft.group(), member, context.image(), reported).next();
+    ConsumerGroup group = draft.group();
+    ClusterImage image = context.image();
+    Predicate<Uuid> subscription =
+        id -> image.topic(id).filter(topic -> group.isSubscribed(member, topic.name())).isPresent();
+    MemberAssignment next =
+        new Reconciliation(group, member.id(), member.current(), subscription, reported).next();
     if (next.equals(member.current())) {
       return member;
     }

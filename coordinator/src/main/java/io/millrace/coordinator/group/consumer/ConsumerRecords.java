@@ -46,15 +46,15 @@ public final class ConsumerRecords {
     return ConsumerGroupMemberMetadataKey.builder().groupId(group).memberId(member).build();
   }
 
-  public static StateRecord current(String group, String member, ConsumerMember.Current current) {
+  public static StateRecord current(String group, String member, MemberAssignment current) {
     return StateRecord.of(
         currentKey(group, member),
         ConsumerGroupCurrentMemberAssignmentValue.builder()
             .memberEpoch(current.epoch())
             .previousMemberEpoch(current.previousEpoch())
             .state(current.state().code())
-            .assignedPartitions(current.assigned().toRecord())
-            .partitionsPendingRevocation(current.pendingRevocation().toRecord())
+            .assignedPartitions(toRecord(current.assigned()))
+            .partitionsPendingRevocation(toRecord(current.pendingRevocation()))
             .build(),
         0);
   }
@@ -147,5 +147,41 @@ public final class ConsumerRecords {
     }
     records.add(StateRecord.tombstone(ConsumerGroupMetadataKey.builder().groupId(id).build()));
     return records;
+  }
+
+  static MemberAssignment memberAssignment(ConsumerGroupCurrentMemberAssignmentValue value) {
+    return new MemberAssignment(
+        value.memberEpoch(),
+        value.previousMemberEpoch(),
+        MemberState.forCode(value.state()),
+        owned(value.assignedPartitions()),
+        owned(value.partitionsPendingRevocation()));
+  }
+
+  /// The epoch of a partition is 0 where the record has none.
+  private static OwnedPartitions owned(
+      List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions> record) {
+    OwnedPartitions.Builder builder = new OwnedPartitions.Builder();
+    for (var topic : record) {
+      List<Integer> epochs = topic.assignmentEpochs();
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        int epoch = epochs == null || i >= epochs.size() ? 0 : epochs.get(i);
+        builder.put(topic.topicId(), topic.partitions().get(i), epoch);
+      }
+    }
+    return builder.build();
+  }
+
+  private static List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions> toRecord(
+      OwnedPartitions owned) {
+    return owned.byTopic().entrySet().stream()
+        .map(
+            topic ->
+                ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions.builder()
+                    .topicId(topic.getKey())
+                    .partitions(List.copyOf(topic.getValue().keySet()))
+                    .assignmentEpochs(List.copyOf(topic.getValue().values()))
+                    .build())
+        .toList();
   }
 }

@@ -26,7 +26,9 @@ public sealed interface ConsumerTimeout {
   /// A task has computed a target assignment.
   ///
   /// @param targets of the members that the group had when the computation began
-  record Computed(TargetComputation computation, SortedMap<String, Assignment> targets)
+  record Computed(
+      AssignmentProtocol.Computation<ConsumerGroup> computation,
+      SortedMap<String, Assignment> targets)
       implements ConsumerTimeout {
     @Override
     public String groupId() {

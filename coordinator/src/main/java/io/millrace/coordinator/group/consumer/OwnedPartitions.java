@@ -1,9 +1,7 @@
 package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.group.assignor.Assignment;
-import io.millrace.coordinator.group.record.ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions;
 import io.millrace.protocol.Uuid;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,32 +23,6 @@ public record OwnedPartitions(SortedMap<Uuid, SortedMap<Integer, Integer>> byTop
         .forEach(
             (topic, partitions) -> partitions.forEach(each -> builder.put(topic, each, epoch)));
     return builder.build();
-  }
-
-  /// The partitions in a record. The epoch is 0 where the record has none.
-  static OwnedPartitions of(List<TopicPartitions> record) {
-    Builder builder = new Builder();
-    for (TopicPartitions topic : record) {
-      @Nullable List<Integer> epochs = topic.assignmentEpochs();
-      for (int i = 0; i < topic.partitions().size(); i++) {
-        int epoch = epochs == null || i >= epochs.size() ? 0 : epochs.get(i);
-        builder.put(topic.topicId(), topic.partitions().get(i), epoch);
-      }
-    }
-    return builder.build();
-  }
-
-  List<TopicPartitions> toRecord() {
-    List<TopicPartitions> topics = new ArrayList<>();
-    byTopic.forEach(
-        (topic, epochs) ->
-            topics.add(
-                TopicPartitions.builder()
-                    .topicId(topic)
-                    .partitions(List.copyOf(epochs.keySet()))
-                    .assignmentEpochs(List.copyOf(epochs.values()))
-                    .build()));
-    return topics;
   }
 
   boolean isEmpty() {

@@ -1,11 +1,9 @@
 package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.group.assignor.Assignment;
-import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
-import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a member a step towards its target assignment with each answer. First the member gives up
@@ -18,30 +16,32 @@ import org.jspecify.annotations.Nullable;
 /// | UNREVOKED_PARTITIONS | stays in its epoch until it no longer reports the partitions that it has to give up |
 /// | UNRELEASED_PARTITIONS | is in the epoch of the target and waits for partitions of other members |
 final class Reconciliation {
-  private final ConsumerGroup group;
-  private final ConsumerMember member;
-  private final ConsumerMember.Current current;
-  private final ClusterImage image;
+  private final Membership group;
+  private final String memberId;
+  private final MemberAssignment current;
+  private final Predicate<Uuid> subscription;
   private final @Nullable Assignment reported;
 
+  /// @param subscription whether the member subscribes to the topic with this id
   /// @param reported the partitions that the member reports as its own; null if it does not report
   ///   any
   Reconciliation(
-      ConsumerGroup group,
-      ConsumerMember member,
-      ClusterImage image,
+      Membership group,
+      String memberId,
+      MemberAssignment current,
+      Predicate<Uuid> subscription,
       @Nullable Assignment reported) {
     this.group = group;
-    this.member = member;
-    this.current = member.current();
-    this.image = image;
+    this.memberId = memberId;
+    this.current = current;
+    this.subscription = subscription;
     this.reported = reported;
   }
 
   /// The state of the member after this step; the same object if nothing changes.
-  ConsumerMember.Current next() {
+  MemberAssignment next() {
     boolean fits = hasOnlySubscribed();
-    if (fits && member.isReconciledTo(group.target().epoch())) {
+    if (fits && current.isReconciledTo(group.target().epoch())) {
       return current;
     }
     return switch (current.state()) {
@@ -63,16 +63,11 @@ final class Reconciliation {
 
   private boolean hasOnlySubscribed() {
     for (Uuid topic : current.assigned().byTopic().keySet()) {
-      if (!isSubscribed(topic)) {
+      if (!subscription.test(topic)) {
         return false;
       }
     }
     return true;
-  }
-
-  private boolean isSubscribed(Uuid topicId) {
-    Optional<Topic> topic = image.topic(topicId);
-    return topic.isPresent() && group.isSubscribed(member, topic.get().name());
   }
 
   /// Whether the member reports any of these partitions, or does not report its partitions.
@@ -82,7 +77,7 @@ final class Reconciliation {
 
   /// Takes partitions away to which the member no longer subscribes, without waiting for a new
   /// target.
-  private ConsumerMember.Current shrunk() {
+  private MemberAssignment shrunk() {
     OwnedPartitions.Builder kept = new OwnedPartitions.Builder();
     OwnedPartitions.Builder revoked = new OwnedPartitions.Builder();
     current
@@ -92,7 +87,7 @@ final class Reconciliation {
             (topic, epochs) ->
                 epochs.forEach(
                     (partition, epoch) ->
-                        (isSubscribed(topic) ? kept : revoked).put(topic, partition, epoch)));
+                        (subscription.test(topic) ? kept : revoked).put(topic, partition, epoch)));
     OwnedPartitions pending = revoked.putAll(current.pendingRevocation()).build();
     if (mayStillRead(pending)) {
       return at(current.epoch(), MemberState.UNREVOKED_PARTITIONS, kept.build(), pending);
@@ -100,14 +95,14 @@ final class Reconciliation {
     return at(current.epoch(), current.state(), kept.build(), current.pendingRevocation());
   }
 
-  private ConsumerMember.Current towardsTarget() {
+  private MemberAssignment towardsTarget() {
     int epoch = group.target().epoch();
-    Assignment target = group.targetOf(member.id());
+    Assignment target = group.target().of(memberId);
     OwnedPartitions.Builder kept = new OwnedPartitions.Builder();
     OwnedPartitions.Builder revoked = new OwnedPartitions.Builder();
     TreeSet<Uuid> subscribed = new TreeSet<>();
     for (int i = 0; i < target.topicCount(); i++) {
-      if (isSubscribed(target.topic(i))) {
+      if (subscription.test(target.topic(i))) {
         subscribed.add(target.topic(i));
       }
     }
@@ -134,7 +129,7 @@ final class Reconciliation {
         if (current.assigned().contains(topic, partition)) {
           continue;
         }
-        if (group.isOwnedByAnother(member.id(), topic, partition)) {
+        if (group.isOwnedByAnother(memberId, topic, partition)) {
           isComplete = false;
         } else {
           kept.put(topic, partition, epoch);
@@ -148,11 +143,10 @@ final class Reconciliation {
         OwnedPartitions.NONE);
   }
 
-  private ConsumerMember.Current at(
+  private MemberAssignment at(
       int epoch, MemberState state, OwnedPartitions assigned, OwnedPartitions pending) {
     int previous = epoch == current.epoch() ? current.previousEpoch() : current.epoch();
-    ConsumerMember.Current next =
-        new ConsumerMember.Current(epoch, previous, state, assigned, pending);
+    MemberAssignment next = new MemberAssignment(epoch, previous, state, assigned, pending);
     return next.equals(current) ? current : next;
   }
 }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// The target of a small group is computed by the command that raises the epoch. For a large group
 /// a task computes it, one per group at a time, and members go on with the last target until then
 /// (KIP-1263). The fields are soft state.
-final class TargetAssignments {
+final class TargetAssignments<G extends Membership> {
   private static final Logger LOG = LoggerFactory.getLogger(TargetAssignments.class);
 
   /// The largest size of the epochs and lengths in the record of a member's partitions.
@@ -25,16 +25,17 @@ final class TargetAssignments {
   /// The largest size of a topic in that record: its id and the lengths of two lists.
   private static final long TOPIC_OVERHEAD = 28;
 
-  private final GroupContext<ConsumerTimeout> context;
-  private final ConsumerSettings settings;
-  private final ConsumerTimers timers;
-  private final TreeMap<String, Running> running = new TreeMap<>();
+  private final GroupContext<?> context;
+  private final AssignmentProtocol<G> protocol;
+  private final TreeMap<String, Running<G>> running = new TreeMap<>();
+
   private final TreeMap<String, Overfull> overfull = new TreeMap<>();
 
   /// A computation in a task of its own.
   ///
   /// @param followsDropped whether it replaces one whose result was dropped
-  private record Running(TargetComputation computation, boolean followsDropped) {}
+  private record Running<G>(
+      AssignmentProtocol.Computation<G> computation, boolean followsDropped) {}
 
   /// Members whose target assignment is too large for a record.
   ///
@@ -42,18 +43,16 @@ final class TargetAssignments {
   /// @param limitBytes the size limit of a record at that time
   private record Overfull(SortedMap<String, Integer> partitions, long limitBytes) {}
 
-  TargetAssignments(
-      GroupContext<ConsumerTimeout> context, ConsumerSettings settings, ConsumerTimers timers) {
+  TargetAssignments(GroupContext<?> context, AssignmentProtocol<G> protocol) {
     this.context = context;
-    this.settings = settings;
-    this.timers = timers;
+    this.protocol = protocol;
   }
 
   /// Forgets a group that was removed. If a task still computes its target, the result is dropped.
   void forget(String groupId) {
     running.remove(groupId);
     overfull.remove(groupId);
-    timers.cancelAssignment(groupId);
+    protocol.cancelScheduled(groupId);
   }
 
   /// Whether members were refused for the size of their targets, and the limit has been raised.
@@ -68,8 +67,8 @@ final class TargetAssignments {
   ///
   /// Returns the members whose target is too large for a record, with the number of their
   /// partitions.
-  SortedMap<String, Integer> update(ConsumerDraft draft, Now now) {
-    ConsumerGroup group = draft.group();
+  SortedMap<String, Integer> update(GroupDraft<G> draft, Now now) {
+    G group = draft.group();
     if (group.target().epoch() >= group.epoch()) {
       Overfull refused = overfull.get(group.id());
       return refused == null ? Collections.emptySortedMap() : refused.partitions();
@@ -79,29 +78,25 @@ final class TargetAssignments {
         : compute(draft, false, now);
   }
 
-  private SortedMap<String, Integer> compute(ConsumerDraft draft, boolean followsDropped, Now now) {
-    ConsumerGroup group = draft.group();
+  private SortedMap<String, Integer> compute(GroupDraft<G> draft, boolean followsDropped, Now now) {
+    G group = draft.group();
     long delayMs = delayMs(group, now);
     if (delayMs > 0) {
-      draft.afterwards(() -> timers.awaitAssignment(group.id(), delayMs));
+      draft.afterwards(() -> protocol.schedule(group.id(), delayMs));
       return Collections.emptySortedMap();
     }
-    TargetComputation computation =
-        new TargetComputation(group, settings.assignor(group), context.image());
+    AssignmentProtocol.Computation<G> computation = protocol.computation(group);
     // Without any target a new member would get epoch 0, which says that it has to join.
-    if (group.target().epoch() > 0 && computation.steps() > context.settings().maxCommandSteps()) {
-      draft.afterwards(() -> start(new Running(computation, followsDropped)));
+    if (group.target().epoch() > 0 && computation.exceeds(context.settings().maxCommandSteps())) {
+      draft.afterwards(() -> start(new Running<>(computation, followsDropped)));
       return Collections.emptySortedMap();
     }
     return write(draft, group.epoch(), computation.run(), now);
   }
 
-  private void start(Running next) {
-    TargetComputation computation = next.computation();
-    running.put(computation.group().id(), next);
-    context
-        .computations()
-        .start(() -> new ConsumerTimeout.Computed(computation, computation.run()));
+  private void start(Running<G> next) {
+    running.put(next.computation().group().id(), next);
+    protocol.start(next.computation());
   }
 
   /// Decides about a target assignment that a task has computed.
@@ -111,19 +106,23 @@ final class TargetAssignments {
   /// time would never have a new target.
   @SuppressWarnings(
       "ReferenceEquality") // a group may be removed, and another have its id and epoch
-  void take(ConsumerDraft draft, ConsumerTimeout.Computed result, Now now) {
-    ConsumerGroup group = draft.group();
-    Running done = running.get(group.id());
-    if (done == null || done.computation() != result.computation()) {
+  void take(
+      GroupDraft<G> draft,
+      AssignmentProtocol.Computation<G> computation,
+      SortedMap<String, Assignment> targets,
+      Now now) {
+    G group = draft.group();
+    Running<G> done = running.get(group.id());
+    if (done == null || done.computation() != computation) {
       return;
     }
     draft.afterwards(() -> running.remove(group.id()));
-    int epoch = result.computation().group().epoch();
+    int epoch = computation.group().epoch();
     // The group has a target for a newer epoch if it was empty meanwhile.
     boolean isTaken =
         epoch > group.target().epoch() && (epoch == group.epoch() || done.followsDropped());
     if (isTaken) {
-      write(draft, epoch, ofPresentMembers(group, result), now);
+      write(draft, epoch, ofPresentMembers(computation.group(), group, targets), now);
     }
     if (draft.group().target().epoch() < group.epoch()) {
       compute(draft, !isTaken, now);
@@ -132,18 +131,16 @@ final class TargetAssignments {
 
   /// The targets of those who are still members. A static member may have come back under another
   /// id, which does not change the epoch.
-  private static SortedMap<String, Assignment> ofPresentMembers(
-      ConsumerGroup group, ConsumerTimeout.Computed result) {
+  private SortedMap<String, Assignment> ofPresentMembers(
+      G before, G now, SortedMap<String, Assignment> targets) {
     TreeMap<String, Assignment> present = new TreeMap<>();
-    for (ConsumerMember known : result.computation().group().members().values()) {
-      String instanceId = known.instanceId();
-      ConsumerMember member =
-          instanceId == null ? group.member(known.id()) : group.staticMember(instanceId);
-      Assignment target = result.targets().get(known.id());
-      if (member != null && target != null) {
-        present.put(member.id(), target);
-      }
-    }
+    targets.forEach(
+        (memberId, target) -> {
+          String id = protocol.currentId(before, now, memberId);
+          if (id != null) {
+            present.put(id, target);
+          }
+        });
     return present;
   }
 
@@ -153,8 +150,8 @@ final class TargetAssignments {
   /// The target of each member may be in a batch of its own, as the epoch comes last. If the log
   /// loses the epoch, the group still needs a target assignment for it.
   private SortedMap<String, Integer> write(
-      ConsumerDraft draft, int epoch, SortedMap<String, Assignment> targets, Now now) {
-    ConsumerGroup group = draft.group();
+      GroupDraft<G> draft, int epoch, SortedMap<String, Assignment> targets, Now now) {
+    G group = draft.group();
     long limitBytes = context.maxRecordBytes();
     TreeMap<String, Integer> tooLarge = new TreeMap<>();
     draft.cut();
@@ -166,11 +163,11 @@ final class TargetAssignments {
         target = Assignment.EMPTY;
       }
       if (!Objects.equals(target, group.target().byMember().get(member))) {
-        draft.write(ConsumerRecords.target(group.id(), member, target));
+        draft.write(protocol.targetRecord(group.id(), member, target));
         draft.cut();
       }
     }
-    draft.write(ConsumerRecords.targetEpoch(group.id(), epoch, now.wallMs()));
+    draft.write(protocol.targetEpochRecord(group.id(), epoch, now.wallMs()));
     draft.cut();
     draft.afterwards(() -> setOverfull(group.id(), new Overfull(tooLarge, limitBytes)));
     return tooLarge;
@@ -202,11 +199,11 @@ final class TargetAssignments {
 
   /// How long the next target assignment has to wait. Zero if the clock was set back, or if the
   /// last target had no members.
-  long delayMs(ConsumerGroup group, Now now) {
+  long delayMs(G group, Now now) {
     long sinceMs = now.wallMs() - group.target().computedMs();
     if (group.target().computedMs() == 0 || group.target().byMember().isEmpty() || sinceMs < 0) {
       return 0;
     }
-    return Math.max(0, settings.assignmentIntervalMs(group.id()) - sinceMs);
+    return Math.max(0, protocol.intervalMs(group.id()) - sinceMs);
   }
 }

@@ -19,24 +19,25 @@ import java.util.TreeSet;
 
 /// Computes the target assignment for an epoch of a group. All that it reads is immutable, so any
 /// task may run it while the group goes on.
-record TargetComputation(ConsumerGroup group, Assignor assignor, ClusterImage image) {
+record TargetComputation(ConsumerGroup group, Assignor assignor, ClusterImage image)
+    implements AssignmentProtocol.Computation<ConsumerGroup> {
   /// The subscription of a member. Many members have the same.
   private record Subscription(List<String> topics, String regex) {}
 
-  /// How long the computation takes, in the steps of
-  /// [io.millrace.coordinator.group.context.GroupSettings#maxCommandSteps]: an assignor may look at
-  /// each partition for each member.
-  long steps() {
+  /// An assignor may look at each partition for each member.
+  @Override
+  public boolean exceeds(long maxSteps) {
+
     long partitions = 0;
     for (String name : group.subscribedTopics()) {
       Topic topic = image.topics().byName().get(name);
       partitions += topic == null ? 0 : topic.partitionCount();
     }
-    return partitions * group.members().size();
+    return partitions * group.members().size() > maxSteps;
   }
 
-  /// The target of each member.
-  SortedMap<String, Assignment> run() {
+  @Override
+  public SortedMap<String, Assignment> run() {
     return assignor.assign(input());
   }
 

@@ -1,4 +1,4 @@
-package io.millrace.broker.guard;
+package io.millrace.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,6 @@ import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.ResourceType;
 import io.millrace.broker.access.Rights;
-import io.millrace.broker.api.DescribeTopicPartitionsHandler;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.ServerProperties;
 import io.millrace.broker.login.ListenerLogins;
@@ -99,10 +98,17 @@ final class GuardsTest {
             RemoveAccessControlEntryRecord.builder().id(new Uuid(0, id)).build());
   }
 
-  @SuppressWarnings("unchecked")
-  private <Q extends ApiMessage> ApiMessage ask(
-      ApiHandler<Q> handler, Q request, boolean areAutomatic) throws Exception {
-    Guards guards = new Guards(authorizer, ClusterImages.committed(() -> image), areAutomatic);
+  private TopicIds ids() {
+    return new TopicIds(ClusterImages.committed(() -> image));
+  }
+
+  private TopicGuards topics(boolean autoCreate) {
+    return new TopicGuards(ids(), autoCreate);
+  }
+
+  private <Q extends ApiMessage> ApiMessage ask(ApiHandler<Q> handler, Q request, Guard<Q> guard)
+      throws Exception {
+
     Caller caller =
         new Caller(
             "PLAINTEXT",
@@ -110,7 +116,7 @@ final class GuardsTest {
             Caller.Connection.NONE,
             new ListenerLogins(host, ListenerSecurity.NONE, () -> image, Optional.empty()).open());
     RequestContext context = new RequestContext((short) 12, "", caller);
-    Reply reply = ((ApiHandler<Q>) guards.over(handler)).handle(request, context);
+    Reply reply = guard.protect(handler, authorizer).handle(request, context);
     return ((Reply.Now) reply).response();
   }
 
@@ -141,7 +147,7 @@ final class GuardsTest {
   }
 
   private FetchResponse fetch(Stub<FetchRequest> handler, FetchRequest request) throws Exception {
-    return (FetchResponse) ask(handler, request, true);
+    return (FetchResponse) ask(handler, request, new RecordGuards(ids())::fetch);
   }
 
   @Test
@@ -183,9 +189,10 @@ final class GuardsTest {
             .build();
     Stub<MetadataRequest> handler =
         new Stub<>(ApiKey.METADATA, new ArrayList<>(), MetadataResponse.builder().build());
-    assertThat(((MetadataResponse) ask(handler, request, false)).topics()).isEmpty();
+    assertThat(((MetadataResponse) ask(handler, request, topics(false)::metadata)).topics())
+        .isEmpty();
     assertThat(handler.asked).containsExactly(request);
-    assertThat(((MetadataResponse) ask(handler, request, true)).topics())
+    assertThat(((MetadataResponse) ask(handler, request, topics(true)::metadata)).topics())
         .singleElement()
         .extracting(MetadataResponse.MetadataResponseTopic::errorCode)
         .isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
@@ -198,12 +205,16 @@ final class GuardsTest {
     allow(2, Operation.DESCRIBE, "c");
     var handler = new DescribeTopicPartitionsHandler(ClusterImages.committed(() -> image), 1);
     var request = DescribeTopicPartitionsRequest.builder().cursor(null).build();
-    var first = (DescribeTopicPartitionsResponse) ask(handler, request, true);
+    var first =
+        (DescribeTopicPartitionsResponse) ask(handler, request, topics(true)::describePartitions);
     assertThat(first.nextCursor()).isNotNull().extracting("topicName").isEqualTo("c");
     var cursor = DescribeTopicPartitionsRequest.Cursor.builder().topicName("b").build();
     var last =
         (DescribeTopicPartitionsResponse)
-            ask(handler, request.toBuilder().cursor(cursor).build(), true);
+            ask(
+                handler,
+                request.toBuilder().cursor(cursor).build(),
+                topics(true)::describePartitions);
     assertThat(last.topics()).extracting("name").containsExactly("c");
     assertThat(last.nextCursor()).isNull();
   }
@@ -215,7 +226,10 @@ final class GuardsTest {
     var topic = DeleteTopicsRequest.DeleteTopicState.builder().name(name).topicId(id).build();
     var response =
         (DeleteTopicsResponse)
-            ask(handler, DeleteTopicsRequest.builder().topics(List.of(topic)).build(), true);
+            ask(
+                handler,
+                DeleteTopicsRequest.builder().topics(List.of(topic)).build(),
+                topics(true)::delete);
     return handler.asked.getFirst().topics().isEmpty()
         ? response.responses().getFirst().name()
             + " "

@@ -1,4 +1,4 @@
-package io.millrace.broker.guard;
+package io.millrace.broker.api;
 
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.ResourceType;

@@ -1,4 +1,4 @@
-package io.millrace.broker.guard;
+package io.millrace.broker.api;
 
 import static io.millrace.broker.access.ResourceType.TOPIC;
 import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
@@ -6,7 +6,6 @@ import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.Rights;
 import io.millrace.broker.request.Followers;
-import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DeleteRecordsRequest;
@@ -55,7 +54,7 @@ record RecordGuards(TopicIds ids) {
         asked.passAllowed(
             topics,
             part -> request.toBuilder().topicData(part).build(),
-            topic -> Refusals.of(topic, error),
+            topic -> RecordRefusals.of(topic, error),
             ProduceResponse.class,
             (done, refused) ->
                 done.toBuilder().responses(Split.joined(done.responses(), refused)).build());
@@ -71,7 +70,7 @@ record RecordGuards(TopicIds ids) {
   Reply fetch(Guard.Asked<FetchRequest> asked) throws IOException, InterruptedException {
     FetchRequest request = asked.request();
     if (Followers.idOf(request) >= 0) {
-      return ClusterGuards.check(asked, Operation.CLUSTER_ACTION);
+      return asked.passWithCluster(Operation.CLUSTER_ACTION);
     }
     Split<FetchRequest.FetchTopic> topics =
         Split.of(
@@ -85,7 +84,7 @@ record RecordGuards(TopicIds ids) {
     return asked.passAllowed(
         topics,
         part -> request.toBuilder().topics(part).maxWaitMs(0).sessionEpoch(NO_SESSION).build(),
-        topic -> Refusals.of(topic, ERROR),
+        topic -> RecordRefusals.of(topic, ERROR),
         FetchResponse.class,
         (fetched, refused) ->
             fetched.errorCode() == ErrorCode.NONE.code()
@@ -117,7 +116,7 @@ record RecordGuards(TopicIds ids) {
         Split.of(
             request.topics(), topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
-        topic -> Refusals.of(topic, ERROR),
+        topic -> RecordRefusals.of(topic, ERROR),
         ListOffsetsResponse.class,
         (found, refused) ->
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
@@ -130,7 +129,7 @@ record RecordGuards(TopicIds ids) {
         Split.of(
             request.topics(), topic -> asked.rights().may(Operation.DELETE, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
-        topic -> Refusals.of(topic, ERROR),
+        topic -> RecordRefusals.of(topic, ERROR),
         DeleteRecordsResponse.class,
         (found, refused) ->
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
@@ -147,7 +146,7 @@ record RecordGuards(TopicIds ids) {
             request.topics(),
             topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.topic())),
         part -> request.toBuilder().topics(part).build(),
-        topic -> Refusals.of(topic, ERROR),
+        topic -> RecordRefusals.of(topic, ERROR),
         OffsetForLeaderEpochResponse.class,
         (found, refused) ->
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
@@ -160,7 +159,7 @@ record RecordGuards(TopicIds ids) {
         Split.of(
             request.topics(), topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
-        topic -> Refusals.of(topic, ERROR),
+        topic -> RecordRefusals.of(topic, ERROR),
         DescribeBacklogResponse.class,
         (found, refused) ->
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
@@ -173,7 +172,7 @@ record RecordGuards(TopicIds ids) {
         Split.of(
             request.topics(), topic -> asked.rights().may(Operation.READ, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
-        topic -> Refusals.of(topic, ERROR),
+        topic -> RecordRefusals.of(topic, ERROR),
         DescribeProducersResponse.class,
         (found, refused) ->
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());

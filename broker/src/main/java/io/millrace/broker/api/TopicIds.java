@@ -1,4 +1,4 @@
-package io.millrace.broker.guard;
+package io.millrace.broker.api;
 
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.metadata.Topic;

@@ -1,10 +1,9 @@
-package io.millrace.broker.guard;
+package io.millrace.broker.api;
 
 import static io.millrace.broker.access.ResourceType.TOPIC;
 
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.Rights;
-import io.millrace.broker.request.Refusals;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.protocol.Uuid;
@@ -165,7 +164,7 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
         .passAllowed(
             Split.of(request.topics(), topic -> mayCreate(rights, topic.name())),
             part -> request.toBuilder().topics(part).build(),
-            topic -> Refusals.of(topic, ERROR),
+            topic -> TopicRefusals.of(topic, ERROR),
             CreateTopicsResponse.class,
             (created, refused) ->
                 created.toBuilder().topics(Split.joined(created.topics(), refused)).build())
@@ -234,12 +233,12 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
     @Nullable String name = ids.name(null, id);
     if (name == null) {
       // The controller may know the id already, and would delete the topic unchecked.
-      return Optional.of(Refusals.ofDeletion(null, id, ErrorCode.UNKNOWN_TOPIC_ID));
+      return Optional.of(TopicRefusals.ofDeletion(null, id, ErrorCode.UNKNOWN_TOPIC_ID));
     }
     @Nullable String shown = rights.could(Operation.DESCRIBE, TOPIC, name) ? name : null;
     return rights.may(Operation.DELETE, TOPIC, name)
         ? Optional.empty()
-        : Optional.of(Refusals.ofDeletion(shown, id, ERROR));
+        : Optional.of(TopicRefusals.ofDeletion(shown, id, ERROR));
   }
 
   /// A client that may describe a topic is told that it is missing.
@@ -249,11 +248,11 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
         && !rights.could(Operation.DELETE, TOPIC, name)
         && rights.could(Operation.DESCRIBE, TOPIC, name)) {
       return Optional.of(
-          Refusals.ofDeletion(name, Uuid.ZERO, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+          TopicRefusals.ofDeletion(name, Uuid.ZERO, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
     }
     return rights.may(Operation.DELETE, TOPIC, name) && rights.may(Operation.DESCRIBE, TOPIC, name)
         ? Optional.empty()
-        : Optional.of(Refusals.ofDeletion(name, Uuid.ZERO, ERROR));
+        : Optional.of(TopicRefusals.ofDeletion(name, Uuid.ZERO, ERROR));
   }
 
   Reply createPartitions(Guard.Asked<CreatePartitionsRequest> asked)
@@ -263,7 +262,7 @@ record TopicGuards(TopicIds ids, boolean areAutomatic) {
         Split.of(
             request.topics(), topic -> asked.rights().may(Operation.ALTER, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
-        topic -> Refusals.of(topic, ERROR),
+        topic -> TopicRefusals.of(topic, ERROR),
         CreatePartitionsResponse.class,
         (grown, refused) ->
             grown.toBuilder().results(Split.joined(grown.results(), refused)).build());

@@ -1,4 +1,4 @@
-package io.millrace.broker.guard;
+package io.millrace.broker.api;
 
 import static io.millrace.broker.access.ResourceType.GROUP;
 import static io.millrace.broker.access.ResourceType.TOPIC;
@@ -51,19 +51,19 @@ record GroupGuards(TopicIds ids) {
     return asked ->
         asked.rights().may(operation, GROUP, group.apply(asked.request()))
             ? asked.pass()
-            : ClusterGuards.refused(asked, ERROR);
+            : asked.refuse(ERROR);
   }
 
   static Reply join(Guard.Asked<JoinGroupRequest> asked) throws IOException, InterruptedException {
     return asked.rights().may(Operation.READ, GROUP, asked.request().groupId())
         ? asked.passWithKnownTopics()
-        : ClusterGuards.refused(asked, ERROR);
+        : asked.refuse(ERROR);
   }
 
   static Reply consumerHeartbeat(Guard.Asked<ConsumerGroupHeartbeatRequest> asked)
       throws IOException, InterruptedException {
     if (!asked.rights().may(Operation.READ, GROUP, asked.request().groupId())) {
-      return ClusterGuards.refused(asked, ERROR);
+      return asked.refuse(ERROR);
     }
     @Nullable List<String> topics = asked.request().subscribedTopicNames();
     boolean mayKnow =
@@ -72,7 +72,7 @@ record GroupGuards(TopicIds ids) {
                 .allMatch(topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic));
     return mayKnow
         ? asked.passWithKnownTopics()
-        : ClusterGuards.refused(asked, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+        : asked.refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
 
   static Reply describe(Guard.Asked<DescribeGroupsRequest> asked)
@@ -204,7 +204,7 @@ record GroupGuards(TopicIds ids) {
       throws IOException, InterruptedException {
     OffsetDeleteRequest request = asked.request();
     if (!asked.rights().may(Operation.DELETE, GROUP, request.groupId())) {
-      return ClusterGuards.refused(asked, ERROR);
+      return asked.refuse(ERROR);
     }
     return asked.passAllowed(
         Split.of(
@@ -260,7 +260,7 @@ record GroupGuards(TopicIds ids) {
               .map(
                   response ->
                       onlyKnown((OffsetFetchResponse) response, rights, request.topics() == null))
-          : ClusterGuards.refused(asked, ERROR);
+          : asked.refuse(ERROR, OffsetFetchHandler::failedPartitions);
     }
     return asked
         .passAllowed(
@@ -373,7 +373,7 @@ record GroupGuards(TopicIds ids) {
                     .rights()
                     .may(Operation.DESCRIBE, isTransaction ? TRANSACTIONAL_ID : GROUP, key));
     if (asked.version() < FIRST_FIND_WITH_KEYS) {
-      return keys.isWhole() ? asked.pass() : ClusterGuards.refused(asked, error);
+      return keys.isWhole() ? asked.pass() : asked.refuse(error);
     }
     return asked.passAllowed(
         keys,

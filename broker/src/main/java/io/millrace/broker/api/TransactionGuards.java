@@ -1,4 +1,4 @@
-package io.millrace.broker.guard;
+package io.millrace.broker.api;
 
 import static io.millrace.broker.access.ResourceType.GROUP;
 import static io.millrace.broker.access.ResourceType.TOPIC;
@@ -37,18 +37,18 @@ record TransactionGuards(TopicIds ids) {
     if (id != null) {
       return asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, id)
           ? asked.pass()
-          : ClusterGuards.refused(asked, ERROR);
+          : asked.refuse(ERROR);
     }
     return asked.rights().couldSomewhere(Operation.WRITE, TOPIC)
         ? asked.pass()
-        : ClusterGuards.check(asked, Operation.IDEMPOTENT_WRITE);
+        : asked.passWithCluster(Operation.IDEMPOTENT_WRITE);
   }
 
   /// Up to version 3 clients ask, later only brokers.
   static Reply addPartitions(Guard.Asked<AddPartitionsToTxnRequest> asked)
       throws IOException, InterruptedException {
     if (asked.version() >= FIRST_OF_BROKERS) {
-      return ClusterGuards.check(asked, Operation.CLUSTER_ACTION);
+      return asked.passWithCluster(Operation.CLUSTER_ACTION);
     }
     AddPartitionsToTxnRequest request = asked.request();
     if (!asked
@@ -101,17 +101,17 @@ record TransactionGuards(TopicIds ids) {
       throws IOException, InterruptedException {
     AddOffsetsToTxnRequest request = asked.request();
     if (!asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
-      return ClusterGuards.refused(asked, ERROR);
+      return asked.refuse(ERROR);
     }
     return asked.rights().may(Operation.READ, GROUP, request.groupId())
         ? asked.pass()
-        : ClusterGuards.refused(asked, ErrorCode.GROUP_AUTHORIZATION_FAILED);
+        : asked.refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
   }
 
   static Reply end(Guard.Asked<EndTxnRequest> asked) throws IOException, InterruptedException {
     return asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, asked.request().transactionalId())
         ? asked.pass()
-        : ClusterGuards.refused(asked, ERROR);
+        : asked.refuse(ERROR);
   }
 
   Reply commitOffsets(Guard.Asked<TxnOffsetCommitRequest> asked)

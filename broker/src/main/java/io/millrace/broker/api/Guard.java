@@ -1,0 +1,137 @@
+package io.millrace.broker.api;
+
+import io.millrace.broker.access.Authorizer;
+import io.millrace.broker.access.Operation;
+import io.millrace.broker.access.ResourceType;
+import io.millrace.broker.access.Rights;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ErrorCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/// Authorizes the requests of one API, with the same permissions as Kafka requires. It passes the
+/// allowed part of a request to the handler, and adds errors for the rest.
+@FunctionalInterface
+public interface Guard<Q extends ApiMessage> {
+  /// Answers a request.
+  ///
+  /// @param asked the request, with who sends it
+  Reply handle(Asked<Q> asked) throws IOException, InterruptedException;
+
+  /// Returns the handler behind this guard.
+  default ApiHandler<Q> protect(ApiHandler<Q> handler, Authorizer authorizer) {
+    return new GuardedHandler<>(handler, this, authorizer);
+  }
+
+  /// For APIs that need no permission. It does not ask who the client is, so it also serves
+  /// connections that have not authenticated yet.
+  static <Q extends ApiMessage> Guard<Q> none() {
+    return new Guard<>() {
+      @Override
+      public Reply handle(Asked<Q> asked) throws IOException, InterruptedException {
+        return asked.pass();
+      }
+
+      @Override
+      public ApiHandler<Q> protect(ApiHandler<Q> handler, Authorizer authorizer) {
+        return handler;
+      }
+    };
+  }
+
+  /// For APIs that need one permission on the cluster.
+  static <Q extends ApiMessage> Guard<Q> cluster(Operation operation) {
+    return asked -> asked.passWithCluster(operation);
+  }
+
+  /// For APIs that only nodes may use.
+  static <Q extends ApiMessage> Guard<Q> nodesOnly() {
+    return cluster(Operation.CLUSTER_ACTION);
+  }
+
+  /// A request at its guard.
+  ///
+  /// @param rights what the sender may do
+  /// @param handler answers what is let through
+  record Asked<Q extends ApiMessage>(
+      Q request, RequestContext context, Rights rights, ApiHandler<Q> handler) {
+    short version() {
+      return context.version();
+    }
+
+    /// Has the request answered as it is.
+    Reply pass() throws IOException, InterruptedException {
+      return pass(request);
+    }
+
+    /// Has a part of the request answered.
+    Reply pass(Q allowed) throws IOException, InterruptedException {
+      return handler.handle(allowed, context);
+    }
+
+    /// Passes the request if the client has a permission on the cluster.
+    Reply passWithCluster(Operation operation) throws IOException, InterruptedException {
+      return rights.mayWithCluster(operation)
+          ? pass()
+          : refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    }
+
+    /// Likewise, for an API whose response has no top-level error.
+    Reply passWithCluster(Operation operation, Function<Q, ApiMessage> refusal)
+        throws IOException, InterruptedException {
+      return rights.mayWithCluster(operation) ? pass() : new Reply.Now(refusal.apply(request));
+    }
+
+    /// Answers with a top-level error. Closes the connection if the response has no such field.
+    Reply refuse(ErrorCode error) {
+      return handler
+          .failure(error, version())
+          .<Reply>map(Reply.Now::new)
+          .orElseGet(() -> new Reply.Close("it may not ask for " + handler.api()));
+    }
+
+    /// Likewise, with a response for the old versions that have no top-level error.
+    Reply refuse(ErrorCode error, BiFunction<Q, ErrorCode, ApiMessage> forOldVersions) {
+      return new Reply.Now(
+          handler.failure(error, version()).orElseGet(() -> forOldVersions.apply(request, error)));
+    }
+
+    /// Has the request answered by a handler that chooses topics: of those that the sender may
+    /// know.
+    Reply passWithKnownTopics() throws IOException, InterruptedException {
+      return passWithKnownTopics(request);
+    }
+
+    /// The same for a part of the request.
+    Reply passWithKnownTopics(Q allowed) throws IOException, InterruptedException {
+      return handler.handle(
+          allowed,
+          context.seeing(topic -> rights.could(Operation.DESCRIBE, ResourceType.TOPIC, topic)));
+    }
+
+    /// Has what is allowed of a list answered, and adds the refusal of the rest.
+    ///
+    /// @param part the request with only these elements of the list
+    /// @param refusal what the response says of an element that is refused
+    /// @param joined the response with more of that
+    <E, R, A extends ApiMessage> Reply passAllowed(
+        Split<E> list,
+        Function<List<E>, Q> part,
+        Function<E, R> refusal,
+        Class<A> response,
+        BiFunction<A, List<R>, A> joined)
+        throws IOException, InterruptedException {
+      if (list.isWhole()) {
+        return pass();
+      }
+      List<R> refused = list.refused().stream().map(refusal).toList();
+      return pass(part.apply(list.allowed()))
+          .map(answer -> joined.apply(response.cast(answer), refused));
+    }
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.guard;
-
-import org.jspecify.annotations.NullMarked;
