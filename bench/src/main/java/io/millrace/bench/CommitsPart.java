@@ -1,5 +1,8 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
+import io.millrace.bench.load.CommitClient;
+import io.millrace.bench.load.ProcessUsage;
 import io.millrace.nodes.NodeProcess;
 import java.io.BufferedReader;
 import java.io.IOException;

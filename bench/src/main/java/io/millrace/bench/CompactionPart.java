@@ -1,5 +1,7 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
+import io.millrace.bench.load.ProcessUsage;
 import io.millrace.nodes.NodeProcess;
 import java.nio.ByteBuffer;
 import java.util.List;

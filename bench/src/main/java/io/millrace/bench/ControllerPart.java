@@ -1,5 +1,7 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
+import io.millrace.bench.load.Percentiles;
 import io.millrace.nodes.LocalCluster;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
 import io.millrace.client.Client;
 import io.millrace.client.Subscription;
 import io.millrace.client.Topic;

@@ -1,5 +1,8 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
+import io.millrace.bench.load.IdleGroups;
+import io.millrace.bench.load.ProcessUsage;
 import io.millrace.nodes.NodeProcess;
 import java.time.Duration;
 

@@ -1,5 +1,7 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
+import io.millrace.bench.load.CommitClient;
 import io.millrace.connection.ApiConnection;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Deadline;

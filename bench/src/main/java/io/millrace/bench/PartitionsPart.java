@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
 import io.millrace.nodes.NodeProcess;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
+import io.millrace.bench.load.ProcessUsage;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
 import io.millrace.nodes.Repository;

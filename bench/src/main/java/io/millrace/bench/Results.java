@@ -2,6 +2,7 @@ package io.millrace.bench;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.bench.load.Percentiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

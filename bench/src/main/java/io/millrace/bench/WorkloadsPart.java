@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.Clients;
 import io.millrace.nodes.NodeProcess;
 import io.millrace.nodes.Repository;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.millrace.broker;
 
-import io.millrace.broker.api.ControllerRoutes;
 import io.millrace.broker.api.Controllers;
 import io.millrace.broker.api.Route;
+import io.millrace.broker.api.controller.ControllerRoutes;
 import io.millrace.broker.topics.ControllerTopics;
 import io.millrace.broker.topics.TopicRequests;
 import io.millrace.metadata.config.BrokerKeys;

@@ -1,12 +1,12 @@
 package io.millrace.broker;
 
-import io.millrace.broker.api.AccessRoutes;
 import io.millrace.broker.api.ApiVersionsHandler;
-import io.millrace.broker.api.CheckedSettings;
 import io.millrace.broker.api.LatestMetadata;
-import io.millrace.broker.api.NodeSecurityChecks;
-import io.millrace.broker.api.NodeUserCheck;
 import io.millrace.broker.api.Route;
+import io.millrace.broker.api.access.AccessRoutes;
+import io.millrace.broker.api.access.NodeUserCheck;
+import io.millrace.broker.api.setting.CheckedSettings;
+import io.millrace.broker.api.setting.NodeSecurityChecks;
 import io.millrace.broker.config.Budgets;
 import io.millrace.broker.listeners.Listeners;
 import io.millrace.broker.metrics.Exposition;

@@ -1,9 +1,9 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.ControllerLink;
-import io.millrace.broker.api.ControllerRoutes;
 import io.millrace.broker.api.LocalController;
 import io.millrace.broker.api.Route;
+import io.millrace.broker.api.controller.ControllerRoutes;
 import io.millrace.broker.membership.ConnectionProbe;
 import io.millrace.broker.membership.HeartbeatTiming;
 import io.millrace.broker.membership.InitialAdministrator;

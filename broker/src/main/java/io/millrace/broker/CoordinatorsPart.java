@@ -1,9 +1,9 @@
 package io.millrace.broker;
 
-import io.millrace.broker.api.GroupRoutes;
 import io.millrace.broker.api.Route;
-import io.millrace.broker.api.SeenPartitions;
-import io.millrace.broker.api.TransactionRoutes;
+import io.millrace.broker.api.group.GroupRoutes;
+import io.millrace.broker.api.group.SeenPartitions;
+import io.millrace.broker.api.transaction.TransactionRoutes;
 import io.millrace.broker.config.Budgets;
 import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.metadata.ClusterMetadata;

@@ -5,7 +5,7 @@ import io.millrace.broker.config.QuorumConfig;
 import io.millrace.broker.membership.NodeResources;
 import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.host.Host;
-import io.millrace.storage.LogDirectories;
+import io.millrace.storage.directory.LogDirectories;
 
 /// The common ingredients of a node's parts.
 record Node(

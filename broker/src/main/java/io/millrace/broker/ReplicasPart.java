@@ -1,9 +1,9 @@
 package io.millrace.broker;
 
-import io.millrace.broker.api.ClusterRoutes;
-import io.millrace.broker.api.ProduceVerification;
-import io.millrace.broker.api.RecordRoutes;
 import io.millrace.broker.api.Route;
+import io.millrace.broker.api.cluster.ClusterRoutes;
+import io.millrace.broker.api.record.ProduceVerification;
+import io.millrace.broker.api.record.RecordRoutes;
 import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.RegisteredImages;

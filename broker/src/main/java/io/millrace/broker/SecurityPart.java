@@ -1,8 +1,8 @@
 package io.millrace.broker;
 
 import io.millrace.broker.access.Authorizer;
-import io.millrace.broker.api.AccessRoutes;
 import io.millrace.broker.api.Route;
+import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.broker.audit.AuditQueue;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.NetworkConfig;

@@ -53,13 +53,13 @@ final class AccessTest {
   private static final String SECRET = "mystery";
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static Admin admin;
 
   @BeforeAll
   static void start() throws Exception {
     broker =
-        TestBroker.start(
+        InProcessBroker.start(
             directory,
             "listeners",
             "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",

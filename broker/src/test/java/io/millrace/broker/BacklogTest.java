@@ -18,7 +18,7 @@ final class BacklogTest {
 
   @Test
   void theNextRecordsAreDescribed() throws Exception {
-    try (TestBroker broker = TestBroker.start(directory);
+    try (InProcessBroker broker = InProcessBroker.start(directory);
         BrokerClient producer = broker.connect();
         Client client = Client.connect(broker.endpoint().toString())) {
       producer.create("single");

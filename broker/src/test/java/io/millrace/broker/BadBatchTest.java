@@ -30,12 +30,12 @@ final class BadBatchTest {
   private static final String TOPIC = "batches";
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory);
+    broker = InProcessBroker.start(directory);
     client = broker.connect();
     client.create(TOPIC);
     client.append(TOPIC, 0, Batches.of("before"));

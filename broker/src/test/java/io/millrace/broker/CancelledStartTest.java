@@ -26,7 +26,7 @@ final class CancelledStartTest {
   /// The moments at which a start is cancelled, spread over all of it.
   private static final int MOMENTS = 60;
 
-  private final BrokerConfig config = TestBroker.config("server", 9092, DIRECTORY, Map.of());
+  private final BrokerConfig config = InProcessBroker.config("server", 9092, DIRECTORY, Map.of());
 
   @Test
   void theNextStartKnowsThatTheLastStopWasClean() {

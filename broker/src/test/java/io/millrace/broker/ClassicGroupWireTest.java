@@ -40,7 +40,7 @@ final class ClassicGroupWireTest {
   @ValueSource(ints = {0, 3, 6, 9})
   void aMemberJoinsCommitsAndFindsItsOffsetAfterARestart(int version) throws Exception {
     Uuid topic;
-    try (TestBroker broker = start();
+    try (InProcessBroker broker = start();
         BrokerClient client = broker.connect()) {
       topic = client.create(TOPIC);
       findCoordinator(client);
@@ -58,7 +58,7 @@ final class ClassicGroupWireTest {
       assertThat(leave(client, joined.memberId())).isEqualTo(ErrorCode.NONE);
       assertThat(leave(client, joined.memberId())).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     }
-    try (TestBroker broker = start();
+    try (InProcessBroker broker = start();
         BrokerClient client = broker.connect()) {
       findCoordinator(client);
       assertThat(fetch(client, topic)).isEqualTo(42);
@@ -66,8 +66,8 @@ final class ClassicGroupWireTest {
     }
   }
 
-  private TestBroker start() throws Exception {
-    return TestBroker.start(
+  private InProcessBroker start() throws Exception {
+    return InProcessBroker.start(
         directory,
         "group.initial.rebalance.delay.ms",
         "0",

@@ -16,8 +16,8 @@ final class ClusterIdTest {
   @TempDir Path directory;
 
   private String idOfQuorumIn(String folder, int port) throws Exception {
-    try (TestBroker broker =
-            TestBroker.start(
+    try (InProcessBroker broker =
+            InProcessBroker.start(
                 directory.resolve(folder),
                 "listeners",
                 "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + port,

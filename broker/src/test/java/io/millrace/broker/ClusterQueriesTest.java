@@ -35,14 +35,15 @@ final class ClusterQueriesTest {
   private static final int PARTITIONS = 3;
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
   private static Uuid idA = Uuid.ZERO;
 
   @BeforeAll
   static void start() throws Exception {
     broker =
-        TestBroker.start(directory, "num.partitions", Integer.toString(PARTITIONS), "node.id", "5");
+        InProcessBroker.start(
+            directory, "num.partitions", Integer.toString(PARTITIONS), "node.id", "5");
     client = broker.connect();
     idA = client.create("a");
     client.create("b", "c");
@@ -161,7 +162,7 @@ final class ClusterQueriesTest {
 
   @Test
   void theBrokerMayForbidToCreateTopics(@TempDir Path own) throws Exception {
-    try (TestBroker strict = TestBroker.start(own, "auto.create.topics.enable", "false");
+    try (InProcessBroker strict = InProcessBroker.start(own, "auto.create.topics.enable", "false");
         BrokerClient local = strict.connect()) {
       for (int i = 0; i < 2; i++) {
         assertThat(BrokerClient.error(local.metadata("nowhere").topics().getFirst().errorCode()))
@@ -176,12 +177,12 @@ final class ClusterQueriesTest {
   void metadataOutlivesTheBroker(@TempDir Path own) throws Exception {
     Uuid id;
     String clusterId;
-    try (TestBroker first = TestBroker.start(own);
+    try (InProcessBroker first = InProcessBroker.start(own);
         BrokerClient before = first.connect()) {
       id = before.create("kept");
       clusterId = String.valueOf(before.metadata().clusterId());
     }
-    try (TestBroker second = TestBroker.start(own);
+    try (InProcessBroker second = InProcessBroker.start(own);
         BrokerClient after = second.connect()) {
       assertThat(after.create("kept")).isEqualTo(id);
       assertThat(after.metadata().clusterId()).isEqualTo(clusterId);

@@ -2,9 +2,9 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.api.ControllerRoutes;
 import io.millrace.broker.api.LocalController;
 import io.millrace.broker.api.Route;
+import io.millrace.broker.api.controller.ControllerRoutes;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.request.ApiHandler;
@@ -79,7 +79,7 @@ final class ControllerHandlersTest {
 
   @BeforeEach
   void start() throws Exception {
-    BrokerConfig config = TestBroker.config("localhost", 0, directory, Map.of());
+    BrokerConfig config = InProcessBroker.config("localhost", 0, directory, Map.of());
     controller =
         new ControllerRuntime(
             host, new LocalMetadataLog(1, host, directory, 1 << 20), config.settings());

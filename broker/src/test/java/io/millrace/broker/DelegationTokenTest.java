@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class DelegationTokenTest {
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static Admin root;
 
   @BeforeAll
@@ -48,8 +48,8 @@ final class DelegationTokenTest {
         .get();
   }
 
-  private static TestBroker open() throws Exception {
-    return TestBroker.start(
+  private static InProcessBroker open() throws Exception {
+    return InProcessBroker.start(
         directory,
         "listeners",
         "SASL_PLAINTEXT://127.0.0.1:0",

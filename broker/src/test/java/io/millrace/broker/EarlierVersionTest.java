@@ -71,7 +71,7 @@ final class EarlierVersionTest {
   void format1OpensWhole(String name) throws Exception {
     Path data = unpack("format-1", name);
     for (int start = 0; start < 2; start++) {
-      try (TestBroker broker = start(data, FORMAT_1, name, "PLAINTEXT://127.0.0.1:0");
+      try (InProcessBroker broker = start(data, FORMAT_1, name, "PLAINTEXT://127.0.0.1:0");
           BrokerClient client = broker.connect()) {
         assertHasCommonContent(client, start, FORMAT_1);
         assertThat(broker.led()).hasSize(10).noneMatch(each -> each.log().damage().isOpen());
@@ -89,7 +89,7 @@ final class EarlierVersionTest {
           .hasSize(75);
     }
     for (int start = 0; start < 2; start++) {
-      try (TestBroker broker =
+      try (InProcessBroker broker =
               start(
                   data,
                   FORMAT_2,
@@ -111,11 +111,11 @@ final class EarlierVersionTest {
     }
   }
 
-  private static TestBroker start(
+  private static InProcessBroker start(
       Path data, Instant then, String name, String listeners, String... more) throws Exception {
     List<String> settings = new ArrayList<>(List.of(more));
     settings.addAll(name.endsWith("-quorum") ? quorum(listeners) : List.of("listeners", listeners));
-    return TestBroker.start(
+    return InProcessBroker.start(
         data, clock -> new ClockOfThen(clock, then), settings.toArray(String[]::new));
   }
 
@@ -145,7 +145,7 @@ final class EarlierVersionTest {
   }
 
   /// The password, the ACL and the quota of `alice`.
-  private static void assertHasUser(TestBroker broker) throws Exception {
+  private static void assertHasUser(InProcessBroker broker) throws Exception {
     Map<String, Object> alice =
         Map.of(
             "bootstrap.servers",

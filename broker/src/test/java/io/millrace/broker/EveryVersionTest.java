@@ -28,12 +28,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class EveryVersionTest {
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory);
+    broker = InProcessBroker.start(directory);
     client = broker.connect();
     askForMetrics("1000");
   }

@@ -25,7 +25,7 @@ final class FetchSessionTest {
   private static final int SLOTS = 40;
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
 
   private String topic = "";
@@ -34,7 +34,7 @@ final class FetchSessionTest {
   @BeforeAll
   static void start() throws Exception {
     broker =
-        TestBroker.start(
+        InProcessBroker.start(
             directory,
             "num.partitions",
             Integer.toString(PARTITIONS),

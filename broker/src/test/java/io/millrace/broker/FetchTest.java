@@ -32,7 +32,7 @@ final class FetchTest {
   private static final int BATCH = 10_000;
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
   private static Uuid id = Uuid.ZERO;
   private static Uuid emptyId = Uuid.ZERO;
@@ -40,7 +40,7 @@ final class FetchTest {
   /// Topic `data` has ten batches of one record in each of three partitions; `empty` has nothing.
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory, "num.partitions", Integer.toString(PARTITIONS));
+    broker = InProcessBroker.start(directory, "num.partitions", Integer.toString(PARTITIONS));
     client = broker.connect();
     id = client.create("data");
     emptyId = client.create("empty");

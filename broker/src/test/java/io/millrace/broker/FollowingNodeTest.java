@@ -3,14 +3,14 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.api.AccessRoutes;
-import io.millrace.broker.api.ConfigDescriber;
 import io.millrace.broker.api.ControllerLink;
-import io.millrace.broker.api.ControllerRoutes;
-import io.millrace.broker.api.CreateTopicsHandler;
 import io.millrace.broker.api.ForwardedToController;
 import io.millrace.broker.api.LocalController;
 import io.millrace.broker.api.Route;
+import io.millrace.broker.api.access.AccessRoutes;
+import io.millrace.broker.api.controller.ControllerRoutes;
+import io.millrace.broker.api.setting.ConfigDescriber;
+import io.millrace.broker.api.topic.CreateTopicsHandler;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.FollowedMetadataLog;
@@ -31,9 +31,9 @@ import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.controller.ControllerRuntime;
-import io.millrace.metadata.controller.CreateTopics;
-import io.millrace.metadata.controller.RegisterBroker;
-import io.millrace.metadata.controller.UnfenceBroker;
+import io.millrace.metadata.controller.node.RegisterBroker;
+import io.millrace.metadata.controller.node.UnfenceBroker;
+import io.millrace.metadata.controller.topic.CreateTopics;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
@@ -98,7 +98,7 @@ final class FollowingNodeTest {
   @BeforeEach
   void start() throws Exception {
     Files.createDirectories(directory);
-    config = TestBroker.config("localhost", 0, directory, Map.of());
+    config = InProcessBroker.config("localhost", 0, directory, Map.of());
     LocalMetadataLog log = new LocalMetadataLog(KEEPER, host, directory, 1 << 20);
     keeper = new ControllerRuntime(host, log, config.settings());
     feed = new MetadataFeed(host, CLUSTER, keeperMetadata, () -> asSeen(log.quorum()));

@@ -38,11 +38,12 @@ final class FramingTest {
   private static final int MAX_REQUEST = 1_000_000;
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory, "socket.request.max.bytes", Integer.toString(MAX_REQUEST));
+    broker =
+        InProcessBroker.start(directory, "socket.request.max.bytes", Integer.toString(MAX_REQUEST));
   }
 
   @AfterAll

@@ -7,7 +7,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
-import io.millrace.storage.VerificationGuard;
+import io.millrace.storage.producer.VerificationGuard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

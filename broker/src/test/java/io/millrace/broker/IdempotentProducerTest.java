@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class IdempotentProducerTest {
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
 
   private String topic = "";
@@ -28,7 +28,7 @@ final class IdempotentProducerTest {
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory);
+    broker = InProcessBroker.start(directory);
     client = broker.connect();
   }
 
@@ -138,14 +138,14 @@ final class IdempotentProducerTest {
   @Test
   void duplicatesAreKnownAfterARestart(@TempDir Path own) throws Exception {
     long producer;
-    try (TestBroker first = TestBroker.start(own);
+    try (InProcessBroker first = InProcessBroker.start(own);
         BrokerClient before = first.connect()) {
       before.create("kept");
       producer = before.newProducerId();
       before.append("kept", 0, Batches.sequenced(producer, 0, 0, "a"));
       before.append("kept", 0, Batches.sequenced(producer, 0, 1, "b"));
     }
-    try (TestBroker second = TestBroker.start(own);
+    try (InProcessBroker second = InProcessBroker.start(own);
         BrokerClient after = second.connect()) {
       assertThat(after.append("kept", 0, Batches.sequenced(producer, 0, 1, "b"))).isEqualTo(1);
       assertThat(
@@ -162,7 +162,7 @@ final class IdempotentProducerTest {
     Set<Long> given = new TreeSet<>();
     int count = 0;
     for (int start = 0; start < 3; start++) {
-      try (TestBroker restarted = TestBroker.start(own);
+      try (InProcessBroker restarted = InProcessBroker.start(own);
           BrokerClient one = restarted.connect();
           BrokerClient two = restarted.connect()) {
         for (int i = 0; i < 600; i++) { // with two clients more than one block

@@ -3,7 +3,7 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.storage.LogDirectoryException;
+import io.millrace.storage.health.LogDirectoryException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ class KafkaDirectoryTest {
 
   private void assertRefused(Path data, String... settings) throws IOException {
     Map<Path, String> before = contentOf(root);
-    assertThatThrownBy(() -> TestBroker.start(data, settings))
+    assertThatThrownBy(() -> InProcessBroker.start(data, settings))
         .isInstanceOf(LogDirectoryException.class)
         .hasMessageContaining(kafka + " is a log directory of Apache Kafka")
         .hasMessageContaining("name another directory");
@@ -105,13 +105,13 @@ class KafkaDirectoryTest {
   @Test
   void oneOfOursIsNotTakenForKafkas() throws Exception {
     Path own = root.resolve("own");
-    try (TestBroker broker = TestBroker.start(own);
+    try (InProcessBroker broker = InProcessBroker.start(own);
         BrokerClient client = broker.connect()) {
       client.create("kept");
     }
     Files.delete(own.resolve("millrace-checkpoint"));
     assertThat(own.resolve("replication-offset-checkpoint")).exists();
-    try (TestBroker broker = TestBroker.start(own);
+    try (InProcessBroker broker = InProcessBroker.start(own);
         BrokerClient client = broker.connect()) {
       assertThat(client.metadata("kept").topics().getFirst().errorCode()).isZero();
     }

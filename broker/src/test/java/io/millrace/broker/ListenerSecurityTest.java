@@ -88,7 +88,7 @@ final class ListenerSecurityTest {
   @TempDir static Path directory;
   private static RsaJsonWebKey key;
   private static HttpsServer issuer;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static Admin admin;
 
   @BeforeAll
@@ -127,7 +127,7 @@ final class ListenerSecurityTest {
     return server;
   }
 
-  private static TestBroker open() throws Exception {
+  private static InProcessBroker open() throws Exception {
     String text =
         """
         listeners=CLIENTS://127.0.0.1:0,NODES://127.0.0.1:0,OPEN://127.0.0.1:0,TLS://127.0.0.1:0
@@ -156,7 +156,7 @@ final class ListenerSecurityTest {
             .replace("PORT", Integer.toString(issuer.getAddress().getPort()))
             .replace("KEYS", KEYS.toString())
             .replace("LIVE", directory.resolve("live.pem").toString());
-    return TestBroker.start(
+    return InProcessBroker.start(
         directory.resolve("data"),
         text.lines().flatMap(line -> List.of(line.split("=", 2)).stream()).toArray(String[]::new));
   }

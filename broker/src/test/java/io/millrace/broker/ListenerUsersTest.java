@@ -47,7 +47,7 @@ final class ListenerUsersTest {
   private static final String SHA = "SCRAM-SHA-512";
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
 
   private enum Access {
     REFUSED,
@@ -58,7 +58,7 @@ final class ListenerUsersTest {
   @BeforeAll
   static void start() throws Exception {
     broker =
-        TestBroker.startWith(
+        InProcessBroker.startWith(
             directory,
             """
         listeners=ADMIN://127.0.0.1:0,BOTH://127.0.0.1:0,GENERAL://127.0.0.1:0,LISTED://127.0.0.1:0,NODES://127.0.0.1:0,SCRAM://127.0.0.1:0,TLS://127.0.0.1:0
@@ -186,11 +186,11 @@ final class ListenerUsersTest {
                     "ssl.keystore.type",
                     "PEM",
                     "ssl.keystore.location",
-                    TestBroker.KEYS.resolve("alice.pem").toString(),
+                    InProcessBroker.KEYS.resolve("alice.pem").toString(),
                     "ssl.truststore.type",
                     "PEM",
                     "ssl.truststore.location",
-                    TestBroker.KEYS.resolve("ca.pem").toString())))
+                    InProcessBroker.KEYS.resolve("ca.pem").toString())))
         .isEqualTo(Access.CLIENT);
     try (Admin owner = admin(LISTED, sasl(PLAIN, "username=alice password=public"))) {
       DelegationToken token = owner.createDelegationToken().delegationToken().get();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.Uuid;
-import io.millrace.storage.LogDirectoryException;
+import io.millrace.storage.health.LogDirectoryException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -19,15 +19,15 @@ class LogDirectoryOrderTest {
     Path first = root.resolve("first");
     Path second = root.resolve("second");
     Uuid id;
-    try (TestBroker broker = TestBroker.start(first, "log.dirs", first + "," + second);
+    try (InProcessBroker broker = InProcessBroker.start(first, "log.dirs", first + "," + second);
         BrokerClient client = broker.connect()) {
       id = client.create("kept");
     }
-    assertThatThrownBy(() -> TestBroker.start(first, "log.dirs", second + "," + first))
+    assertThatThrownBy(() -> InProcessBroker.start(first, "log.dirs", second + "," + first))
         .isInstanceOf(LogDirectoryException.class)
         .hasMessageContaining(first + " holds the metadata of this node");
-    try (TestBroker broker =
-            TestBroker.start(
+    try (InProcessBroker broker =
+            InProcessBroker.start(
                 first, "log.dirs", second + "," + first, "metadata.log.dir", first.toString());
         BrokerClient client = broker.connect()) {
       assertThat(client.metadata("kept").topics().getFirst().topicId()).isEqualTo(id);
@@ -37,12 +37,12 @@ class LogDirectoryOrderTest {
   /// As when a broker of a cluster is started without the settings that say where the others are.
   @Test
   void partitionsWithoutTheirMetadataAreLeftAlone() throws Exception {
-    try (TestBroker broker = TestBroker.start(root);
+    try (InProcessBroker broker = InProcessBroker.start(root);
         BrokerClient client = broker.connect()) {
       client.create("kept");
     }
     Files.move(root.resolve("__cluster_metadata-0"), root.resolve("elsewhere"));
-    assertThatThrownBy(() -> TestBroker.start(root))
+    assertThatThrownBy(() -> InProcessBroker.start(root))
         .isInstanceOf(LogDirectoryException.class)
         .hasMessageContaining(root + " holds partitions");
     assertThat(root.resolve("kept-0")).isDirectory();

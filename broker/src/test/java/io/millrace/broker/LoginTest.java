@@ -45,13 +45,13 @@ final class LoginTest {
   private static final String KEYS = "../security/src/test/resources/keys/";
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
 
   /// The addresses are in the order of the listeners' names: SASL_PLAINTEXT, SASL_SSL, SSL.
   @BeforeAll
   static void start() throws Exception {
     broker =
-        TestBroker.start(
+        InProcessBroker.start(
             directory,
             "listeners",
             "SASL_PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:0,SSL://127.0.0.1:0",

@@ -40,11 +40,11 @@ final class LongPollTest {
         () ->
             new BrokerServer(
                     server,
-                    TestBroker.config(
+                    InProcessBroker.config(
                         "server",
                         9092,
                         Path.of("/data"),
-                        TestBroker.settings("num.partitions", "2")))
+                        InProcessBroker.settings("num.partitions", "2")))
                 .start());
     simulation.run(
         reader,

@@ -38,11 +38,11 @@ final class MalformedRequestTest {
   private static final String NULL_ID_AND_TIMEOUT = "00 0000ea60";
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory);
+    broker = InProcessBroker.start(directory);
   }
 
   @AfterAll
@@ -332,7 +332,7 @@ final class MalformedRequestTest {
   void mutatedRequestsDoNoHarm(@TempDir Path own) throws Exception {
     long seed = 20_260_101;
     SplittableRandom random = new SplittableRandom(seed);
-    try (TestBroker target = TestBroker.start(own);
+    try (InProcessBroker target = InProcessBroker.start(own);
         BrokerClient sane = target.connect()) {
       Uuid id = sane.create("mutated");
       List<ValidRequests.Sample> samples = ValidRequests.samples("mutated", id);

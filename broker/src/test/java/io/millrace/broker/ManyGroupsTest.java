@@ -33,7 +33,7 @@ final class ManyGroupsTest {
 
   @TempDir Path directory;
 
-  private TestBroker start(String... more) throws Exception {
+  private InProcessBroker start(String... more) throws Exception {
     List<String> settings =
         new ArrayList<>(
             List.of(
@@ -44,7 +44,7 @@ final class ManyGroupsTest {
                 "offsets.topic.num.partitions",
                 "2"));
     settings.addAll(List.of(more));
-    return TestBroker.start(directory, settings.toArray(String[]::new));
+    return InProcessBroker.start(directory, settings.toArray(String[]::new));
   }
 
   private static ErrorCode commit(BrokerClient client, String group, String metadata)
@@ -100,7 +100,7 @@ final class ManyGroupsTest {
   void thePageHasAllTotalsAndSaysWhatItLeavesOut(String names) throws Exception {
     String[] more = names.equals("grafana") ? new String[] {"metrics.names", names} : new String[0];
     long all;
-    try (TestBroker broker = start(more);
+    try (InProcessBroker broker = start(more);
         BrokerClient client = broker.connect()) {
       client.create("t", "u");
       client.append("t", 0, Batches.of("a", "b"));
@@ -119,7 +119,7 @@ final class ManyGroupsTest {
           details(page)
               - page.samples().keySet().stream().filter(name -> name.contains("cause=")).count();
     }
-    try (TestBroker broker =
+    try (InProcessBroker broker =
             start(
                 Stream.concat(Stream.of(more), Stream.of("metrics.max.series", "" + MAX_SERIES))
                     .toArray(String[]::new));
@@ -146,7 +146,7 @@ final class ManyGroupsTest {
   void whatWasStoredIsLoadedWhateverTheLimit() throws Exception {
     String metadata = "x".repeat(1_000);
     int stored = 0;
-    try (TestBroker broker = start("group.state.max.bytes", "3000000");
+    try (InProcessBroker broker = start("group.state.max.bytes", "3000000");
         BrokerClient client = broker.connect()) {
       client.create("t");
       while (commit(client, "group-" + stored, metadata) == ErrorCode.NONE) {
@@ -157,7 +157,7 @@ final class ManyGroupsTest {
       assertThat(page.value("millrace_coordinator_state_bytes{coordinator=\"group\"}"))
           .isBetween(2.5e6, 3e6);
     }
-    try (TestBroker broker = start("group.state.max.bytes", "1048576");
+    try (InProcessBroker broker = start("group.state.max.bytes", "1048576");
         BrokerClient client = broker.connect()) {
       for (int i = 0; i < stored; i++) {
         assertThat(commit(client, "group-" + i, metadata)).isEqualTo(ErrorCode.NONE);
@@ -181,7 +181,7 @@ final class ManyGroupsTest {
 
   @Test
   void groupsThatLeaveNothingBehindMakeRoomByThemselves() throws Exception {
-    try (TestBroker broker = start("group.state.max.bytes", "1048576");
+    try (InProcessBroker broker = start("group.state.max.bytes", "1048576");
         BrokerClient client = broker.connect()) {
       client.create("t");
       commit(client, "group-0", "");

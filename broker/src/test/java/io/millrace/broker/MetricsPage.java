@@ -32,7 +32,7 @@ record MetricsPage(Map<String, Double> samples) {
               + LABEL
               + ")*})?) (NaN|-?[0-9.]+(?:E-?[0-9]+)?)");
 
-  static MetricsPage of(TestBroker broker) throws IOException, InterruptedException {
+  static MetricsPage of(InProcessBroker broker) throws IOException, InterruptedException {
     HttpResponse<String> response = get(broker.web().getFirst(), "/metrics");
     assertThat(response.statusCode()).isEqualTo(200);
     return parse(response.body());

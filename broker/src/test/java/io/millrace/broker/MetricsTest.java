@@ -42,12 +42,12 @@ final class MetricsTest {
   private static final String KEYS = "../security/src/test/resources/keys/";
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
 
   @BeforeAll
   static void start() throws Exception {
     broker =
-        TestBroker.start(
+        InProcessBroker.start(
             directory,
             "http.listeners",
             "http://127.0.0.1:0,https://127.0.0.1:0",
@@ -65,7 +65,7 @@ final class MetricsTest {
   }
 
   private static Map<String, Object> settings(String... more) {
-    Map<String, Object> settings = new TreeMap<>(TestBroker.settings(more));
+    Map<String, Object> settings = new TreeMap<>(InProcessBroker.settings(more));
     settings.put("bootstrap.servers", broker.endpoint().toString());
     return settings;
   }

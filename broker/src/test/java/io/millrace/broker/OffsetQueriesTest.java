@@ -32,14 +32,14 @@ final class OffsetQueriesTest {
   private static final int EARLIEST_PENDING_UPLOAD = -6;
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
   private static long base;
 
   /// Topic `times` has records of the times base + 0, 10, 20, 50, 30, 40, in batches of two.
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory);
+    broker = InProcessBroker.start(directory);
     client = broker.connect();
     client.create("times", "empty");
     base = System.currentTimeMillis() - 100_000;
@@ -240,13 +240,13 @@ final class OffsetQueriesTest {
 
   @Test
   void deletedRecordsStayGoneAfterARestart(@TempDir Path own) throws Exception {
-    try (TestBroker first = TestBroker.start(own);
+    try (InProcessBroker first = InProcessBroker.start(own);
         BrokerClient before = first.connect()) {
       before.create("cut");
       before.append("cut", 0, Batches.of("a", "b", "c"));
       assertThat(before.deleteRecords("cut", 0, 2).lowWatermark()).isEqualTo(2);
     }
-    try (TestBroker second = TestBroker.start(own);
+    try (InProcessBroker second = InProcessBroker.start(own);
         BrokerClient after = second.connect()) {
       assertThat(after.offset("cut", 0, EARLIEST)).isEqualTo(2);
       assertThat(after.offset("cut", 0, LATEST)).isEqualTo(3);

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class OpenClusterTest {
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory);
+    broker = InProcessBroker.start(directory);
     client = broker.connect();
   }
 

@@ -35,7 +35,8 @@ final class PartitionLimitTest {
 
   @Test
   void aFullBrokerRefusesPartitionsUntilSomeAreDeleted() throws Exception {
-    try (TestBroker broker = TestBroker.start(directory, "max.partitions.per.broker", "10");
+    try (InProcessBroker broker =
+            InProcessBroker.start(directory, "max.partitions.per.broker", "10");
         BrokerClient client = broker.connect();
         Admin admin = Admin.create(Map.of("bootstrap.servers", broker.endpoint().toString()))) {
       assertRefused(admin.createTopics(List.of(topic("a", 6), topic("b", 6))).all());

@@ -57,10 +57,12 @@ enum PlantedBug {
       "io.millrace.replication.LedPartition", "awaitCommitted", Instead.ANSWERS_NO_ERROR),
   COMMITS_WITH_TOO_FEW_REPLICAS(
       "io.millrace.replication.LedPartition", "hasEnoughReplicas", Instead.ANSWERS_TRUE),
-  FORGETS_PRODUCERS_WHEN_IT_STARTS("io.millrace.storage.ProducerReplay", "run", Instead.NOTHING),
-  LOSES_THE_JOURNAL("io.millrace.storage.JournalReplay", "replay", Instead.NOTHING),
-  REPAIRS_WITHOUT_OTHERS("io.millrace.storage.SegmentRepair", "copyMissing", Instead.ANSWERS_TRUE),
-  REPLAYS_WHAT_WAS_CUT("io.millrace.storage.Flusher", "forget", Instead.NOTHING);
+  FORGETS_PRODUCERS_WHEN_IT_STARTS(
+      "io.millrace.storage.producer.ProducerReplay", "run", Instead.NOTHING),
+  LOSES_THE_JOURNAL("io.millrace.storage.recovery.JournalReplay", "replay", Instead.NOTHING),
+  REPAIRS_WITHOUT_OTHERS(
+      "io.millrace.storage.repair.SegmentRepair", "copyMissing", Instead.ANSWERS_TRUE),
+  REPLAYS_WHAT_WAS_CUT("io.millrace.storage.flush.Flusher", "forget", Instead.NOTHING);
 
   private final @Nullable Omission omission;
 

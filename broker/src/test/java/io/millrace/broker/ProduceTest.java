@@ -32,12 +32,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class ProduceTest {
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory, "num.partitions", "2");
+    broker = InProcessBroker.start(directory, "num.partitions", "2");
     client = broker.connect();
   }
 
@@ -193,7 +193,7 @@ final class ProduceTest {
   @Test
   void recordsOutliveTheBroker(@TempDir Path own) throws Exception {
     for (int start = 0; start < 3; start++) {
-      try (TestBroker restarted = TestBroker.start(own);
+      try (InProcessBroker restarted = InProcessBroker.start(own);
           BrokerClient local = restarted.connect()) {
         local.create("kept");
         assertThat(local.append("kept", 0, Batches.of("v" + start))).isEqualTo(start);
@@ -204,7 +204,7 @@ final class ProduceTest {
 
   @Test
   void noMoreReplicasHaveToBeInSyncThanThereAre(@TempDir Path own) throws Exception {
-    try (TestBroker strict = TestBroker.start(own, "min.insync.replicas", "2");
+    try (InProcessBroker strict = InProcessBroker.start(own, "min.insync.replicas", "2");
         BrokerClient local = strict.connect()) {
       local.create("strict");
       assertThat(local.produce("strict", 0, -1, Batches.of("x")).errorCode()).isZero();
@@ -215,13 +215,13 @@ final class ProduceTest {
   /// Clients send it again after this error.
   @Test
   void recordsAreRefusedWhileTheDiskHasLittleRoom(@TempDir Path own) throws Exception {
-    try (TestBroker restarted = TestBroker.start(own);
+    try (InProcessBroker restarted = InProcessBroker.start(own);
         BrokerClient local = restarted.connect()) {
       local.create("old");
       local.append("old", 0, Batches.of("x"));
     }
     String everything = Long.toString(Long.MAX_VALUE / 4);
-    try (TestBroker full = TestBroker.start(own, "disk.reserve.bytes", everything);
+    try (InProcessBroker full = InProcessBroker.start(own, "disk.reserve.bytes", everything);
         BrokerClient local = full.connect()) {
       ProduceResponse.PartitionProduceResponse answer =
           local.produce("old", 0, -1, Batches.of("y"));

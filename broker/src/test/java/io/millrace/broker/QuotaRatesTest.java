@@ -60,7 +60,7 @@ final class QuotaRatesTest {
   @BeforeEach
   void start() {
     var settings =
-        TestBroker.settings(
+        InProcessBroker.settings(
             "num.partitions",
             "" + PARTITIONS,
             "log.message.timestamp.after.max.ms",
@@ -69,7 +69,8 @@ final class QuotaRatesTest {
         server,
         "start",
         () ->
-            new BrokerServer(server, TestBroker.config("server", 9092, Path.of("/data"), settings))
+            new BrokerServer(
+                    server, InProcessBroker.config("server", 9092, Path.of("/data"), settings))
                 .start());
     once(connection -> connection.create("t"));
   }

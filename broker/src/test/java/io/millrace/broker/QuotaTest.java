@@ -41,12 +41,12 @@ final class QuotaTest {
   private static final int RECORD = 100_000;
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static Admin admin;
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory);
+    broker = InProcessBroker.start(directory);
     admin = Admin.create(Map.of("bootstrap.servers", broker.endpoint().toString()));
   }
 
@@ -152,7 +152,7 @@ final class QuotaTest {
 
   @Test
   void everyResponseWithAThrottleTimeTellsIt(@TempDir Path own) throws Exception {
-    try (TestBroker limited = TestBroker.start(own);
+    try (InProcessBroker limited = InProcessBroker.start(own);
         BrokerClient setUp = limited.connect();
         Admin limiting = Admin.create(Map.of("bootstrap.servers", limited.endpoint().toString()))) {
       Uuid id = setUp.create("every");

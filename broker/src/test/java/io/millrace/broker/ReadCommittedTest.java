@@ -12,8 +12,8 @@ import io.millrace.protocol.message.ListOffsetsRequest;
 import io.millrace.protocol.message.ListOffsetsResponse;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.replication.LedPartition;
-import io.millrace.storage.AppendResult;
-import io.millrace.storage.VerificationGuard;
+import io.millrace.storage.log.AppendResult;
+import io.millrace.storage.producer.VerificationGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,12 +37,12 @@ final class ReadCommittedTest {
   private static final int LIST_OFFSETS = 10;
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory);
+    broker = InProcessBroker.start(directory);
     client = broker.connect();
   }
 
@@ -196,7 +196,7 @@ final class ReadCommittedTest {
 
   @Test
   void whatIsOpenIsOpenAfterARestart(@TempDir Path own) throws Exception {
-    try (TestBroker first = TestBroker.start(own);
+    try (InProcessBroker first = InProcessBroker.start(own);
         BrokerClient connected = first.connect()) {
       connected.create("again");
       LedPartition partition = first.partition("again", 0);
@@ -208,7 +208,7 @@ final class ReadCommittedTest {
               .build();
       partition.append(batch, partition.log().beginVerification(9, (short) 0, 0), null);
     }
-    try (TestBroker second = TestBroker.start(own)) {
+    try (InProcessBroker second = InProcessBroker.start(own)) {
       LedPartition partition = second.partition("again", 0);
       assertThat(partition.highWatermark()).isEqualTo(1);
       assertThat(partition.lastStableOffset()).isZero();

@@ -102,7 +102,7 @@ final class RefusalsTest {
           ApiKey.ALTER_USER_SCRAM_CREDENTIALS);
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static Uuid topicId;
   private static Net.Endpoint controller;
 
@@ -112,7 +112,7 @@ final class RefusalsTest {
       controller = new Net.Endpoint("127.0.0.1", free.getLocalPort());
     }
     broker =
-        TestBroker.startWith(
+        InProcessBroker.startWith(
             directory,
             """
         listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0,CONTROLLER://VOTER

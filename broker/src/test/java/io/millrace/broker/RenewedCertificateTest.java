@@ -39,7 +39,7 @@ final class RenewedCertificateTest {
 
   @TempDir Path directory;
 
-  private static Map<String, Object> settings(TestBroker broker) {
+  private static Map<String, Object> settings(InProcessBroker broker) {
     return new TreeMap<>(
         Map.of(
             "bootstrap.servers",
@@ -65,7 +65,7 @@ final class RenewedCertificateTest {
   }
 
   /// The number of the certificate that a new connection is shown.
-  private static BigInteger shown(TestBroker broker) throws Exception {
+  private static BigInteger shown(InProcessBroker broker) throws Exception {
     KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
     trusted.load(null, null);
     try (InputStream ca = Files.newInputStream(KEYS.resolve("ca.pem"))) {
@@ -92,8 +92,8 @@ final class RenewedCertificateTest {
     replace(key, "server.pem");
     AtomicBoolean isOver = new AtomicBoolean();
     ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
-    try (TestBroker broker =
-            TestBroker.start(
+    try (InProcessBroker broker =
+            InProcessBroker.start(
                 directory.resolve("data"),
                 "listeners",
                 "SSL://127.0.0.1:0",

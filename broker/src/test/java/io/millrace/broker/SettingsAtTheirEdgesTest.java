@@ -82,11 +82,11 @@ final class SettingsAtTheirEdgesTest {
 
   private static boolean isAccepted(ConfigDefinition key, String value) {
     try {
-      TestBroker.config(
+      InProcessBroker.config(
           SimulatedBroker.ADDRESS.host(),
           SimulatedBroker.ADDRESS.port(),
           Path.of("/data"),
-          TestBroker.settings(key.name(), value));
+          InProcessBroker.settings(key.name(), value));
       return true;
     } catch (InvalidConfigException e) {
       assertThat(e.getMessage()).as(key.name()).isNotBlank().doesNotContain("\n\n");

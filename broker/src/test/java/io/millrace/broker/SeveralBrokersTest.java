@@ -3,9 +3,9 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.Controllers;
-import io.millrace.broker.api.DescribeClusterHandler;
-import io.millrace.broker.api.DescribeTopicPartitionsHandler;
-import io.millrace.broker.api.MetadataHandler;
+import io.millrace.broker.api.cluster.DescribeClusterHandler;
+import io.millrace.broker.api.topic.DescribeTopicPartitionsHandler;
+import io.millrace.broker.api.topic.MetadataHandler;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.Reply;

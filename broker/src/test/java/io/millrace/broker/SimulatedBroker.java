@@ -50,7 +50,7 @@ final class SimulatedBroker {
     this.simulation = simulation;
     this.server = simulation.host("server");
     this.random = random;
-    this.settings = TestBroker.settings(settings);
+    this.settings = InProcessBroker.settings(settings);
     String partitions = Integer.toString(STATE_PARTITIONS);
     this.settings.putIfAbsent("offsets.topic.num.partitions", partitions);
     this.settings.putIfAbsent("transaction.state.log.num.partitions", partitions);
@@ -75,7 +75,8 @@ final class SimulatedBroker {
           BrokerServer next =
               new BrokerServer(
                   server,
-                  TestBroker.config(ADDRESS.host(), ADDRESS.port(), Path.of("/data"), settings));
+                  InProcessBroker.config(
+                      ADDRESS.host(), ADDRESS.port(), Path.of("/data"), settings));
           next.start();
           broker = next;
         });

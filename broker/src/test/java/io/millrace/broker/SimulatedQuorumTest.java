@@ -8,7 +8,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.controller.ControllerRuntime;
-import io.millrace.metadata.controller.RegisterBroker;
+import io.millrace.metadata.controller.node.RegisterBroker;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.Uuid;
 import io.millrace.simulator.SimulatedHost;

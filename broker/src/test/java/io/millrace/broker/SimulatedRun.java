@@ -83,11 +83,11 @@ final class SimulatedRun {
         "start",
         () -> {
           Map<String, String> settings =
-              TestBroker.settings("num.partitions", Integer.toString(PARTITIONS));
+              InProcessBroker.settings("num.partitions", Integer.toString(PARTITIONS));
           broker =
               new BrokerServer(
                   server,
-                  TestBroker.config(
+                  InProcessBroker.config(
                       "server", SimulatedBroker.ADDRESS.port(), Path.of("/data"), settings));
           broker.start();
         });

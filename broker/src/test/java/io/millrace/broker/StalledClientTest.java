@@ -43,11 +43,11 @@ final class StalledClientTest {
         () ->
             new BrokerServer(
                     server,
-                    TestBroker.config(
+                    InProcessBroker.config(
                         "server",
                         9092,
                         Path.of("/data"),
-                        TestBroker.settings(
+                        InProcessBroker.settings(
                             "connections.max.idle.ms", Long.toString(MAX_IDLE.toMillis()))))
                 .start());
     simulation.run(
@@ -78,11 +78,11 @@ final class StalledClientTest {
         () ->
             new BrokerServer(
                     patient,
-                    TestBroker.config(
+                    InProcessBroker.config(
                         "patient",
                         9092,
                         Path.of("/data"),
-                        TestBroker.settings(
+                        InProcessBroker.settings(
                             "connections.max.idle.ms", Long.toString(Long.MAX_VALUE))))
                 .start());
     simulation.run(

@@ -45,19 +45,19 @@ final class StoreChangesTest {
       "org.apache.kafka.common.config.provider.FileConfigProvider";
 
   @TempDir Path directory;
-  private final Map<Integer, TestBroker> running = new TreeMap<>();
+  private final Map<Integer, InProcessBroker> running = new TreeMap<>();
   private final Map<Integer, String> settings = new TreeMap<>();
 
   @AfterEach
   void stop() throws IOException {
-    for (TestBroker broker : running.values()) {
+    for (InProcessBroker broker : running.values()) {
       broker.close();
     }
     running.clear();
   }
 
   private static String key(String name) {
-    return TestBroker.KEYS.resolve(name).toString();
+    return InProcessBroker.KEYS.resolve(name).toString();
   }
 
   /// Voters whose listeners are, in order, ADMIN, CLIENT and INTERNAL.
@@ -94,11 +94,11 @@ final class StoreChangesTest {
   }
 
   private void start(int... ids) throws Exception {
-    Map<Integer, FutureTask<TestBroker>> starts = new TreeMap<>();
+    Map<Integer, FutureTask<InProcessBroker>> starts = new TreeMap<>();
     for (int id : ids) {
       String lines = settings.getOrDefault(id, "");
-      FutureTask<TestBroker> start =
-          new FutureTask<>(() -> TestBroker.startWith(directory.resolve("n" + id), lines));
+      FutureTask<InProcessBroker> start =
+          new FutureTask<>(() -> InProcessBroker.startWith(directory.resolve("n" + id), lines));
       starts.put(id, start);
       Thread.ofPlatform().daemon().start(start);
     }
@@ -107,7 +107,7 @@ final class StoreChangesTest {
     }
   }
 
-  private TestBroker node(int id) {
+  private InProcessBroker node(int id) {
     return Objects.requireNonNull(running.get(id));
   }
 
@@ -117,7 +117,7 @@ final class StoreChangesTest {
 
   private void alter(int id, String... namesAndValues) throws Exception {
     List<AlterConfigOp> changes = new ArrayList<>();
-    TestBroker.settings(namesAndValues)
+    InProcessBroker.settings(namesAndValues)
         .forEach(
             (name, value) ->
                 changes.add(
@@ -277,11 +277,11 @@ final class StoreChangesTest {
   void olderMetadataDoNotBringBackOlderStores() throws IOException {
     Host host = new JdkHost((_, _) -> {});
     BrokerConfig config =
-        TestBroker.config(
+        InProcessBroker.config(
             "127.0.0.1",
             0,
             directory,
-            TestBroker.settings(
+            InProcessBroker.settings(
                 "listeners",
                 "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0",
                 "ssl.keystore.location",

@@ -39,7 +39,7 @@ final class TelemetryTest {
   @TempDir static Path directory;
   private static final BlockingQueue<Push> pushes = new LinkedBlockingQueue<>();
   private static HttpServer collector;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
 
   @BeforeAll
   static void start() throws Exception {
@@ -57,7 +57,7 @@ final class TelemetryTest {
         });
     collector.start();
     broker =
-        TestBroker.start(
+        InProcessBroker.start(
             directory,
             "http.listeners",
             "http://127.0.0.1:0",
@@ -76,7 +76,7 @@ final class TelemetryTest {
   }
 
   private static Map<String, Object> settings(String... more) {
-    Map<String, Object> settings = new TreeMap<>(TestBroker.settings(more));
+    Map<String, Object> settings = new TreeMap<>(InProcessBroker.settings(more));
     settings.put("bootstrap.servers", broker.endpoint().toString());
     return settings;
   }

@@ -43,7 +43,7 @@ final class TokenTest {
   private static RsaJsonWebKey key;
   private static RsaJsonWebKey foreign;
   private static HttpServer issuer;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
 
   @BeforeAll
   static void start() throws Exception {
@@ -65,7 +65,7 @@ final class TokenTest {
         });
     issuer.start();
     broker =
-        TestBroker.start(
+        InProcessBroker.start(
             directory,
             "listeners",
             "SASL_PLAINTEXT://127.0.0.1:0",

@@ -35,7 +35,7 @@ final class TransactionWireTest {
   private static final int NEW = 12;
 
   @TempDir static Path directory;
-  private static TestBroker broker;
+  private static InProcessBroker broker;
   private static BrokerClient client;
 
   private String topic = "";
@@ -43,7 +43,7 @@ final class TransactionWireTest {
 
   @BeforeAll
   static void start() throws Exception {
-    broker = TestBroker.start(directory, "num.partitions", "2");
+    broker = InProcessBroker.start(directory, "num.partitions", "2");
     client = broker.connect();
   }
 
@@ -377,14 +377,14 @@ final class TransactionWireTest {
   @Test
   void transactionsSurviveARestart(@TempDir Path own) throws Exception {
     Producer first;
-    try (TestBroker before = TestBroker.start(own);
+    try (InProcessBroker before = InProcessBroker.start(own);
         BrokerClient connection = before.connect()) {
       connection.create(topic);
       TransactionClient there = new TransactionClient(connection, "restarted");
       first = there.init();
       there.produce(NEW, first, 0, topic, 0, "a");
     }
-    try (TestBroker after = TestBroker.start(own);
+    try (InProcessBroker after = InProcessBroker.start(own);
         BrokerClient connection = after.connect()) {
       TransactionClient there = new TransactionClient(connection, "restarted");
       there.awaitState("Ongoing");

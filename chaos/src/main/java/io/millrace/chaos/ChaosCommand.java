@@ -1,5 +1,7 @@
 package io.millrace.chaos;
 
+import io.millrace.chaos.cluster.ChaosSettings;
+import io.millrace.chaos.cluster.Scenario;
 import io.millrace.nodes.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,16 @@
 package io.millrace.chaos;
 
+import io.millrace.chaos.cluster.ChaosSettings;
+import io.millrace.chaos.cluster.Cluster;
+import io.millrace.chaos.cluster.Scenario;
+import io.millrace.chaos.workload.Availability;
+import io.millrace.chaos.workload.Clients;
+import io.millrace.chaos.workload.ClusterView;
+import io.millrace.chaos.workload.FinalRead;
+import io.millrace.chaos.workload.Keys;
+import io.millrace.chaos.workload.Recording;
+import io.millrace.chaos.workload.Session;
+import io.millrace.chaos.workload.Workload;
 import io.millrace.checker.Checker;
 import io.millrace.checker.Report;
 import io.millrace.nodes.NodeProcess;

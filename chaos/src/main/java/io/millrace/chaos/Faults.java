@@ -1,6 +1,9 @@
 package io.millrace.chaos;
 
-import io.millrace.chaos.ClusterView.NoAnswer;
+import io.millrace.chaos.cluster.Cluster;
+import io.millrace.chaos.cluster.Network;
+import io.millrace.chaos.cluster.Scenario;
+import io.millrace.chaos.workload.ClusterView.NoAnswer;
 import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,10 @@
 package io.millrace.chaos;
 
+import io.millrace.chaos.cluster.Pace;
+import io.millrace.chaos.cluster.Scenario;
+import io.millrace.chaos.workload.ClusterView;
+import io.millrace.chaos.workload.Keys;
+import io.millrace.chaos.workload.Session;
 import io.millrace.nodes.NodeProcess;
 import java.time.Duration;
 import java.time.LocalTime;

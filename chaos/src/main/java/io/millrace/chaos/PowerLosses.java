@@ -1,5 +1,8 @@
 package io.millrace.chaos;
 
+import io.millrace.chaos.cluster.ChaosSettings;
+import io.millrace.chaos.cluster.Cluster;
+import io.millrace.chaos.workload.Clients;
 import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
 import java.time.Duration;

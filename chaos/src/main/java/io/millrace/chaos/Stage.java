@@ -1,5 +1,7 @@
 package io.millrace.chaos;
 
+import io.millrace.chaos.cluster.Cluster;
+import io.millrace.chaos.workload.ClusterView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

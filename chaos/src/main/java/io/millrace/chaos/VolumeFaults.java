@@ -1,5 +1,7 @@
 package io.millrace.chaos;
 
+import io.millrace.chaos.cluster.Cluster;
+import io.millrace.chaos.cluster.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

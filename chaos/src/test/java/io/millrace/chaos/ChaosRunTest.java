@@ -2,6 +2,8 @@ package io.millrace.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.chaos.cluster.ChaosSettings;
+import io.millrace.chaos.cluster.Scenario;
 import io.millrace.nodes.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;

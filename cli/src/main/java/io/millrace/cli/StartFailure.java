@@ -1,7 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.metadata.config.InvalidConfigException;
-import io.millrace.storage.LogDirectoryException;
+import io.millrace.storage.health.LogDirectoryException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.UnknownHostException;

@@ -1,4 +1,4 @@
-/// The `millrace` command. Start at [io.millrace.cli.Millrace].
+/// The `millrace` command. Start at [Millrace].
 @NullMarked
 package io.millrace.cli;
 

@@ -3,7 +3,7 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.config.InvalidConfigException;
-import io.millrace.storage.LogDirectoryException;
+import io.millrace.storage.health.LogDirectoryException;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.AccessDeniedException;

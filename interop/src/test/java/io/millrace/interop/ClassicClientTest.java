@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(120)
 final class ClassicClientTest {
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with("group.coordinator.rebalance.protocols", "classic");
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with("group.coordinator.rebalance.protocols", "classic");
 
   @Test
   void aGroupSharesTheWork() throws Exception {

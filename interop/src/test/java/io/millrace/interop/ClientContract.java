@@ -36,9 +36,9 @@ import org.junit.jupiter.api.Timeout;
 /// What Millrace's own client does with any broker.
 @Timeout(120)
 abstract class ClientContract {
-  private final TestBroker broker;
+  private final BrokerProcessExtension broker;
 
-  ClientContract(TestBroker broker) {
+  ClientContract(BrokerProcessExtension broker) {
     this.broker = broker;
   }
 
@@ -146,7 +146,7 @@ abstract class ClientContract {
     countTransactions(broker);
   }
 
-  static void countTransactions(TestBroker broker) throws Exception {
+  static void countTransactions(BrokerProcessExtension broker) throws Exception {
     broker.clients().createTopic("ledger", 3);
     broker.clients().createTopic("invoices", 1);
     try (Client client = Client.connect(broker.bootstrap());

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// what the page says.
 @Timeout(120)
 final class ClientExamplesTest {
-  @RegisterExtension static final TestBroker BROKER = TestBroker.with();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();
 
   private static final Pattern EXAMPLE =
       Pattern.compile("```java\n(.*?)```\n\n```\n(.*?)```", Pattern.DOTALL);

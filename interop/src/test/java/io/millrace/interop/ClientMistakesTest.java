@@ -30,8 +30,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(120)
 final class ClientMistakesTest {
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with("auto.create.topics.enable", "false", "message.max.bytes", "100000");
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
+          "auto.create.topics.enable", "false", "message.max.bytes", "100000");
 
   private static final Retry TWICE =
       Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(2)).times(2);

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Millrace's own client with Apache Kafka.
 final class ClientWithKafkaTest extends ClientContract {
-  @RegisterExtension static final TestBroker BROKER = TestBroker.kafka();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.kafka();
 
   ClientWithKafkaTest() {
     super(BROKER);

@@ -393,7 +393,7 @@ final class ClusterToolsTest {
 
   @Test
   void clusterStatusIsOneScreen() throws Exception {
-    assumeThat(TestBroker.kind().isMillrace()).isTrue();
+    assumeThat(BrokerProcessExtension.kind().isMillrace()).isTrue();
     String address = CLUSTER.bootstrap().split(",", -1)[0];
 
     String screen =

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The commands for topics, records and groups, as people and scripts use them.
 @Timeout(120)
 final class CommandsTest {
-  @RegisterExtension static final TestBroker BROKER = TestBroker.with();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();
 
   @TempDir Path folder;
 

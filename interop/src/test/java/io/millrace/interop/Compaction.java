@@ -20,7 +20,7 @@ final class Compaction {
     int rounds = Math.max(1, (int) (millions * 1e6 / (2 * RECORDS_EACH)));
     boolean isRight;
     try (NodeProcess broker =
-        TestBroker.create("Compaction", Map.of("log.cleaner.backoff.ms", "1000"))) {
+        BrokerProcessExtension.create("Compaction", Map.of("log.cleaner.backoff.ms", "1000"))) {
       broker.start();
       var records =
           new CompactedRecords(new KafkaClients(broker.bootstrap()), "exact", 1 << 24, keys, 20);
@@ -35,7 +35,7 @@ final class Compaction {
       }
       System.out.printf(
           "%s: %,d records, %,d keys, written in %d s, compacted %d s later: %s%n",
-          TestBroker.kind().title(),
+          BrokerProcessExtension.kind().title(),
           2L * rounds * RECORDS_EACH,
           keys,
           Duration.ofNanos(writtenNs - startNs).toSeconds(),

@@ -22,8 +22,9 @@ final class CompactionTest {
   private static final String FILLING = "x".repeat(500);
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with("log.cleaner.backoff.ms", "100", "group.initial.rebalance.delay.ms", "0");
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
+          "log.cleaner.backoff.ms", "100", "group.initial.rebalance.delay.ms", "0");
 
   private final KafkaClients clients = BROKER.clients();
 

@@ -28,8 +28,9 @@ final class ConnectTest {
   private static final List<String> STATE = List.of("connect-configs", "connect-offsets");
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with("log.cleaner.backoff.ms", "100", "group.initial.rebalance.delay.ms", "0");
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
+          "log.cleaner.backoff.ms", "100", "group.initial.rebalance.delay.ms", "0");
 
   @TempDir static Path folder;
 

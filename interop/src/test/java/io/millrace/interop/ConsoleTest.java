@@ -31,7 +31,8 @@ final class ConsoleTest {
   private static final int PORT = FreePorts.next();
 
   @RegisterExtension
-  static final TestBroker BROKER = TestBroker.with("http.listeners", "http://127.0.0.1:" + PORT);
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with("http.listeners", "http://127.0.0.1:" + PORT);
 
   /// `interop/console/use.js` does what a user would; npm installs what it needs.
   @Test

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class ConsumerTest {
-  @RegisterExtension static final TestBroker BROKER = TestBroker.with();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();
 
   private final KafkaClients clients = BROKER.clients();
 

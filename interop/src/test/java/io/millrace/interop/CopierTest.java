@@ -25,8 +25,8 @@ final class CopierTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with(
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
           "group.initial.rebalance.delay.ms",
           "200",
           "group.min.session.timeout.ms",

@@ -90,12 +90,12 @@ final class DashboardTest {
   static void start() throws Exception {
     Repository repository = Repository.find();
     Path folder = repository.root().resolve("interop/target/brokers/DashboardTest");
-    TestBroker.deleteRecursively(folder);
+    BrokerProcessExtension.deleteRecursively(folder);
     List<NodeAddress> addresses = NodeAddress.free(3);
     List<NodeProcess> nodes = new ArrayList<>();
     for (NodeAddress address : addresses) {
       ports.add(FreePorts.next());
-      Map<String, String> settings = new TreeMap<>(TestBroker.kind().settings());
+      Map<String, String> settings = new TreeMap<>(BrokerProcessExtension.kind().settings());
       settings.putAll(address.settings(addresses));
       settings.put("http.listeners", "http://127.0.0.1:" + ports.getLast());
       Path own = Files.createDirectories(folder.resolve("node-" + address.id()));

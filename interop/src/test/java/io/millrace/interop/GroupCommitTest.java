@@ -27,8 +27,8 @@ final class GroupCommitTest {
   private static final int RECORDS = 100;
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with(
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
           "group.initial.rebalance.delay.ms",
           "0",
           "group.min.session.timeout.ms",

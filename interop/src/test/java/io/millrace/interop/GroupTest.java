@@ -28,8 +28,8 @@ final class GroupTest {
 
   /// Sessions are as short as they can be without being lost to a machine that is slow.
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with(
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
           "group.initial.rebalance.delay.ms",
           "200",
           "group.min.session.timeout.ms",

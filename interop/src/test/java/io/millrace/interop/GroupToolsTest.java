@@ -30,8 +30,8 @@ final class GroupToolsTest {
   private static final int RECORDS = 10;
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with(
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
           "group.initial.rebalance.delay.ms", "0", "group.min.session.timeout.ms", "1000");
 
   @TempDir static Path folder;

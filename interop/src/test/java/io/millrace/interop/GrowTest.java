@@ -48,8 +48,8 @@ final class GrowTest {
   @Tag("nightly")
   @Test
   void onlyControllerIsReplacedWhileItsBrokerRuns() throws Exception {
-    assumeThat(TestBroker.kind().isMillrace()).isTrue();
-    TestBroker.deleteRecursively(folder);
+    assumeThat(BrokerProcessExtension.kind().isMillrace()).isTrue();
+    BrokerProcessExtension.deleteRecursively(folder);
     String known = nodes.get(1).controller();
     String broker = "PLAINTEXT://" + nodes.getFirst().bootstrap();
     try (NodeProcess controller = controller(2);
@@ -101,8 +101,8 @@ final class GrowTest {
 
   @Test
   void nodeThatWasAloneBecomesTheFirstOfThree() throws Exception {
-    assumeThat(TestBroker.kind().isMillrace()).isTrue();
-    TestBroker.deleteRecursively(folder);
+    assumeThat(BrokerProcessExtension.kind().isMillrace()).isTrue();
+    BrokerProcessExtension.deleteRecursively(folder);
     String clusterId;
     try (NodeProcess alone =
         node(1, Map.of("listeners", "PLAINTEXT://" + nodes.getFirst().bootstrap()))) {
@@ -164,7 +164,7 @@ final class GrowTest {
 
   private NodeProcess node(int id, Map<String, String> settings) throws IOException {
     NodeAddress node = nodes.get(id - 1);
-    var all = new TreeMap<>(TestBroker.kind().settings());
+    var all = new TreeMap<>(BrokerProcessExtension.kind().settings());
     all.put("node.id", Integer.toString(id));
     all.put("listeners", node.listeners());
     all.putAll(settings);
@@ -188,7 +188,7 @@ final class GrowTest {
   /// A voter whose disk is gone forgot its votes: it must not wait to be added as if it were new.
   private void loseAndJoinAgain(NodeProcess process, int id) throws Exception {
     process.kill();
-    TestBroker.deleteRecursively(process.dataDirectory());
+    BrokerProcessExtension.deleteRecursively(process.dataDirectory());
     process.launch();
     assertThatThrownBy(process::awaitReady)
         .hasMessageContaining("node %d votes in the metadata quorum".formatted(id));

@@ -117,7 +117,7 @@ final class KafkaImportTest {
   void clientsFindEverythingAgain() throws Exception {
     Repository repository = Repository.find();
     Path folder = repository.root().resolve("interop/target/brokers/KafkaImportTest");
-    TestBroker.deleteRecursively(folder);
+    BrokerProcessExtension.deleteRecursively(folder);
     Seen before;
     Path kafkaData;
     try (NodeProcess kafka =
@@ -163,7 +163,7 @@ final class KafkaImportTest {
       assertThat(Seen.of(new KafkaClients(kafka.bootstrap()))).isEqualTo(before);
       kafka.stop();
     }
-    TestBroker.deleteRecursively(folder);
+    BrokerProcessExtension.deleteRecursively(folder);
   }
 
   private static Tool importTo(Repository repository, Path from, Path to) throws Exception {

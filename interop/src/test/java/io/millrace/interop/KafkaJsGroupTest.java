@@ -14,8 +14,8 @@ final class KafkaJsGroupTest {
   private static Path member;
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with(
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
           "group.initial.rebalance.delay.ms", "200", "group.min.session.timeout.ms", "1000");
 
   @BeforeAll

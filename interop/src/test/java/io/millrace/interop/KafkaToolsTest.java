@@ -18,7 +18,7 @@ final class KafkaToolsTest {
   private static final String TOPICS = "org.apache.kafka.tools.TopicCommand";
   private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";
 
-  @RegisterExtension static final TestBroker BROKER = TestBroker.with();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();
 
   @TempDir static Path folder;
 

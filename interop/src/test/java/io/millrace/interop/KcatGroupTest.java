@@ -20,8 +20,8 @@ final class KcatGroupTest {
   private static final Pattern PARTITION = Pattern.compile("(\\S+) \\[(\\d+)\\]");
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with(
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
           "group.initial.rebalance.delay.ms", "200", "group.min.session.timeout.ms", "1000");
 
   @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class KcatTest {
   private static final long FILE_BYTES = 3_000_000;
 
-  @RegisterExtension static final TestBroker BROKER = TestBroker.with();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();
 
   @TempDir static Path folder;
 

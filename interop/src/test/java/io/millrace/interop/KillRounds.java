@@ -12,8 +12,9 @@ final class KillRounds {
     int rounds = args.length > 0 ? Integer.parseInt(args[0]) : 20;
     long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
     KillRun.Report report;
-    try (NodeProcess broker = TestBroker.create("KillRounds", Map.of())) {
-      System.out.printf("%s, %d rounds, seed %d%n", TestBroker.kind().title(), rounds, seed);
+    try (NodeProcess broker = BrokerProcessExtension.create("KillRounds", Map.of())) {
+      System.out.printf(
+          "%s, %d rounds, seed %d%n", BrokerProcessExtension.kind().title(), rounds, seed);
       broker.start();
       report = KillRun.killing(broker, seed).run(rounds, 7_000);
     }

@@ -16,7 +16,7 @@ final class KillTest {
   @Test
   void nothingAcknowledgedIsLostOrDoubledByKill() throws Exception {
     long seed = System.nanoTime();
-    try (NodeProcess broker = TestBroker.create("KillTest", Map.of())) {
+    try (NodeProcess broker = BrokerProcessExtension.create("KillTest", Map.of())) {
       broker.start();
 
       KillRun.Report report = KillRun.killing(broker, seed).run(ROUNDS, 7_000);
@@ -28,7 +28,7 @@ final class KillTest {
 
   @Test
   void cleanRestartKeepsTopicsRecordsConfigsAndIdentity() throws Exception {
-    try (NodeProcess broker = TestBroker.create("RestartTest", Map.of())) {
+    try (NodeProcess broker = BrokerProcessExtension.create("RestartTest", Map.of())) {
       broker.start();
       var clients = new KafkaClients(broker.bootstrap());
       clients.createTopic("kept", 2, "retention.ms", "123456789");

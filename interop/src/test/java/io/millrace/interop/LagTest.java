@@ -32,8 +32,8 @@ final class LagTest {
   private static final int HTTP_PORT = FreePorts.next();
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with("http.listeners", "http://127.0.0.1:" + HTTP_PORT);
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with("http.listeners", "http://127.0.0.1:" + HTTP_PORT);
 
   /// Records of the last minute, for a group to be behind.
   private static final int OLD_RECORDS = 3_000;

@@ -50,7 +50,7 @@ final class LogDirsTest {
     Path work = Repository.find().root().resolve("interop/target/brokers/LogDirsTest");
     first = work.resolve("data");
     second = work.resolve("data-2");
-    broker = TestBroker.create("LogDirsTest", Map.of("log.dirs", first + "," + second));
+    broker = BrokerProcessExtension.create("LogDirsTest", Map.of("log.dirs", first + "," + second));
     broker.start();
     clients = new KafkaClients(broker.bootstrap());
     admin = clients.admin();

@@ -21,7 +21,7 @@ final class OldClientTest {
   private static final int PARTITIONS = 3;
   private static final int TRANSACTIONS = 100;
 
-  @RegisterExtension static final TestBroker BROKER = TestBroker.with();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();
 
   @Test
   void transactionsOfAnOldClientAreWholeOrNothing() throws Exception {

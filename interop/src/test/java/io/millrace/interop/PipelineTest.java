@@ -15,8 +15,8 @@ final class PipelineTest {
   private static final int PARTITIONS = 3;
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with(
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
           "group.initial.rebalance.delay.ms",
           "200",
           "group.min.session.timeout.ms",

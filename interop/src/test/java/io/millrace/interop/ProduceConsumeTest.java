@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProduceConsumeTest {
-  @RegisterExtension static final TestBroker BROKER = TestBroker.with();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();
 
   private final KafkaClients clients = BROKER.clients();
 

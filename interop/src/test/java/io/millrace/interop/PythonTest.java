@@ -17,8 +17,8 @@ final class PythonTest {
   private static final String PYTHON = "/usr/bin/python3";
 
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with(
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
           // Only the name of the listener says that it is plain.
           "listener.security.protocol.map",
           "PLAINTEXT:SASL_PLAINTEXT",

@@ -16,12 +16,12 @@ final class RealFile {
     long megabytes = args.length > 0 ? Long.parseLong(args[0]) : 200;
     Path file = Files.createTempFile("millrace-lines", ".txt");
     boolean equal = true;
-    try (NodeProcess broker = TestBroker.create("RealFile", Map.of())) {
+    try (NodeProcess broker = BrokerProcessExtension.create("RealFile", Map.of())) {
       SourceLines.write(file, megabytes * 1_000_000);
       LineDigest lines = new LineDigest().add(Files.newInputStream(file));
       System.out.printf(
           "%s: %,d bytes, %,d lines, %,d keys%n",
-          TestBroker.kind().title(), Files.size(file), lines.count(), lines.keyCount());
+          BrokerProcessExtension.kind().title(), Files.size(file), lines.count(), lines.keyCount());
       broker.start();
       var roundTrip = new KcatRoundTrip(new KafkaClients(broker.bootstrap()));
       for (String codec : List.of("none", "gzip", "snappy", "lz4", "zstd")) {

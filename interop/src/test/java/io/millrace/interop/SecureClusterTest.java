@@ -43,9 +43,9 @@ final class SecureClusterTest {
     Repository repository = Repository.find();
     keys = repository.root().resolve("security/src/test/resources/keys");
     folder = repository.root().resolve("interop/target/brokers/SecureClusterTest");
-    TestBroker.deleteRecursively(folder);
+    BrokerProcessExtension.deleteRecursively(folder);
     cluster =
-        TestBroker.kind()
+        BrokerProcessExtension.kind()
             .createCluster(
                 repository,
                 folder,

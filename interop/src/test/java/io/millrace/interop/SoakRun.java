@@ -58,15 +58,15 @@ final class SoakRun {
     Map<String, String> settings =
         Map.of("num.partitions", "6", "group.initial.rebalance.delay.ms", "500");
     if (nodes == 1) {
-      try (NodeProcess broker = TestBroker.create("Soak-1", settings)) {
+      try (NodeProcess broker = BrokerProcessExtension.create("Soak-1", settings)) {
         broker.start();
         return run(length, List.of(broker), broker.bootstrap(), clients);
       }
     }
     Path folder = Repository.find().root().resolve("interop/target/brokers/Soak-3");
-    TestBroker.deleteRecursively(folder);
+    BrokerProcessExtension.deleteRecursively(folder);
     try (LocalCluster cluster =
-        TestBroker.kind().createCluster(Repository.find(), folder, settings)) {
+        BrokerProcessExtension.kind().createCluster(Repository.find(), folder, settings)) {
       cluster.start();
       return run(length, cluster.nodes(), cluster.bootstrap(), clients);
     }
@@ -77,7 +77,7 @@ final class SoakRun {
       throws Exception {
     System.out.printf(
         "%s, %d nodes, %d minutes, clients %s%n",
-        TestBroker.kind().title(), brokers.size(), length.toMinutes(), clients);
+        BrokerProcessExtension.kind().title(), brokers.size(), length.toMinutes(), clients);
     for (String client : clients) {
       String topic = "soak-" + client;
       new KafkaClients(bootstrap).createTopic(topic, 6);

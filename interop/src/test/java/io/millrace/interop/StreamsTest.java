@@ -21,7 +21,7 @@ final class StreamsTest {
   void wordsAreCountedExactlyOnceOverKillsOfApplicationAndBroker() throws Exception {
     Path text = folder.resolve("text");
     SourceLines.write(text, TEXT_BYTES);
-    try (NodeProcess broker = TestBroker.create("StreamsTest", WordCount.SETTINGS)) {
+    try (NodeProcess broker = BrokerProcessExtension.create("StreamsTest", WordCount.SETTINGS)) {
       broker.start();
 
       WordCountRun.Report report = WordCountRun.killing(broker, text, 0).run(1);

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Three node processes for all tests of a class, as [TestBroker] is one: each broker and
-/// controller, with the ids 1 to 3, in racks `rack-1` to `rack-3`. A test leaves all of them
+/// Three node processes for all tests of a class, as [BrokerProcessExtension] is one: each broker
+/// and controller, with the ids 1 to 3, in racks `rack-1` to `rack-3`. A test leaves all of them
 /// running.
 final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   /// Kafka's broker is given up after 9 s otherwise.
@@ -39,7 +39,7 @@ final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   /// Nodes with these settings, in which `{id}` stands for the id of the node.
   static TestCluster with(String... namesAndValues) {
     var settings = new TreeMap<String, String>();
-    if (!TestBroker.kind().isMillrace()) {
+    if (!BrokerProcessExtension.kind().isMillrace()) {
       settings.putAll(KAFKA_SETTINGS);
     }
     settings.put("broker.rack", "rack-{id}");
@@ -57,8 +57,9 @@ final class TestCluster implements BeforeAllCallback, AfterAllCallback {
     Repository repository = Repository.find();
     String name = context.getRequiredTestClass().getSimpleName();
     Path folder = repository.root().resolve("interop/target/brokers").resolve(name);
-    TestBroker.deleteRecursively(folder);
-    LocalCluster starting = TestBroker.kind().createCluster(repository, folder, settings);
+    BrokerProcessExtension.deleteRecursively(folder);
+    LocalCluster starting =
+        BrokerProcessExtension.kind().createCluster(repository, folder, settings);
     cluster = starting;
     try {
       starting.start();
@@ -74,7 +75,8 @@ final class TestCluster implements BeforeAllCallback, AfterAllCallback {
     try (LocalCluster stopping = cluster()) {
       admin().close();
       List<Integer> codes = stopping.stop();
-      if (TestBroker.kind().isMillrace() && codes.stream().anyMatch(code -> code != 0)) {
+      if (BrokerProcessExtension.kind().isMillrace()
+          && codes.stream().anyMatch(code -> code != 0)) {
         throw new IllegalStateException("SIGTERM: exit codes " + codes + "; " + outputTails());
       }
     }

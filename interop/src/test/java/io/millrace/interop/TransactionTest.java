@@ -26,8 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The transactional producer of Kafka's Java client. [PipelineTest] is about pipelines.
 final class TransactionTest {
   @RegisterExtension
-  static final TestBroker BROKER =
-      TestBroker.with("transaction.abort.timed.out.transaction.cleanup.interval.ms", "200");
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with(
+          "transaction.abort.timed.out.transaction.cleanup.interval.ms", "200");
 
   private final KafkaClients clients = BROKER.clients();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class TransactionToolsTest {
   private static final String TRANSACTIONS = "org.apache.kafka.tools.TransactionsCommand";
 
-  @RegisterExtension static final TestBroker BROKER = TestBroker.with();
+  @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();
 
   private final KafkaClients clients = BROKER.clients();
 

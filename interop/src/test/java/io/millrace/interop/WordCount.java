@@ -28,9 +28,9 @@ final class WordCount {
     Path text = Files.createTempFile("millrace-text", ".txt");
     WordCountRun.Report report;
     long startNs = System.nanoTime();
-    try (NodeProcess broker = TestBroker.create("WordCount", SETTINGS)) {
+    try (NodeProcess broker = BrokerProcessExtension.create("WordCount", SETTINGS)) {
       SourceLines.write(text, megabytes * 1_000_000);
-      System.out.printf("%s, %,d MB of text%n", TestBroker.kind().title(), megabytes);
+      System.out.printf("%s, %,d MB of text%n", BrokerProcessExtension.kind().title(), megabytes);
       broker.start();
       report =
           WordCountRun.killing(broker, text, CACHE_BYTES).run((int) Math.max(1, megabytes / 5));

@@ -114,7 +114,7 @@ final class WordCountRun {
     count();
     clients.createTopic(INPUT, PARTITIONS);
     clients.createTopic(OUTPUT, PARTITIONS);
-    TestBroker.deleteRecursively(states());
+    BrokerProcessExtension.deleteRecursively(states());
     var failure = new ArrayList<Exception>();
     Thread publisher = Thread.ofPlatform().name("publisher").start(() -> publish(failure));
     first = start("1");

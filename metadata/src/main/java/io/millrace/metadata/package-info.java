@@ -1,5 +1,5 @@
-/// The agreed state of the cluster: the image ([io.millrace.metadata.ClusterImage]), its parts, and
-/// the differences between two images ([io.millrace.metadata.ImageDelta]).
+/// The agreed state of the cluster: the image ([ClusterImage]), its parts, and the differences
+/// between two images ([ImageDelta]).
 @NullMarked
 package io.millrace.metadata;
 

@@ -2,8 +2,8 @@ package io.millrace.replication;
 
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
-import io.millrace.storage.AbortedTransaction;
-import io.millrace.storage.EpochEndOffset;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EpochEndOffset;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,8 +3,8 @@ package io.millrace.replication;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
-import io.millrace.storage.AbortedTransaction;
-import io.millrace.storage.PartitionLog;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.AbortedTransaction;
 import java.io.IOException;
 import java.util.List;
 

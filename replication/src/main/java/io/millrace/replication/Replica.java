@@ -1,6 +1,6 @@
 package io.millrace.replication;
 
-import io.millrace.storage.PartitionLog;
+import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
-import io.millrace.storage.LogSlice;
+import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
-import io.millrace.storage.Durability;
-import io.millrace.storage.EpochEndOffset;
+import io.millrace.storage.file.Durability;
+import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -304,7 +304,8 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
           Replica follower = new Replica(logs.log(1, Durability.REPLICATED));
           follower
               .log()
-              .append(logs.batch(5, 10), EPOCH, io.millrace.storage.AppendOrigin.COORDINATOR);
+              .append(
+                  logs.batch(5, 10), EPOCH, io.millrace.storage.producer.AppendOrigin.COORDINATOR);
           LedPartition led =
               new LedPartition(follower, registration(0, 1), context(Duration.ofDays(1)), 1);
           assertThat(led.isHighWatermarkCurrent()).isFalse();

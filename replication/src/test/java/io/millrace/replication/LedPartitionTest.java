@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
-import io.millrace.storage.Durability;
+import io.millrace.storage.file.Durability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
-import io.millrace.storage.Durability;
+import io.millrace.storage.file.Durability;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

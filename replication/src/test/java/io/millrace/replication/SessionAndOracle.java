@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
-import io.millrace.storage.Durability;
+import io.millrace.storage.file.Durability;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,10 @@
 package io.millrace.storage;
 
+import io.millrace.storage.file.Durability;
+import io.millrace.storage.file.LogConfig;
+
 /// Changes single settings of a [LogConfig].
-final class ConfigBuilder {
+public final class ConfigBuilder {
   private LogConfig.Segments segments;
   private LogConfig.Retention retention;
   private LogConfig.Compaction compaction;
@@ -18,30 +21,30 @@ final class ConfigBuilder {
     timestamps = base.timestamps();
   }
 
-  static ConfigBuilder from(LogConfig base) {
+  public static ConfigBuilder from(LogConfig base) {
     return new ConfigBuilder(base);
   }
 
-  LogConfig build() {
+  public LogConfig build() {
     return new LogConfig(segments, retention, compaction, flushing, batches, timestamps);
   }
 
-  ConfigBuilder segmentBytes(int bytes) {
+  public ConfigBuilder segmentBytes(int bytes) {
     segments = segments(bytes, segments.ms(), segments.indexBytes(), segments.indexIntervalBytes());
     return this;
   }
 
-  ConfigBuilder segmentMs(long ms) {
+  public ConfigBuilder segmentMs(long ms) {
     segments = segments(segments.bytes(), ms, segments.indexBytes(), segments.indexIntervalBytes());
     return this;
   }
 
-  ConfigBuilder segmentIndexBytes(int bytes) {
+  public ConfigBuilder segmentIndexBytes(int bytes) {
     segments = segments(segments.bytes(), segments.ms(), bytes, segments.indexIntervalBytes());
     return this;
   }
 
-  ConfigBuilder indexIntervalBytes(int bytes) {
+  public ConfigBuilder indexIntervalBytes(int bytes) {
     segments = segments(segments.bytes(), segments.ms(), segments.indexBytes(), bytes);
     return this;
   }
@@ -50,17 +53,17 @@ final class ConfigBuilder {
     return new LogConfig.Segments(bytes, ms, segments.jitterMs(), indexBytes, intervalBytes);
   }
 
-  ConfigBuilder retentionMs(long ms) {
+  public ConfigBuilder retentionMs(long ms) {
     retention = retention(ms, retention.bytes(), retention.fileDeleteDelayMs());
     return this;
   }
 
-  ConfigBuilder retentionBytes(long bytes) {
+  public ConfigBuilder retentionBytes(long bytes) {
     retention = retention(retention.ms(), bytes, retention.fileDeleteDelayMs());
     return this;
   }
 
-  ConfigBuilder fileDeleteDelayMs(long ms) {
+  public ConfigBuilder fileDeleteDelayMs(long ms) {
     retention = retention(retention.ms(), retention.bytes(), ms);
     return this;
   }
@@ -75,7 +78,7 @@ final class ConfigBuilder {
         fileDeleteDelayMs);
   }
 
-  ConfigBuilder retentionEarly(boolean isEarly) {
+  public ConfigBuilder retentionEarly(boolean isEarly) {
     retention =
         new LogConfig.Retention(
             retention.isDeleting(),
@@ -87,7 +90,7 @@ final class ConfigBuilder {
     return this;
   }
 
-  ConfigBuilder cleanupPolicy(boolean isDeleting, boolean isCompacting) {
+  public ConfigBuilder cleanupPolicy(boolean isDeleting, boolean isCompacting) {
     retention =
         new LogConfig.Retention(
             isDeleting,
@@ -99,32 +102,32 @@ final class ConfigBuilder {
     return this;
   }
 
-  ConfigBuilder compaction(LogConfig.Compaction value) {
+  public ConfigBuilder compaction(LogConfig.Compaction value) {
     compaction = value;
     return this;
   }
 
-  ConfigBuilder durability(Durability durability) {
+  public ConfigBuilder durability(Durability durability) {
     flushing = new LogConfig.Flushing(durability, flushing.messages(), flushing.ms());
     return this;
   }
 
-  ConfigBuilder flushMessages(long messages) {
+  public ConfigBuilder flushMessages(long messages) {
     flushing = new LogConfig.Flushing(flushing.durability(), messages, flushing.ms());
     return this;
   }
 
-  ConfigBuilder flushMs(long ms) {
+  public ConfigBuilder flushMs(long ms) {
     flushing = new LogConfig.Flushing(flushing.durability(), flushing.messages(), ms);
     return this;
   }
 
-  ConfigBuilder maxMessageBytes(int bytes) {
+  public ConfigBuilder maxMessageBytes(int bytes) {
     batches = batches(bytes, batches.compressionType());
     return this;
   }
 
-  ConfigBuilder compressionType(String type) {
+  public ConfigBuilder compressionType(String type) {
     batches = batches(batches.maxBytes(), type);
     return this;
   }
@@ -137,14 +140,14 @@ final class ConfigBuilder {
         batches.compressionLevel());
   }
 
-  ConfigBuilder logAppendTime(boolean isLogAppendTime) {
+  public ConfigBuilder logAppendTime(boolean isLogAppendTime) {
     timestamps =
         new LogConfig.Timestamps(
             isLogAppendTime, timestamps.beforeMaxMs(), timestamps.afterMaxMs());
     return this;
   }
 
-  ConfigBuilder messageTimestampBeforeMaxMs(long ms) {
+  public ConfigBuilder messageTimestampBeforeMaxMs(long ms) {
     timestamps =
         new LogConfig.Timestamps(timestamps.isLogAppendTime(), ms, timestamps.afterMaxMs());
     return this;

@@ -13,32 +13,32 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A disk that fails when told to.
-final class FaultyDisk implements Disk {
+public final class FaultyDisk implements Disk {
   private final Disk disk;
-  volatile boolean failsForce;
-  volatile boolean failsWrite;
-  volatile boolean isFull;
-  volatile long mostUsableBytes = Long.MAX_VALUE;
-  final AtomicInteger forces = new AtomicInteger();
+  public volatile boolean failsForce;
+  public volatile boolean failsWrite;
+  public volatile boolean isFull;
+  public volatile long mostUsableBytes = Long.MAX_VALUE;
+  public final AtomicInteger forces = new AtomicInteger();
 
   /// Counts down with each operation that needs room. The one that it gets to zero with finds none,
   /// and later ones do again.
-  final AtomicInteger untilFull = new AtomicInteger(Integer.MAX_VALUE);
+  public final AtomicInteger untilFull = new AtomicInteger(Integer.MAX_VALUE);
 
-  FaultyDisk(Disk disk) {
+  public FaultyDisk(Disk disk) {
     this.disk = disk;
   }
 
   /// What happens just before a file is opened for reading, once.
-  final AtomicReference<@Nullable Event> beforeRead = new AtomicReference<>();
+  public final AtomicReference<@Nullable Event> beforeRead = new AtomicReference<>();
 
   /// Something that others do.
-  interface Event {
+  public interface Event {
     void run() throws IOException;
   }
 
   /// Whether there is room for a new file of this name, and in the directory with this name.
-  volatile Predicate<Path> hasRoomFor = _ -> true;
+  public volatile Predicate<Path> hasRoomFor = _ -> true;
 
   private void takeRoom() throws DiskFullException {
     if (untilFull.decrementAndGet() == 0 || isFull) {

@@ -13,6 +13,16 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.log.AppendResult;
+import io.millrace.storage.log.DeferredFlushes;
+import io.millrace.storage.log.LogDirectoryOptions;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.AppendOrigin;
+import io.millrace.storage.producer.VerificationGuard;
+import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -27,13 +37,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the tests of logs have in common: a host, batches, and ways to look at a log.
-final class Fixture {
-  static final TopicPartition PARTITION = new TopicPartition("orders", 3);
-  static final Uuid TOPIC_ID = new Uuid(0x1234_5678_9abc_def0L, 42);
+public final class Fixture {
+  public static final TopicPartition PARTITION = new TopicPartition("orders", 3);
+  public static final Uuid TOPIC_ID = new Uuid(0x1234_5678_9abc_def0L, 42);
 
   /// No background job runs within a test unless the test asks for it, and there is no journal: it
   /// would mend what tests do to segments.
-  static final LogDirectoryOptions OPTIONS =
+  public static final LogDirectoryOptions OPTIONS =
       LogDirectoryOptions.of(7, Optional.of("cluster"))
           .withCheckpointInterval(Duration.ofHours(1))
           .withRetentionCheckInterval(Duration.ofHours(1))
@@ -41,7 +51,7 @@ final class Fixture {
 
   private static final int JOURNAL_BYTES = 40_000;
 
-  static final LogConfig CONFIG =
+  public static final LogConfig CONFIG =
       ConfigBuilder.from(LogConfig.DEFAULTS)
           .messageTimestampAfterMaxMs(Long.MAX_VALUE)
           .retentionMs(-1)
@@ -50,7 +60,7 @@ final class Fixture {
 
   private Fixture() {}
 
-  static Host host() {
+  public static Host host() {
     return new JdkHost(
         (task, failure) -> {
           throw new AssertionError("task " + task + " failed", failure);
@@ -58,7 +68,7 @@ final class Fixture {
   }
 
   /// A host that differs from another in its disk.
-  static Host withDisk(Host host, Disk disk) {
+  public static Host withDisk(Host host, Disk disk) {
     return new Host() {
       @Override
       public Clock clock() {
@@ -88,24 +98,25 @@ final class Fixture {
   }
 
   /// With a journal that is soon full.
-  static LogDirectoryOptions withJournal() {
+  public static LogDirectoryOptions withJournal() {
     return OPTIONS.withJournalBytes(JOURNAL_BYTES);
   }
 
-  static LogDirectory open(Path path) throws IOException {
+  public static LogDirectory open(Path path) throws IOException {
     return LogDirectory.open(host(), path, OPTIONS);
   }
 
-  static PartitionLog openLog(LogDirectory directory, LogConfig config) throws IOException {
+  public static PartitionLog openLog(LogDirectory directory, LogConfig config) throws IOException {
     return directory.openLog(PARTITION, TOPIC_ID, config);
   }
 
   /// A batch of `count` records of `valueBytes` each, whose timestamps count up from `timestamp`.
-  static ByteBuffer batch(int count, int valueBytes, long timestamp) {
+  public static ByteBuffer batch(int count, int valueBytes, long timestamp) {
     return batch(new RecordBatchBuilder(), count, valueBytes, timestamp);
   }
 
-  static ByteBuffer batch(RecordBatchBuilder builder, int count, int valueBytes, long timestamp) {
+  public static ByteBuffer batch(
+      RecordBatchBuilder builder, int count, int valueBytes, long timestamp) {
     for (int i = 0; i < count; i++) {
       byte[] value = new byte[valueBytes];
       java.util.Arrays.fill(value, (byte) (timestamp + i));
@@ -114,17 +125,17 @@ final class Fixture {
     return builder.build();
   }
 
-  static ByteBuffer compressed(Compression compression, int count, long timestamp) {
+  public static ByteBuffer compressed(Compression compression, int count, long timestamp) {
     return batch(new RecordBatchBuilder().compression(compression), count, 100, timestamp);
   }
 
-  static ByteBuffer ofProducer(long producerId, int epoch, int sequence, int count) {
+  public static ByteBuffer ofProducer(long producerId, int epoch, int sequence, int count) {
     return batch(
         new RecordBatchBuilder().producer(producerId, (short) epoch, sequence), count, 10, 1000);
   }
 
   /// A batch of a transaction.
-  static ByteBuffer inTransaction(long producerId, int epoch, int sequence, int count) {
+  public static ByteBuffer inTransaction(long producerId, int epoch, int sequence, int count) {
     return batch(
         new RecordBatchBuilder().producer(producerId, (short) epoch, sequence).transactional(true),
         count,
@@ -133,7 +144,7 @@ final class Fixture {
   }
 
   /// Appends a batch of a transaction, which is verified if need be.
-  static AppendResult appendInTransaction(
+  public static AppendResult appendInTransaction(
       PartitionLog log, long producerId, int epoch, int sequence, int count) throws IOException {
     VerificationGuard guard =
         log.needsVerification(producerId, (short) epoch)
@@ -144,25 +155,26 @@ final class Fixture {
   }
 
   /// Ends a transaction, by a coordinator of epoch 0.
-  static AppendResult end(PartitionLog log, long producerId, int epoch, boolean isCommit)
+  public static AppendResult end(PartitionLog log, long producerId, int epoch, boolean isCommit)
       throws IOException {
     return log.appendMarker(producerId, (short) epoch, 0, isCommit, (short) 0, 0);
   }
 
-  static AppendResult append(PartitionLog log, ByteBuffer batch, @Nullable DeferredFlushes flushes)
-      throws IOException {
+  public static AppendResult append(
+      PartitionLog log, ByteBuffer batch, @Nullable DeferredFlushes flushes) throws IOException {
     return log.append(batch, 0, AppendOrigin.CLIENT, VerificationGuard.NONE, flushes);
   }
 
-  static AppendResult append(PartitionLog log, ByteBuffer batch) throws IOException {
+  public static AppendResult append(PartitionLog log, ByteBuffer batch) throws IOException {
     return log.append(batch, 0, AppendOrigin.CLIENT);
   }
 
   /// A batch as it was read: its first and last offset, and its bytes.
-  record Stored(long baseOffset, long lastOffset, ByteBuffer bytes) {}
+  public record Stored(long baseOffset, long lastOffset, ByteBuffer bytes) {}
 
   /// All batches from `offset` to the end, read with at most `maxBytes` at a time.
-  static List<Stored> readAll(PartitionLog log, long offset, int maxBytes) throws IOException {
+  public static List<Stored> readAll(PartitionLog log, long offset, int maxBytes)
+      throws IOException {
     List<Stored> all = new ArrayList<>();
     long next = offset;
     while (next < log.logEndOffset()) {
@@ -176,7 +188,7 @@ final class Fixture {
     return all;
   }
 
-  static List<Stored> read(PartitionLog log, long offset, int maxBytes, long bound)
+  public static List<Stored> read(PartitionLog log, long offset, int maxBytes, long bound)
       throws IOException {
     try (LogSlice slice = log.read(offset, maxBytes, bound, true)) {
       ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
@@ -187,7 +199,7 @@ final class Fixture {
     }
   }
 
-  static List<Stored> batches(ByteBuffer bytes) {
+  public static List<Stored> batches(ByteBuffer bytes) {
     List<Stored> all = new ArrayList<>();
     BatchCursor cursor = RecordBatches.over(bytes);
     while (cursor.next()) {
@@ -204,7 +216,7 @@ final class Fixture {
 
   /// Copies a directory that may be in use, as a crash could leave it: first what tells of the
   /// logs, then the logs themselves, which grow meanwhile.
-  static void copy(Path from, Path to) throws IOException {
+  public static void copy(Path from, Path to) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(from)) {
       files = all.sorted(Comparator.comparingInt(Path::getNameCount)).toList();
@@ -219,15 +231,15 @@ final class Fixture {
     }
   }
 
-  static Path logFile(Path directory, long baseOffset) {
+  public static Path logFile(Path directory, long baseOffset) {
     return file(directory, baseOffset, LogNames.LOG);
   }
 
-  static Path file(Path directory, long offset, String suffix) {
+  public static Path file(Path directory, long offset, String suffix) {
     return directory.resolve(PARTITION.toString()).resolve(LogNames.file(offset, suffix));
   }
 
-  static List<String> names(Path directory) {
+  public static List<String> names(Path directory) {
     try (var files = Files.list(directory.resolve(PARTITION.toString()))) {
       return files.map(file -> file.getFileName().toString()).sorted().toList();
     } catch (IOException e) {

@@ -2,6 +2,13 @@ package io.millrace.storage;
 
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.log.AppendResult;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.producer.AppendOrigin;
+import io.millrace.storage.producer.ProducerState;
+import io.millrace.storage.producer.VerificationGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Appends valid batches and markers of many producers at random, and keeps a list of them, from
 /// which it says by brute force what a log has to know.
-final class RandomTransactions {
+public final class RandomTransactions {
   private static final int PRODUCERS = 6;
   private static final long COORDINATORS_PRODUCER = 50;
 
@@ -26,7 +33,7 @@ final class RandomTransactions {
   }
 
   /// A batch; `sequence` is that of its last record.
-  record Entry(
+  public record Entry(
       Kind kind,
       long first,
       long last,
@@ -37,12 +44,12 @@ final class RandomTransactions {
       int coordinatorEpoch) {}
 
   /// What is known of a producer after some entries.
-  static final class Model {
+  public static final class Model {
     short epoch = -1;
     int coordinatorEpoch = -1;
     long open = -1;
     long timestamp = -1;
-    final List<Entry> window = new ArrayList<>();
+    public final List<Entry> window = new ArrayList<>();
 
     int lastSequence() {
       return window.isEmpty() ? -1 : window.getLast().sequence();
@@ -59,21 +66,21 @@ final class RandomTransactions {
   private final List<Entry> entries = new ArrayList<>();
   private int coordinatorEpoch;
 
-  RandomTransactions(SplittableRandom random) {
+  public RandomTransactions(SplittableRandom random) {
     this.random = random;
   }
 
-  long end() {
+  public long end() {
     return entries.isEmpty() ? 0 : entries.getLast().last() + 1;
   }
 
   /// Forgets what lies at or beyond `end`.
-  void truncate(long end) {
+  public void truncate(long end) {
     entries.removeIf(entry -> entry.last() >= end);
   }
 
   /// The first offset of the batch that holds `offset`.
-  long batchAt(long offset) {
+  public long batchAt(long offset) {
     return entries.stream()
         .filter(entry -> entry.last() >= offset)
         .findFirst()
@@ -81,7 +88,7 @@ final class RandomTransactions {
         .orElse(end());
   }
 
-  void step(PartitionLog log) throws IOException {
+  public void step(PartitionLog log) throws IOException {
     int kind = random.nextInt(10);
     if (kind == 0) {
       int count = random.nextInt(1, 4);
@@ -172,7 +179,7 @@ final class RandomTransactions {
     entries.add(entry);
   }
 
-  Map<Long, Model> models() {
+  public Map<Long, Model> models() {
     Map<Long, Model> models = new LinkedHashMap<>();
     replay(models);
     return models;
@@ -210,7 +217,7 @@ final class RandomTransactions {
     return ended;
   }
 
-  List<ActiveProducer> active() {
+  public List<ActiveProducer> active() {
     List<ActiveProducer> active = new ArrayList<>();
     models()
         .forEach(
@@ -228,7 +235,7 @@ final class RandomTransactions {
 
   /// The batches of a producer that a duplicate is known by. Kafka's snapshots say of the last one
   /// when the producer last wrote anything, a marker too: that is left out.
-  static List<Entry> window(@Nullable ProducerState state, Model model) {
+  public static List<Entry> window(@Nullable ProducerState state, Model model) {
     List<Entry> window = new ArrayList<>();
     if (state != null) {
       for (int i = 0; i < state.batchCount(); i++) {
@@ -248,7 +255,7 @@ final class RandomTransactions {
     return window;
   }
 
-  long lastStableOffset(long highWatermark) {
+  public long lastStableOffset(long highWatermark) {
     long stable = highWatermark;
     Map<Long, Model> models = new LinkedHashMap<>();
     for (Ended ended : replay(models)) {
@@ -263,7 +270,7 @@ final class RandomTransactions {
   }
 
   /// Producer id, first offset and marker of the aborted transactions that reach into a range.
-  List<List<Long>> aborted(long fetchOffset, long upperBound) {
+  public List<List<Long>> aborted(long fetchOffset, long upperBound) {
     List<List<Long>> aborted = new ArrayList<>();
     for (Ended ended : replay(new LinkedHashMap<>())) {
       if (ended.isAborted() && ended.marker() >= fetchOffset && ended.first() < upperBound) {

@@ -1,6 +1,7 @@
 package io.millrace.test;
 
-import io.millrace.broker.request.Refusals;
+import io.millrace.broker.api.record.RecordRefusals;
+import io.millrace.broker.api.topic.TopicRefusals;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;
@@ -55,20 +56,20 @@ final class ErrorResponses {
       case CreateTopicsRequest create ->
           Optional.of(
               CreateTopicsResponse.builder()
-                  .topics(each(create.topics(), topic -> Refusals.of(topic, error)))
+                  .topics(each(create.topics(), topic -> TopicRefusals.of(topic, error)))
                   .build());
       case CreatePartitionsRequest grow ->
           Optional.of(
               CreatePartitionsResponse.builder()
-                  .results(each(grow.topics(), topic -> Refusals.of(topic, error)))
+                  .results(each(grow.topics(), topic -> TopicRefusals.of(topic, error)))
                   .build());
       case DeleteRecordsRequest trim ->
           Optional.of(
               DeleteRecordsResponse.builder()
-                  .topics(each(trim.topics(), topic -> Refusals.of(topic, error)))
+                  .topics(each(trim.topics(), topic -> RecordRefusals.of(topic, error)))
                   .build());
       case DeleteTopicsRequest delete -> Optional.of(deletion(delete, error));
-      default -> Refusals.ofWork(request, error);
+      default -> RecordRefusals.ofWork(request, error);
     };
   }
 
@@ -101,10 +102,13 @@ final class ErrorResponses {
 
   private static DeleteTopicsResponse deletion(DeleteTopicsRequest request, ErrorCode error) {
     List<DeleteTopicsResponse.DeletableTopicResult> results = new ArrayList<>();
-    request.topicNames().forEach(name -> results.add(Refusals.ofDeletion(name, Uuid.ZERO, error)));
+    request
+        .topicNames()
+        .forEach(name -> results.add(TopicRefusals.ofDeletion(name, Uuid.ZERO, error)));
     request
         .topics()
-        .forEach(topic -> results.add(Refusals.ofDeletion(topic.name(), topic.topicId(), error)));
+        .forEach(
+            topic -> results.add(TopicRefusals.ofDeletion(topic.name(), topic.topicId(), error)));
     return DeleteTopicsResponse.builder().responses(results).build();
   }
 }

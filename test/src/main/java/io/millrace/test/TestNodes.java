@@ -13,7 +13,7 @@ import io.millrace.host.Net;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.Uuid;
-import io.millrace.storage.LogDirectory;
+import io.millrace.storage.directory.LogDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -19,7 +19,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
-import io.millrace.storage.LogSlice;
+import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

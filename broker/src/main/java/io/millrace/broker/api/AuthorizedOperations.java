@@ -2,7 +2,7 @@ package io.millrace.broker.api;
 
 /// The operations that a client may do, as the bit sets in responses (KIP-430): bit n is Kafka's
 /// `AclOperation` with code n. Without an authorizer, every client may do everything.
-final class AuthorizedOperations {
+public final class AuthorizedOperations {
   /// The client did not ask.
   static final int NOT_ASKED = Integer.MIN_VALUE;
 
@@ -19,17 +19,17 @@ final class AuthorizedOperations {
 
   private AuthorizedOperations() {}
 
-  static int onTopic(boolean asked) {
+  public static int onTopic(boolean asked) {
     return asked
         ? READ | WRITE | CREATE | DELETE | ALTER | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS
         : NOT_ASKED;
   }
 
-  static int onGroup(boolean asked) {
+  public static int onGroup(boolean asked) {
     return asked ? READ | DELETE | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS : NOT_ASKED;
   }
 
-  static int onCluster(boolean asked) {
+  public static int onCluster(boolean asked) {
     return asked
         ? CREATE
             | ALTER

@@ -4,10 +4,10 @@ import io.millrace.broker.request.Reply;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.CommandFailedException;
-import io.millrace.metadata.controller.Command;
 import io.millrace.metadata.controller.ControllerRuntime;
-import io.millrace.metadata.controller.Outcome;
 import io.millrace.metadata.controller.Proposal;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
@@ -15,23 +15,23 @@ import java.util.function.Function;
 
 /// Has the controller decide a command while the request is handled, so that the requests of a
 /// connection take effect in order. The reply then waits for the commit.
-final class ControllerReply {
+public final class ControllerReply {
   /// The least timeout. Clients may ask for less than one write to disk takes.
   private static final int SHORTEST_TIMEOUT_MS = 1_000;
 
   /// The timeout for requests that name none.
-  static final int DEFAULT_TIMEOUT_MS = 30_000;
+  public static final int DEFAULT_TIMEOUT_MS = 30_000;
 
   private final ControllerRuntime controller;
   private final Clock clock;
 
-  ControllerReply(ControllerRuntime controller, Clock clock) {
+  public ControllerReply(ControllerRuntime controller, Clock clock) {
     this.controller = controller;
     this.clock = clock;
   }
 
   /// `answered` makes the response from an answer, `failed` from an error.
-  <A> Reply propose(
+  public <A> Reply propose(
       Command<A> command,
       int timeoutMs,
       Function<A, ApiMessage> answered,
@@ -59,7 +59,7 @@ final class ControllerReply {
   }
 
   /// The error for a client that expects another cluster.
-  static Outcome foreign(String theirs, String ours) {
+  public static Outcome foreign(String theirs, String ours) {
     return new Outcome(
         ErrorCode.INCONSISTENT_CLUSTER_ID, "This is cluster " + ours + ", not " + theirs);
   }

@@ -10,7 +10,7 @@ import java.util.function.IntSupplier;
 public record Controllers(IntSupplier activeController) {
 
   /// The id of a broker with an address at `listener`, -1 if there is none.
-  int idFor(ClusterImage image, String listener) {
+  public int idFor(ClusterImage image, String listener) {
     int active = activeController.getAsInt();
     return image
         .broker(active)

@@ -13,9 +13,9 @@ import java.util.function.Function;
 
 /// Has a coordinator decide a command while the request is handled, so that the requests of a
 /// connection take effect in order. The reply then waits for the answer.
-final class CoordinatorReply {
+public final class CoordinatorReply {
   /// How long the commit of an answer may take.
-  static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+  public static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
   /// How long the next request of a connection may stay unread while an answer is committed. It is
   /// far below every session timeout, since that request may be a heartbeat.
@@ -24,7 +24,7 @@ final class CoordinatorReply {
   private CoordinatorReply() {}
 
   /// `answered` makes the response from an answer, `failed` from an error.
-  static <M extends Machine, A> Reply ask(
+  public static <M extends Machine, A> Reply ask(
       Coordinator<M> coordinator,
       String key,
       Command<M, A> command,

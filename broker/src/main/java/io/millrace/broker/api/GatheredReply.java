@@ -12,7 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A response made of several answers of a coordinator, for example one for each group.
-final class GatheredReply<A> {
+public final class GatheredReply<A> {
   private final List<Part<A>> parts = new ArrayList<>();
 
   /// An answer that is complete or still to come, or an error.
@@ -38,18 +38,18 @@ final class GatheredReply<A> {
   }
 
   /// Adds an answer that needs no coordinator.
-  void add(A value) {
+  public void add(A value) {
     parts.add(new Part<>(value, null, _ -> value));
   }
 
   /// A question to a coordinator.
   @FunctionalInterface
-  interface Question<A> {
+  public interface Question<A> {
     Answer<A> ask() throws CoordinatorException, InterruptedException;
   }
 
   /// Adds the answer to a question. If the coordinator refuses it, `failed` makes the answer.
-  void ask(Question<A> question, Function<ErrorCode, A> failed) throws InterruptedException {
+  public void ask(Question<A> question, Function<ErrorCode, A> failed) throws InterruptedException {
     try {
       Answer<A> answer = question.ask();
       if (answer.isReady()) {
@@ -63,7 +63,7 @@ final class GatheredReply<A> {
   }
 
   /// The response, made of all answers in the order of the questions.
-  Reply reply(Function<List<A>, ApiMessage> response) throws InterruptedException {
+  public Reply reply(Function<List<A>, ApiMessage> response) throws InterruptedException {
     if (parts.stream().allMatch(Part::isReady)) {
       return new Reply.Now(response.apply(await()));
     }

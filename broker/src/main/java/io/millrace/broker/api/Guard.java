@@ -60,35 +60,35 @@ public interface Guard<Q extends ApiMessage> {
   /// @param handler answers what is let through
   record Asked<Q extends ApiMessage>(
       Q request, RequestContext context, Rights rights, ApiHandler<Q> handler) {
-    short version() {
+    public short version() {
       return context.version();
     }
 
     /// Has the request answered as it is.
-    Reply pass() throws IOException, InterruptedException {
+    public Reply pass() throws IOException, InterruptedException {
       return pass(request);
     }
 
     /// Has a part of the request answered.
-    Reply pass(Q allowed) throws IOException, InterruptedException {
+    public Reply pass(Q allowed) throws IOException, InterruptedException {
       return handler.handle(allowed, context);
     }
 
     /// Passes the request if the client has a permission on the cluster.
-    Reply passWithCluster(Operation operation) throws IOException, InterruptedException {
+    public Reply passWithCluster(Operation operation) throws IOException, InterruptedException {
       return rights.mayWithCluster(operation)
           ? pass()
           : refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     }
 
     /// Likewise, for an API whose response has no top-level error.
-    Reply passWithCluster(Operation operation, Function<Q, ApiMessage> refusal)
+    public Reply passWithCluster(Operation operation, Function<Q, ApiMessage> refusal)
         throws IOException, InterruptedException {
       return rights.mayWithCluster(operation) ? pass() : new Reply.Now(refusal.apply(request));
     }
 
     /// Answers with a top-level error. Closes the connection if the response has no such field.
-    Reply refuse(ErrorCode error) {
+    public Reply refuse(ErrorCode error) {
       return handler
           .failure(error, version())
           .<Reply>map(Reply.Now::new)
@@ -96,19 +96,19 @@ public interface Guard<Q extends ApiMessage> {
     }
 
     /// Likewise, with a response for the old versions that have no top-level error.
-    Reply refuse(ErrorCode error, BiFunction<Q, ErrorCode, ApiMessage> forOldVersions) {
+    public Reply refuse(ErrorCode error, BiFunction<Q, ErrorCode, ApiMessage> forOldVersions) {
       return new Reply.Now(
           handler.failure(error, version()).orElseGet(() -> forOldVersions.apply(request, error)));
     }
 
     /// Has the request answered by a handler that chooses topics: of those that the sender may
     /// know.
-    Reply passWithKnownTopics() throws IOException, InterruptedException {
+    public Reply passWithKnownTopics() throws IOException, InterruptedException {
       return passWithKnownTopics(request);
     }
 
     /// The same for a part of the request.
-    Reply passWithKnownTopics(Q allowed) throws IOException, InterruptedException {
+    public Reply passWithKnownTopics(Q allowed) throws IOException, InterruptedException {
       return handler.handle(
           allowed,
           context.seeing(topic -> rights.could(Operation.DESCRIBE, ResourceType.TOPIC, topic)));
@@ -119,7 +119,7 @@ public interface Guard<Q extends ApiMessage> {
     /// @param part the request with only these elements of the list
     /// @param refusal what the response says of an element that is refused
     /// @param joined the response with more of that
-    <E, R, A extends ApiMessage> Reply passAllowed(
+    public <E, R, A extends ApiMessage> Reply passAllowed(
         Split<E> list,
         Function<List<E>, Q> part,
         Function<E, R> refusal,

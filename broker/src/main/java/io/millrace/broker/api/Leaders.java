@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /// The leaders and offline replicas of partitions, as a client at one listener sees them.
-final class Leaders {
+public final class Leaders {
   private Leaders() {}
 
   /// Whether a client on `listener` can reach the leader.
-  static ErrorCode error(ClusterImage image, Partition partition, String listener) {
+  public static ErrorCode error(ClusterImage image, Partition partition, String listener) {
     Optional<Broker> leader = image.broker(partition.leader()).filter(broker -> !broker.fenced());
     if (leader.isEmpty()) {
       return ErrorCode.LEADER_NOT_AVAILABLE;
@@ -23,12 +23,12 @@ final class Leaders {
   }
 
   /// The leader for the client, or none if the client cannot reach it.
-  static int leaderFor(Partition partition, ErrorCode error) {
+  public static int leaderFor(Partition partition, ErrorCode error) {
     return error == ErrorCode.NONE ? partition.leader() : Partition.NO_LEADER;
   }
 
   /// The replicas whose brokers are not alive, or have no address at `listener`.
-  static List<Integer> offline(ClusterImage image, Partition partition, String listener) {
+  public static List<Integer> offline(ClusterImage image, Partition partition, String listener) {
     return partition.replicas().stream()
         .filter(
             id ->

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// A list, divided into allowed and refused items.
-record Split<T>(List<T> allowed, List<T> refused) {
-  static <T> Split<T> of(List<T> all, Predicate<T> isAllowed) {
+public record Split<T>(List<T> allowed, List<T> refused) {
+  public static <T> Split<T> of(List<T> all, Predicate<T> isAllowed) {
     List<T> allowed = new ArrayList<>();
     List<T> refused = new ArrayList<>();
     for (T each : all) {
@@ -15,12 +15,12 @@ record Split<T>(List<T> allowed, List<T> refused) {
     return new Split<>(allowed, refused);
   }
 
-  boolean isWhole() {
+  public boolean isWhole() {
     return refused.isEmpty();
   }
 
   /// Two lists as one.
-  static <T> List<T> joined(List<T> one, List<T> other) {
+  public static <T> List<T> joined(List<T> one, List<T> other) {
     List<T> all = new ArrayList<>(one);
     all.addAll(other);
     return all;

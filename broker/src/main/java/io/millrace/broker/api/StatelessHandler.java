@@ -8,7 +8,7 @@ import io.millrace.protocol.message.ApiKey;
 import java.util.function.Function;
 
 /// Handles an API whose response depends on the request alone.
-record StatelessHandler<Q extends ApiMessage>(ApiKey api, Function<Q, ApiMessage> answer)
+public record StatelessHandler<Q extends ApiMessage>(ApiKey api, Function<Q, ApiMessage> answer)
     implements ApiHandler<Q> {
   @Override
   public Reply handle(Q request, RequestContext context) {

@@ -1,5 +1,5 @@
-/// The configuration of a broker: [io.millrace.broker.config.ServerProperties] gathers what was
-/// given and where, [io.millrace.broker.config.BrokerConfig] is what the code reads.
+/// The configuration of a broker: [ServerProperties] gathers what was given and where,
+/// [BrokerConfig] is what the code reads.
 @NullMarked
 package io.millrace.broker.config;
 

@@ -1,9 +1,9 @@
 package io.millrace.broker.membership;
 
 import io.millrace.broker.config.Budgets;
-import io.millrace.storage.OpenFiles;
-import io.millrace.storage.ProducerBudget;
-import io.millrace.storage.SegmentBudget;
+import io.millrace.storage.file.OpenFiles;
+import io.millrace.storage.producer.ProducerBudget;
+import io.millrace.storage.segment.SegmentBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The resources that the parts of a node share within its [Budgets]. Connections and segment files

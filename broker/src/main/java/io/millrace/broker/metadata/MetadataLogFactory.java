@@ -4,7 +4,7 @@ import io.millrace.broker.config.BrokerConfig;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.metadata.log.MetadataLog;
-import io.millrace.storage.LogDirectory;
+import io.millrace.storage.directory.LogDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

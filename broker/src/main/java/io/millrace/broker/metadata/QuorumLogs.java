@@ -15,7 +15,7 @@ import io.millrace.protocol.message.QuorumMessageResponse;
 import io.millrace.quorum.QuorumSettings;
 import io.millrace.quorum.QuorumTransport;
 import io.millrace.quorum.RatisMetadataLog;
-import io.millrace.storage.LogDirectory;
+import io.millrace.storage.directory.LogDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.millrace.broker.metrics;
 
 import io.millrace.broker.config.Budgets;
 import io.millrace.broker.membership.NodeResources;
-import io.millrace.storage.DirectoryState;
-import io.millrace.storage.LogDirectories;
-import io.millrace.storage.LogDirectory;
+import io.millrace.storage.directory.LogDirectories;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.health.DirectoryState;
 import java.io.IOException;
 import java.util.function.ToLongFunction;
 

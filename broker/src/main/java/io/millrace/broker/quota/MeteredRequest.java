@@ -1,5 +1,6 @@
 package io.millrace.broker.quota;
 
+import io.millrace.broker.api.record.RecordRefusals;
 import io.millrace.broker.login.Principal;
 import io.millrace.broker.request.Followers;
 import io.millrace.broker.request.Reply;
@@ -163,7 +164,9 @@ final class MeteredRequest implements Usage {
     quotas.noteRefused(key, context.caller().address().host(), "a request", meter.perSecond());
     throttle(meter.debt());
     ErrorCode error = ErrorCode.REQUEST_TIMED_OUT;
-    return new Reply.Now(QuotaRefusals.of(request, error), true);
+    return new Reply.Now(
+        RecordRefusals.ofWork(request, error).orElseGet(() -> Mutations.refusal(request, error)),
+        true);
   }
 
   /// Returns false if the connection was closed meanwhile.

@@ -1,6 +1,6 @@
 package io.millrace.broker.quota;
 
-import io.millrace.broker.api.TopicRefusals;
+import io.millrace.broker.api.topic.TopicRefusals;
 import io.millrace.broker.config.TopicDefaults;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Topic;

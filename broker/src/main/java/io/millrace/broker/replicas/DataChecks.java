@@ -6,9 +6,9 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
-import io.millrace.storage.LogDirectories;
-import io.millrace.storage.OtherReplicas;
-import io.millrace.storage.ScrubOptions;
+import io.millrace.storage.directory.LogDirectories;
+import io.millrace.storage.repair.OtherReplicas;
+import io.millrace.storage.repair.ScrubOptions;
 
 /// Has the data of this broker checked in the background, as fast as its settings say, and repaired
 /// from other replicas. Used by the task that announces images.

@@ -1,6 +1,6 @@
 package io.millrace.broker.request;
 
-import io.millrace.storage.DeferredFlushes;
+import io.millrace.storage.log.DeferredFlushes;
 import org.jspecify.annotations.Nullable;
 
 /// The flushes that the requests of a connection have deferred, so that requests which arrive

@@ -3,7 +3,7 @@ package io.millrace.broker.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.TestBroker;
+import io.millrace.broker.InProcessBroker;
 import io.millrace.host.Net;
 import java.net.Socket;
 import java.net.SocketException;
@@ -56,7 +56,7 @@ class AdminApiTest {
   @TempDir Path directory;
 
   @SuppressWarnings("NullAway.Init") // by start
-  private TestBroker server;
+  private InProcessBroker server;
 
   @SuppressWarnings("NullAway.Init") // by start
   private Admin admin;
@@ -67,7 +67,7 @@ class AdminApiTest {
   }
 
   private void startServer(String... settings) throws Exception {
-    server = TestBroker.start(directory, settings);
+    server = InProcessBroker.start(directory, settings);
     admin = Admin.create(Map.of("bootstrap.servers", server.endpoint().toString()));
   }
 

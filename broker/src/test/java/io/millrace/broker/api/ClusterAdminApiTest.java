@@ -3,7 +3,7 @@ package io.millrace.broker.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.TestBroker;
+import io.millrace.broker.InProcessBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,14 +42,14 @@ class ClusterAdminApiTest {
   @TempDir Path directory;
 
   @SuppressWarnings("NullAway.Init") // by start
-  private TestBroker server;
+  private InProcessBroker server;
 
   @SuppressWarnings("NullAway.Init") // by start
   private Admin admin;
 
   @BeforeEach
   void start() throws Exception {
-    server = TestBroker.start(directory);
+    server = InProcessBroker.start(directory);
     admin = Admin.create(Map.of("bootstrap.servers", server.endpoint().toString()));
     get(admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all());
   }

@@ -2,7 +2,7 @@ package io.millrace.broker.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.TestBroker;
+import io.millrace.broker.InProcessBroker;
 import io.millrace.metadata.config.BrokerConfigs;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +24,7 @@ final class HeartbeatTimingTest {
     HeartbeatTiming timing =
         HeartbeatTiming.of(
             BrokerConfigs.read(
-                TestBroker.settings(
+                InProcessBroker.settings(
                     "broker.heartbeat.interval.ms", interval,
                     "broker.session.timeout.ms", session)));
     assertThat(timing.under(Duration.ofMillis(controller)).pace().toMillis()).isEqualTo(pace);

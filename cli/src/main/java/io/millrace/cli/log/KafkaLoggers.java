@@ -69,7 +69,7 @@ final class KafkaLoggers {
       ~.storage.internals.log.LogManager ~.storage.internals.log.LogLoader
       ~.storage.internals.log.ProducerStateManager
 
-      storage.Compactor
+      storage.compaction
       kafka.log.LogCleaner kafka.log.Cleaner kafka.log.LogCleanerManager
       ~.storage.internals.log.LogCleaner ~.storage.internals.log.LogCleaner$CleanerThread
       ~.storage.internals.log.Cleaner ~.storage.internals.log.LogCleanerManager

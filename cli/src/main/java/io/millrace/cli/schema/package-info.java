@@ -1,6 +1,5 @@
-/// Keys and values whose schemas are in a schema registry, to JSON and back. Start at
-/// [io.millrace.cli.schema.Schemas]. No other package names a class of Avro, so none is loaded
-/// before a schema is needed.
+/// Keys and values whose schemas are in a schema registry, to JSON and back. Start at [Schemas]. No
+/// other package names a class of Avro, so none is loaded before a schema is needed.
 @NullMarked
 package io.millrace.cli.schema;
 

@@ -8,7 +8,7 @@ import io.millrace.protocol.record.ControlRecordType;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordCursor;
-import io.millrace.storage.LogInspection;
+import io.millrace.storage.offline.LogInspection;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.millrace.cli.stored;
 
 import io.millrace.cli.text.Printable;
 import io.millrace.metadata.Topic;
-import io.millrace.storage.ImportedLog;
-import io.millrace.storage.RecoveryCase;
+import io.millrace.storage.offline.ImportedLog;
+import io.millrace.storage.recovery.RecoveryCase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

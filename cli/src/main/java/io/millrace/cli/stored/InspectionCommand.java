@@ -1,7 +1,7 @@
 package io.millrace.cli.stored;
 
 import io.millrace.cli.text.Printable;
-import io.millrace.storage.LogInspection;
+import io.millrace.storage.offline.LogInspection;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

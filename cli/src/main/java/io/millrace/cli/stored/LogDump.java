@@ -2,7 +2,7 @@ package io.millrace.cli.stored;
 
 import io.millrace.cli.text.Printable;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.storage.LogInspection;
+import io.millrace.storage.offline.LogInspection;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

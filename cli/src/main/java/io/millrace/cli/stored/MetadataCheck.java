@@ -4,7 +4,7 @@ import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.log.MetadataLogException;
 import io.millrace.metadata.record.MetadataRecord;
-import io.millrace.storage.LogInspection;
+import io.millrace.storage.offline.LogInspection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.cli.stored;
 
 import io.millrace.protocol.TopicPartition;
-import io.millrace.storage.LogInspection;
-import io.millrace.storage.LogReport;
+import io.millrace.storage.offline.LogInspection;
+import io.millrace.storage.offline.LogReport;
 import java.nio.file.Path;
 
 /// Prints what `millrace log verify` finds, as it finds it.

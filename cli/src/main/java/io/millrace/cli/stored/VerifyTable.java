@@ -2,10 +2,10 @@ package io.millrace.cli.stored;
 
 import io.millrace.cli.text.Printable;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.storage.Defect;
-import io.millrace.storage.LogInspection;
-import io.millrace.storage.LogReport;
-import io.millrace.storage.RecoveryCase;
+import io.millrace.storage.offline.LogInspection;
+import io.millrace.storage.offline.LogReport;
+import io.millrace.storage.recovery.Defect;
+import io.millrace.storage.recovery.RecoveryCase;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;

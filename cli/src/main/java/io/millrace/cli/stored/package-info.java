@@ -1,5 +1,4 @@
-/// Commands that work with the files of a stopped broker. Start at
-/// [io.millrace.cli.stored.LogVerify].
+/// Commands that work with the files of a stopped broker. Start at [LogVerify].
 @NullMarked
 package io.millrace.cli.stored;
 

@@ -50,7 +50,7 @@ final class LineLoggersTest {
   @Test
   void kafkasNamesStandForTheLoggersHere() {
     Logger requests = loggers.getLogger("io.millrace.broker.net.RequestLog");
-    Logger cleaner = loggers.getLogger("io.millrace.storage.Compactor");
+    Logger cleaner = loggers.getLogger("io.millrace.storage.compaction.Compactor");
     loggers.set("kafka", "DEBUG");
     assertThat(cleaner.isDebugEnabled()).isTrue();
     assertThat(requests.isDebugEnabled()).isFalse();

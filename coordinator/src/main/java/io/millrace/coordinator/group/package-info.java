@@ -1,5 +1,4 @@
-/// Consumer groups and their offsets: the machine [io.millrace.coordinator.group.GroupMachine] over
-/// `__consumer_offsets`.
+/// Consumer groups and their offsets: the machine [GroupMachine] over `__consumer_offsets`.
 @NullMarked
 package io.millrace.coordinator.group;
 

@@ -1,5 +1,4 @@
-/// The five doors opened to the JDK: virtual threads and `java.nio` channels. Start at
-/// [io.millrace.host.jdk.JdkHost].
+/// The five doors opened to the JDK: virtual threads and `java.nio` channels. Start at [JdkHost].
 @NullMarked
 package io.millrace.host.jdk;
 

@@ -10,6 +10,7 @@ import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.config.Config;
+import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.MetadataRecord;

@@ -7,6 +7,7 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.controller.node.ReportDirectories;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;

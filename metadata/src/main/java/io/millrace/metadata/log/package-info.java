@@ -1,5 +1,5 @@
-/// The log of metadata records: the port [io.millrace.metadata.log.MetadataLog], and the log of a
-/// node that keeps the metadata alone.
+/// The log of metadata records: the port [MetadataLog], and the log of a node that keeps the
+/// metadata alone.
 @NullMarked
 package io.millrace.metadata.log;
 

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
-import io.millrace.metadata.controller.AlterPartition.IsrMember;
-import io.millrace.metadata.controller.AlterPartition.IsrProposal;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.partition.AlterPartition;
+import io.millrace.metadata.controller.partition.AlterPartition.IsrMember;
+import io.millrace.metadata.controller.partition.AlterPartition.IsrProposal;
 import io.millrace.protocol.OwnField;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,9 @@ package io.millrace.metadata.controller;
 import io.millrace.host.Entropy;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.Config;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.protocol.OwnField;
 
 /// Decides commands without a log, on a node that was started with these settings.

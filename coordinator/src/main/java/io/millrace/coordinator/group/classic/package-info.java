@@ -1,5 +1,5 @@
 /// Groups of the classic protocol: members join, and their leader computes the assignment. Start at
-/// [io.millrace.coordinator.group.classic.ClassicGroups].
+/// [ClassicGroups].
 @NullMarked
 package io.millrace.coordinator.group.classic;
 

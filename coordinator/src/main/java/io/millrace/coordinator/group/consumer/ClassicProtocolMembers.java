@@ -8,6 +8,8 @@ import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.embedded.Bytes;
 import io.millrace.coordinator.group.embedded.EmbeddedProtocol;
 import io.millrace.coordinator.group.embedded.ProtocolSupport;
+import io.millrace.coordinator.group.membership.MemberState;
+import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue.ClassicMemberMetadata;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue.ClassicProtocol;
 import io.millrace.protocol.message.ConsumerProtocolSubscription;

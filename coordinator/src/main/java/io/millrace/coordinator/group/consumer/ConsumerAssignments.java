@@ -3,6 +3,8 @@ package io.millrace.coordinator.group.consumer;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.GroupContext;
+import io.millrace.coordinator.group.membership.AssignmentProtocol;
+import io.millrace.coordinator.group.membership.TargetAssignments;
 import org.jspecify.annotations.Nullable;
 
 /// The assignors, records and timers of consumer groups, for [TargetAssignments].

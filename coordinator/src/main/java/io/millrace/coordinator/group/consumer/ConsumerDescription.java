@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.group.assignor.Assignment;
+import io.millrace.coordinator.group.membership.OwnedPartitions;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;

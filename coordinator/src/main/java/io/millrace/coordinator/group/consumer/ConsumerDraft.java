@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.StateRecord;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -13,6 +13,8 @@ import io.millrace.coordinator.group.context.Groups;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Rebalances.Reason;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.MemberState;
+import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataKey;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse.DescribedGroup;

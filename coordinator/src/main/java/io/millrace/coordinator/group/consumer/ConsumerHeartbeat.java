@@ -8,6 +8,8 @@ import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.MemberState;
+import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue;
 import io.millrace.coordinator.group.record.ConsumerGroupRegularExpressionValue;
 import io.millrace.protocol.Uuid;

@@ -4,6 +4,8 @@ import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.MemberAssignment;
+import io.millrace.coordinator.group.membership.OwnedPartitions;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.protocol.message.ErrorCode;

@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.group.embedded.Bytes;
+import io.millrace.coordinator.group.membership.MemberAssignment;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue.ClassicMemberMetadata;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue.ClassicProtocol;

@@ -2,6 +2,9 @@ package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
+import io.millrace.coordinator.group.membership.MemberAssignment;
+import io.millrace.coordinator.group.membership.MemberState;
+import io.millrace.coordinator.group.membership.OwnedPartitions;
 import io.millrace.coordinator.group.record.ConsumerGroupCurrentMemberAssignmentKey;
 import io.millrace.coordinator.group.record.ConsumerGroupCurrentMemberAssignmentValue;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataKey;

@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.group.assignor.Assignment;
+import io.millrace.coordinator.group.membership.OwnedPartitions;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue;
 import io.millrace.coordinator.group.record.ConsumerGroupRegularExpressionValue;
 import java.util.SortedMap;

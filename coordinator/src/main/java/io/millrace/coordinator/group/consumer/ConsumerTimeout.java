@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Rebalances;
+import io.millrace.coordinator.group.membership.AssignmentProtocol;
 import java.util.SortedMap;
 
 /// The timeouts of consumer groups, and the results of their computations.

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.consumer;
 
+import io.millrace.coordinator.group.membership.OwnedPartitions;
 import io.millrace.protocol.Uuid;
 import java.util.Map;
 import java.util.SortedMap;

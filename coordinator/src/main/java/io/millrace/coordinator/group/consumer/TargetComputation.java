@@ -4,6 +4,7 @@ import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.assignor.Assignor;
 import io.millrace.coordinator.group.assignor.Subscribers;
 import io.millrace.coordinator.group.context.SubscribedTopics;
+import io.millrace.coordinator.group.membership.AssignmentProtocol;
 import io.millrace.coordinator.group.record.ConsumerGroupRegularExpressionValue;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;

@@ -1,5 +1,5 @@
 /// Groups of the consumer protocol (KIP-848): the coordinator computes the assignment. Start at
-/// [io.millrace.coordinator.group.consumer.ConsumerGroups].
+/// [ConsumerGroups].
 @NullMarked
 package io.millrace.coordinator.group.consumer;
 

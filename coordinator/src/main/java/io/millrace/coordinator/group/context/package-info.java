@@ -1,6 +1,6 @@
 /// The common ground of all kinds of groups: the settings, metadata, timeouts and answers that they
-/// work with ([io.millrace.coordinator.group.context.GroupContext]), the groups by their ids, and
-/// the interface of each kind ([io.millrace.coordinator.group.context.GroupPart]).
+/// work with ([GroupContext]), the groups by their ids, and the interface of each kind
+/// ([GroupPart]).
 @NullMarked
 package io.millrace.coordinator.group.context;
 

@@ -1,5 +1,4 @@
-/// The offsets that groups of all kinds commit, with or without a transaction. Start at
-/// [io.millrace.coordinator.group.offset.Offsets].
+/// The offsets that groups of all kinds commit, with or without a transaction. Start at [Offsets].
 @NullMarked
 package io.millrace.coordinator.group.offset;
 

@@ -1,0 +1,105 @@
+package io.millrace.broker.api.access;
+
+import io.millrace.broker.access.Authorizer;
+import io.millrace.broker.access.Operation;
+import io.millrace.broker.api.ControllerLink;
+import io.millrace.broker.api.ControllerReply;
+import io.millrace.broker.api.Guard;
+import io.millrace.broker.api.LocalController;
+import io.millrace.broker.api.Route;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.host.Clock;
+import io.millrace.host.Host;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.access.WriteToken;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.WriteDelegationTokenRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The APIs of authentication, users, ACLs, delegation tokens and quotas.
+public final class AccessRoutes {
+  private final LocalController local;
+  private final List<Route<?>> changes = new ArrayList<>();
+
+  /// The routes for ACLs that need no controller.
+  private final List<Route<?>> aclQueries;
+
+  private final Route<WriteDelegationTokenRequest> writeToken;
+
+  public AccessRoutes(LocalController local, boolean hasAuthorizer) {
+    this.local = local;
+    ControllerRuntime runtime = local.runtime();
+    Clock clock = local.clock();
+    changes.add(new Route<>(new AlterUsersHandler(runtime, clock), AccessGuards::alterUsers));
+    changes.add(new Route<>(new QuotaHandlers.Alter(runtime, clock), AccessGuards::alterQuotas));
+    if (hasAuthorizer) {
+      changes.add(
+          new Route<>(new AccessRuleHandlers.Create(runtime, clock), AccessGuards::createRules));
+      changes.add(
+          new Route<>(new AccessRuleHandlers.Delete(runtime, clock), AccessGuards::deleteRules));
+      aclQueries =
+          List.of(
+              new Route<>(
+                  new AccessRuleHandlers.Describe(local.metadata()),
+                  Guard.cluster(Operation.DESCRIBE)));
+    } else {
+      aclQueries = NoAccessRules.all().stream().<Route<?>>map(AccessRoutes::open).toList();
+    }
+    writeToken = new Route<>(new WriteTokenHandler(runtime, clock), Guard.nodesOnly());
+  }
+
+  private static <Q extends ApiMessage> Route<Q> open(ApiHandler<Q> handler) {
+    return new Route<>(handler, Guard.none());
+  }
+
+  /// The SASL exchange, which every listener serves.
+  public static List<Route<?>> authentication(Clock clock) {
+    return List.of(open(new SaslHandshakeHandler()), open(new SaslAuthenticateHandler(clock)));
+  }
+
+  public List<Route<?>> atController() {
+    List<Route<?>> all = new ArrayList<>(changes);
+    all.addAll(aclQueries);
+    all.add(writeToken);
+    return all;
+  }
+
+  public List<Route<?>> forwarded(ControllerLink link) {
+    return changes.stream().<Route<?>>map(route -> link.forwardAndEnforce(route)).toList();
+  }
+
+  /// The routes that a broker answers from its own metadata.
+  public List<Route<?>> atBroker() {
+    List<Route<?>> all = new ArrayList<>(aclQueries);
+    all.add(
+        new Route<>(new DescribeUsersHandler(local.metadata()), Guard.cluster(Operation.DESCRIBE)));
+    all.add(
+        new Route<>(
+            new QuotaHandlers.Describe(local.metadata()),
+            Guard.cluster(Operation.DESCRIBE_CONFIGS)));
+    return all;
+  }
+
+  /// The routes for delegation tokens. Their handlers do the authorization, because it depends on
+  /// the owner and the renewers of each token.
+  public List<Route<?>> ofTokens(
+      Host host, Config settings, Optional<Authorizer> authorizer, ControllerLink link) {
+
+    return new TokenHandlers(
+            host, local.metadata(), settings, authorizer, forwardTokenWrites(link).handler())
+        .all().stream().<Route<?>>map(AccessRoutes::open).toList();
+  }
+
+  /// The route by which a broker has the controller store a delegation token.
+  public Route<WriteDelegationTokenRequest> forwardTokenWrites(ControllerLink link) {
+    return link.forward(
+        writeToken,
+        _ -> ControllerReply.DEFAULT_TIMEOUT_MS,
+        (image, request, _) ->
+            image.tokens().find(request.tokenId()).isEmpty()
+                == (request.change() == WriteToken.Change.REMOVE.id()));
+  }
+}

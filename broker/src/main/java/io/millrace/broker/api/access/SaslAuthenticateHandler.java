@@ -1,0 +1,62 @@
+package io.millrace.broker.api.access;
+
+import io.millrace.broker.login.LoginSession;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Notices;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.SaslAuthenticateRequest;
+import io.millrace.protocol.message.SaslAuthenticateResponse;
+import io.millrace.security.sasl.LoginException;
+import java.nio.ByteBuffer;
+
+/// Goes on with the login of a client (KIP-152, KIP-368). A refused client is not told why, and has
+/// to connect again.
+final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateRequest> {
+  private final Clock clock;
+  private final Notices notices;
+
+  SaslAuthenticateHandler(Clock clock) {
+    this.clock = clock;
+    this.notices = new Notices(clock);
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.SASL_AUTHENTICATE;
+  }
+
+  @Override
+  public Reply handle(SaslAuthenticateRequest request, RequestContext context)
+      throws InterruptedException {
+    LoginSession login = context.caller().login();
+    if (login.mechanisms().isEmpty()) {
+      return new Reply.Now(refusal(ErrorCode.ILLEGAL_SASL_STATE, "no login is needed here"));
+    }
+    byte[] message = new byte[request.authBytes().remaining()];
+    request.authBytes().duplicate().get(message);
+    try {
+      byte[] answer = login.answer(message);
+      return new Reply.Now(
+          SaslAuthenticateResponse.builder()
+              .authBytes(ByteBuffer.wrap(answer))
+              .sessionLifetimeMs(login.lifetime().toMillis())
+              .build());
+    } catch (LoginException e) {
+      notices.log(
+          context.caller().address().host() + " " + e.getMessage(),
+          "Refused a login from %s at listener %s: %s"
+              .formatted(context.caller().address(), context.listener(), e.getMessage()));
+      clock.sleep(login.failureDelay());
+      return new Reply.Now(
+          refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, "wrong user name or password"), true);
+    }
+  }
+
+  private static SaslAuthenticateResponse refusal(ErrorCode error, String message) {
+    return SaslAuthenticateResponse.builder().errorCode(error.code()).errorMessage(message).build();
+  }
+}

@@ -1,0 +1,34 @@
+package io.millrace.broker.api.access;
+
+import io.millrace.broker.login.LoginSession;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.SaslHandshakeRequest;
+import io.millrace.protocol.message.SaslHandshakeResponse;
+
+/// Begins the login of a client (KIP-43, KIP-152).
+///
+/// Versions: after 0, the messages of the login come without headers, as from kafka-python before
+/// 2.1 and Sarama before 1.41; after 1, as SaslAuthenticate.
+final class SaslHandshakeHandler implements ApiHandler<SaslHandshakeRequest> {
+  private static final short FIRST_WITH_HEADERS = 1;
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.SASL_HANDSHAKE;
+  }
+
+  @Override
+  public Reply handle(SaslHandshakeRequest request, RequestContext context) {
+    LoginSession login = context.caller().login();
+    ErrorCode error = login.begin(request.mechanism(), context.version() >= FIRST_WITH_HEADERS);
+    return new Reply.Now(
+        SaslHandshakeResponse.builder()
+            .errorCode(error.code())
+            .mechanisms(login.mechanisms())
+            .build());
+  }
+}

@@ -1,0 +1,62 @@
+package io.millrace.broker.api.access;
+
+import io.millrace.broker.api.ControllerReply;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.access.WriteToken;
+import io.millrace.metadata.record.DelegationTokenRecord;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.WriteDelegationTokenRequest;
+import io.millrace.protocol.message.WriteDelegationTokenResponse;
+import java.util.Optional;
+
+/// Writes a delegation token down for a broker, which has checked who may have it.
+final class WriteTokenHandler implements ApiHandler<WriteDelegationTokenRequest> {
+  private final ControllerReply replies;
+
+  WriteTokenHandler(ControllerRuntime controller, Clock clock) {
+    this.replies = new ControllerReply(controller, clock);
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.WRITE_DELEGATION_TOKEN;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(response(error));
+  }
+
+  @Override
+  public Reply handle(WriteDelegationTokenRequest request, RequestContext context) {
+    Optional<WriteToken.Change> change = WriteToken.Change.find(request.change());
+    if (change.isEmpty()) {
+      return new Reply.Now(response(ErrorCode.INVALID_REQUEST));
+    }
+    DelegationTokenRecord token =
+        DelegationTokenRecord.builder()
+            .tokenId(request.tokenId())
+            .owner(request.owner())
+            .requester(request.requester())
+            .renewers(request.renewers())
+            .issueTimestamp(request.issueTimestampMs())
+            .maxTimestamp(request.maxTimestampMs())
+            .expirationTimestamp(request.expiryTimestampMs())
+            .build();
+    return replies.propose(
+        new WriteToken(token, change.get()),
+        ControllerReply.DEFAULT_TIMEOUT_MS,
+        WriteTokenHandler::response,
+        failure -> response(failure.error()));
+  }
+
+  private static ApiMessage response(ErrorCode error) {
+    return WriteDelegationTokenResponse.builder().errorCode(error.code()).build();
+  }
+}

@@ -1,0 +1,93 @@
+package io.millrace.broker.api.cluster;
+
+import io.millrace.broker.api.ControllerReply;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.log.Quorum;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.AddRaftVoterRequest;
+import io.millrace.protocol.message.AddRaftVoterResponse;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Adds a voter to the metadata quorum (KIP-853). Answers when the voters have agreed.
+///
+/// Versions: 1 lets the client ask for an answer before that. The client cannot tell it from a
+/// quick agreement.
+public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest> {
+  private final String clusterId;
+  private final Quorum quorum;
+  private final Clock clock;
+
+  public AddRaftVoterHandler(String clusterId, Quorum quorum, Clock clock) {
+    this.clusterId = clusterId;
+    this.quorum = quorum;
+    this.clock = clock;
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.ADD_RAFT_VOTER;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(response(new Outcome(error, error.message())));
+  }
+
+  @Override
+  public Reply handle(AddRaftVoterRequest request, RequestContext context) {
+    String theirs = request.clusterId();
+    if (theirs != null && !theirs.equals(clusterId)) {
+      return new Reply.Now(response(ControllerReply.foreign(theirs, clusterId)));
+    }
+    if (request.voterId() < 0 || request.listeners().isEmpty()) {
+      return new Reply.Now(
+          response(
+              new Outcome(
+                  ErrorCode.INVALID_REQUEST,
+                  "A voter needs an id from 0 on and the address of its controller listener")));
+    }
+    AddRaftVoterRequest.Listener listener = request.listeners().getFirst();
+    Quorum.Voter voter =
+        new Quorum.Voter(
+            request.voterId(),
+            // A node knows itself by its node id only. With the directory id that Kafka's tool
+            // sends, it would be another voter.
+            Uuid.ZERO,
+            listener.name(),
+            listener.host(),
+            listener.port());
+    Deadline deadline =
+        clock.deadlineIn(
+            Duration.ofMillis(
+                request.timeoutMs() > 0
+                    ? request.timeoutMs()
+                    : ControllerReply.DEFAULT_TIMEOUT_MS));
+    return new Reply.Later(() -> add(voter, deadline));
+  }
+
+  private ApiMessage add(Quorum.Voter voter, Deadline deadline) throws InterruptedException {
+    try {
+      quorum.addVoter(voter, deadline);
+      return response(Outcome.DONE);
+    } catch (CommandFailedException e) {
+      return response(new Outcome(e.error(), String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static ApiMessage response(Outcome outcome) {
+    return AddRaftVoterResponse.builder()
+        .errorCode(outcome.error().code())
+        .errorMessage(outcome.isDone() ? null : outcome.message())
+        .build();
+  }
+}

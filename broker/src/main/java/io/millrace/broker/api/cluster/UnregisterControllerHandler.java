@@ -1,0 +1,51 @@
+package io.millrace.broker.api.cluster;
+
+import io.millrace.broker.api.ControllerReply;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.node.UnregisterController;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.UnregisterControllerRequest;
+import io.millrace.protocol.message.UnregisterControllerResponse;
+import java.util.Optional;
+
+/// Removes a controller from the metadata for good.
+public final class UnregisterControllerHandler implements ApiHandler<UnregisterControllerRequest> {
+  private final ControllerReply replies;
+
+  public UnregisterControllerHandler(ControllerRuntime controller, Clock clock) {
+    this.replies = new ControllerReply(controller, clock);
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.UNREGISTER_CONTROLLER;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(response(new Outcome(error, error.message())));
+  }
+
+  @Override
+  public Reply handle(UnregisterControllerRequest request, RequestContext context) {
+    return replies.propose(
+        new UnregisterController(request.controllerId()),
+        ControllerReply.DEFAULT_TIMEOUT_MS,
+        UnregisterControllerHandler::response,
+        UnregisterControllerHandler::response);
+  }
+
+  private static ApiMessage response(Outcome outcome) {
+    return UnregisterControllerResponse.builder()
+        .errorCode(outcome.error().code())
+        .errorMessage(outcome.isDone() ? null : outcome.message())
+        .build();
+  }
+}

@@ -1,0 +1,126 @@
+package io.millrace.broker.api.controller;
+
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.controller.BrokerSessions;
+import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.node.FailDirectories;
+import io.millrace.metadata.controller.node.IsBeyondLog;
+import io.millrace.metadata.controller.node.ReportDirectories;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.OwnField;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.BrokerHeartbeatRequest;
+import io.millrace.protocol.message.BrokerHeartbeatResponse;
+import io.millrace.protocol.message.ErrorCode;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Takes the heartbeat of a broker, which says how far it follows the metadata and whether it wants
+/// to be fenced or to shut down (KIP-631). When the connection ends, the broker may be gone.
+///
+/// Versions: 1 names failed log directories (KIP-858), 2 cordoned ones (KIP-1066), which no broker
+/// here has. A field of our own has the stamps and impairments of the directories.
+public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatRequest> {
+  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+
+  private final BrokerSessions sessions;
+  private final ControllerRuntime controller;
+  private final Clock clock;
+
+  public BrokerHeartbeatHandler(
+      BrokerSessions sessions, ControllerRuntime controller, Clock clock) {
+    this.sessions = sessions;
+    this.controller = controller;
+    this.clock = clock;
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.BROKER_HEARTBEAT;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(BrokerHeartbeatResponse.builder().errorCode(error.code()).build());
+  }
+
+  @Override
+  public Reply handle(BrokerHeartbeatRequest request, RequestContext context) {
+    int broker = request.brokerId();
+    context
+        .caller()
+        .connection()
+        .whenClosed("heartbeats of broker " + broker, () -> sessions.onDisconnected(broker));
+    return new Reply.Later(() -> heartbeat(request));
+  }
+
+  private ApiMessage heartbeat(BrokerHeartbeatRequest request) throws InterruptedException {
+    ErrorCode error = prepare(request);
+    if (error != ErrorCode.NONE) {
+      return BrokerHeartbeatResponse.builder().errorCode(error.code()).build();
+    }
+    BrokerSessions.Heartbeat answer =
+        sessions.heartbeat(
+            request.brokerId(),
+            request.brokerEpoch(),
+            request.currentMetadataOffset(),
+            request.wantFence(),
+            request.wantShutDown());
+    return BrokerHeartbeatResponse.builder()
+        .errorCode(answer.error().code())
+        .isCaughtUp(answer.caughtUp())
+        .isFenced(answer.fenced())
+        .shouldShutDown(answer.shouldShutDown())
+        .unknownTaggedFields(OwnField.SESSION_TIMEOUT_MS.of(sessions.sessionTimeout().toMillis()))
+        .build();
+  }
+
+  /// Takes in what the heartbeat says of the broker's storage.
+  private ErrorCode prepare(BrokerHeartbeatRequest request) throws InterruptedException {
+    try {
+      if (isAheadOfMetadata(request.currentMetadataOffset())) {
+        return ErrorCode.INVALID_REGISTRATION;
+      }
+      sessions.report(
+          new ReportDirectories.Report(
+              request.brokerId(),
+              request.brokerEpoch(),
+              DirectoryStatus.in(request.unknownTaggedFields())));
+      return failDirectories(request);
+    } catch (CommandFailedException e) {
+      return e.error();
+    }
+  }
+
+  /// A broker may be ahead of the committed image of this node, so the command decides.
+  private boolean isAheadOfMetadata(long offset)
+      throws CommandFailedException, InterruptedException {
+    return offset > controller.image().offset()
+        && controller.submit(new IsBeyondLog(offset), clock.deadlineIn(COMMIT_LIMIT));
+  }
+
+  private ErrorCode failDirectories(BrokerHeartbeatRequest request)
+      throws CommandFailedException, InterruptedException {
+    boolean isNews =
+        controller
+            .image()
+            .broker(request.brokerId())
+            .filter(
+                broker -> request.offlineLogDirs().stream().anyMatch(broker.logDirs()::contains))
+            .isPresent();
+    if (!isNews) {
+      return ErrorCode.NONE;
+    }
+    return controller
+        .submit(
+            new FailDirectories(
+                request.brokerId(), request.brokerEpoch(), request.offlineLogDirs()),
+            clock.deadlineIn(COMMIT_LIMIT))
+        .error();
+  }
+}

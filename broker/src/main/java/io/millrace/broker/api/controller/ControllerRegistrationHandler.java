@@ -1,0 +1,73 @@
+package io.millrace.broker.api.controller;
+
+import io.millrace.broker.api.ControllerReply;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.FeatureRange;
+import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.node.RegisterController;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ControllerRegistrationRequest;
+import io.millrace.protocol.message.ControllerRegistrationResponse;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Registers a controller with its addresses and the features that it supports (KIP-919).
+public final class ControllerRegistrationHandler
+    implements ApiHandler<ControllerRegistrationRequest> {
+  private final ControllerReply replies;
+
+  public ControllerRegistrationHandler(ControllerRuntime controller, Clock clock) {
+    this.replies = new ControllerReply(controller, clock);
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.CONTROLLER_REGISTRATION;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(response(new Outcome(error, error.message())));
+  }
+
+  @Override
+  public Reply handle(ControllerRegistrationRequest request, RequestContext context) {
+    TreeMap<String, FeatureRange> features = new TreeMap<>();
+    request
+        .features()
+        .forEach(
+            each ->
+                features.put(
+                    each.name(),
+                    new FeatureRange(each.minSupportedVersion(), each.maxSupportedVersion())));
+    return replies.propose(
+        new RegisterController(
+            request.controllerId(),
+            request.incarnationId(),
+            request.listeners().stream()
+                .map(
+                    each ->
+                        new Broker.Endpoint(
+                            each.name(), each.host(), each.port(), each.securityProtocol()))
+                .toList(),
+            Collections.unmodifiableSortedMap(features)),
+        ControllerReply.DEFAULT_TIMEOUT_MS,
+        ControllerRegistrationHandler::response,
+        ControllerRegistrationHandler::response);
+  }
+
+  private static ApiMessage response(Outcome outcome) {
+    return ControllerRegistrationResponse.builder()
+        .errorCode(outcome.error().code())
+        .errorMessage(outcome.isDone() ? null : outcome.message())
+        .build();
+  }
+}

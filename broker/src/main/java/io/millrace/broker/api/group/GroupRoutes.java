@@ -1,0 +1,53 @@
+package io.millrace.broker.api.group;
+
+import io.millrace.broker.access.Operation;
+import io.millrace.broker.api.Route;
+import io.millrace.broker.api.TopicIds;
+import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.topics.StateTopics;
+import io.millrace.coordinator.Coordinator;
+import io.millrace.coordinator.group.GroupMachine;
+import io.millrace.coordinator.transaction.TransactionMachine;
+import io.millrace.host.Entropy;
+import io.millrace.protocol.message.GroupHistoryRequest;
+import io.millrace.protocol.message.HeartbeatRequest;
+import io.millrace.protocol.message.LeaveGroupRequest;
+import io.millrace.protocol.message.SyncGroupRequest;
+import java.util.List;
+
+/// The APIs of consumer groups and their offsets.
+public final class GroupRoutes {
+  private GroupRoutes() {}
+
+  public static Route<?> findCoordinator(
+      ClusterMetadata metadata,
+      StateTopics topics,
+      Coordinator<GroupMachine> groups,
+      Coordinator<TransactionMachine> transactions) {
+    return new Route<>(
+        new FindCoordinatorHandler(metadata, topics, groups, transactions),
+        GroupGuards::findCoordinator);
+  }
+
+  public static List<Route<?>> all(
+      Coordinator<GroupMachine> groups, Entropy entropy, SeenPartitions partitions) {
+    GroupGuards guards = new GroupGuards(new TopicIds(partitions.metadata()));
+    return List.of(
+        new Route<>(new JoinGroupHandler(groups, entropy), GroupGuards::join),
+        new Route<>(new SyncGroupHandler(groups), GroupGuards.member(SyncGroupRequest::groupId)),
+        new Route<>(new HeartbeatHandler(groups), GroupGuards.member(HeartbeatRequest::groupId)),
+        new Route<>(new LeaveGroupHandler(groups), GroupGuards.member(LeaveGroupRequest::groupId)),
+        new Route<>(new DescribeGroupsHandler(groups), GroupGuards::describe),
+        new Route<>(
+            new GroupHistoryHandler(groups),
+            GroupGuards.group(Operation.DESCRIBE, GroupHistoryRequest::groupId)),
+        new Route<>(new ListGroupsHandler(groups), GroupGuards::list),
+        new Route<>(new DeleteGroupsHandler(groups), GroupGuards::delete),
+        new Route<>(
+            new ConsumerGroupHeartbeatHandler(groups, entropy), GroupGuards::consumerHeartbeat),
+        new Route<>(new ConsumerGroupDescribeHandler(groups), GroupGuards::describeConsumers),
+        new Route<>(new OffsetCommitHandler(groups, partitions), guards::commit),
+        new Route<>(new OffsetFetchHandler(groups), guards::fetch),
+        new Route<>(new OffsetDeleteHandler(groups), GroupGuards::deleteOffsets));
+  }
+}

@@ -1,0 +1,53 @@
+package io.millrace.broker.api.group;
+
+import io.millrace.broker.api.CoordinatorReply;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.coordinator.Coordinator;
+import io.millrace.coordinator.group.GroupCommand;
+import io.millrace.coordinator.group.GroupMachine;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.HeartbeatRequest;
+import io.millrace.protocol.message.HeartbeatResponse;
+import java.util.Optional;
+
+/// Takes the heartbeat of a member of a classic group, and tells it whether to join again.
+///
+/// Versions: 1 and 2 are as 0; 3 adds static members (KIP-345); 4 is the first flexible one.
+public final class HeartbeatHandler implements ApiHandler<HeartbeatRequest> {
+  private final Coordinator<GroupMachine> groups;
+
+  public HeartbeatHandler(Coordinator<GroupMachine> groups) {
+    this.groups = groups;
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.HEARTBEAT;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(failed(error));
+  }
+
+  @Override
+  public Reply handle(HeartbeatRequest request, RequestContext context)
+      throws InterruptedException {
+    return CoordinatorReply.ask(
+        groups,
+        request.groupId(),
+        new GroupCommand.Heartbeat(request),
+        response -> response,
+        HeartbeatHandler::failed);
+  }
+
+  private static HeartbeatResponse failed(ErrorCode error) {
+    // The members are not known while the group is loaded. The heartbeat counts as a good one.
+    ErrorCode told = error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : error;
+    return HeartbeatResponse.builder().errorCode(GroupErrors.ofMember(told).code()).build();
+  }
+}

@@ -1,0 +1,153 @@
+package io.millrace.broker.api.record;
+
+import io.millrace.broker.replicas.PartitionLocator;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.metadata.TopicNames;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DeleteRecordsRequest;
+import io.millrace.protocol.message.DeleteRecordsResponse;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.replication.LedPartition;
+import io.millrace.replication.PartitionKey;
+import io.millrace.storage.file.LogConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Moves log start offsets up (KIP-107). Readers do not see the records below them any more, and
+/// the disk loses them with their segments. Answers when all replicas that are alive have the new
+/// offset, so that the records do not come back with the next leader, or when the request's timeout
+/// has passed.
+///
+/// Versions: 0 to 2 differ only in form; 2 is the first flexible one.
+public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(DeleteRecordsHandler.class);
+
+  /// Stands for the high watermark.
+  private static final long ALL = -1;
+
+  private static final long UNKNOWN_LOW_WATERMARK = -1;
+
+  private final PartitionLocator partitions;
+  private final Clock clock;
+
+  public DeleteRecordsHandler(PartitionLocator partitions, Clock clock) {
+    this.partitions = partitions;
+    this.clock = clock;
+  }
+
+  /// The outcome for one partition. `offset` is the new start of its log on all replicas.
+  /// `partition` is null after a failure.
+  private record Deletion(
+      int index, @Nullable LedPartition partition, long offset, ErrorCode error) {
+    static Deletion failed(int index, ErrorCode error) {
+      return new Deletion(index, null, UNKNOWN_LOW_WATERMARK, error);
+    }
+
+    boolean isDone() {
+      return partition == null || partition.lowWatermark() >= offset;
+    }
+
+    DeleteRecordsResponse.DeleteRecordsPartitionResult await(Deadline deadline)
+        throws InterruptedException {
+      if (partition == null) {
+        return result(UNKNOWN_LOW_WATERMARK, error);
+      }
+      ErrorCode outcome = partition.awaitDeleted(offset, deadline);
+      return outcome == ErrorCode.NOT_LEADER_OR_FOLLOWER
+          ? result(UNKNOWN_LOW_WATERMARK, outcome)
+          : result(partition.lowWatermark(), outcome);
+    }
+
+    private DeleteRecordsResponse.DeleteRecordsPartitionResult result(
+        long lowWatermark, ErrorCode outcome) {
+      return DeleteRecordsResponse.DeleteRecordsPartitionResult.builder()
+          .partitionIndex(index)
+          .lowWatermark(lowWatermark)
+          .errorCode(outcome.code())
+          .build();
+    }
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.DELETE_RECORDS;
+  }
+
+  @Override
+  public Reply handle(DeleteRecordsRequest request, RequestContext context)
+      throws InterruptedException {
+    List<String> topics = new ArrayList<>();
+    List<List<Deletion>> deletions = new ArrayList<>();
+    for (DeleteRecordsRequest.DeleteRecordsTopic topic : request.topics()) {
+      List<Deletion> ofTopic = new ArrayList<>();
+      for (DeleteRecordsRequest.DeleteRecordsPartition partition : topic.partitions()) {
+        ofTopic.add(delete(topic.name(), partition));
+      }
+      topics.add(topic.name());
+      deletions.add(ofTopic);
+    }
+    Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
+    return deletions.stream().flatMap(List::stream).allMatch(Deletion::isDone)
+        ? new Reply.Now(await(topics, deletions, deadline))
+        : new Reply.Later(() -> await(topics, deletions, deadline));
+  }
+
+  private static DeleteRecordsResponse await(
+      List<String> topics, List<List<Deletion>> deletions, Deadline deadline)
+      throws InterruptedException {
+    List<DeleteRecordsResponse.DeleteRecordsTopicResult> results = new ArrayList<>();
+    for (int i = 0; i < topics.size(); i++) {
+      List<DeleteRecordsResponse.DeleteRecordsPartitionResult> ofTopic = new ArrayList<>();
+      for (Deletion deletion : deletions.get(i)) {
+        ofTopic.add(deletion.await(deadline));
+      }
+      results.add(
+          DeleteRecordsResponse.DeleteRecordsTopicResult.builder()
+              .name(topics.get(i))
+              .partitions(ofTopic)
+              .build());
+    }
+    return DeleteRecordsResponse.builder().topics(results).build();
+  }
+
+  private Deletion delete(String topic, DeleteRecordsRequest.DeleteRecordsPartition wanted) {
+    int index = wanted.partitionIndex();
+    if (TopicNames.isInternal(topic)) {
+      // The coordinators would lose groups and transactions.
+      return Deletion.failed(index, ErrorCode.INVALID_TOPIC_EXCEPTION);
+    }
+    PartitionKey key = PartitionKey.byName(topic, index);
+    Optional<LedPartition> found = partitions.find(key);
+    if (found.isEmpty()) {
+      return Deletion.failed(index, partitions.whyMissing(key));
+    }
+    LedPartition partition = found.get();
+    LogConfig.Retention config = partition.log().config().retention();
+    if (config.isCompacting() && !config.isDeleting()) {
+      // Only compaction removes records from such a topic.
+      return Deletion.failed(index, ErrorCode.POLICY_VIOLATION);
+    }
+    long highWatermark = partition.highWatermark();
+    long offset = wanted.offset() == ALL ? highWatermark : wanted.offset();
+    if (offset < 0 || offset > highWatermark) {
+      return Deletion.failed(index, ErrorCode.OFFSET_OUT_OF_RANGE);
+    }
+    try {
+      partition.deleteRecordsBefore(offset);
+      return new Deletion(index, partition, offset, ErrorCode.NONE);
+    } catch (IOException e) {
+      LOG.error("Cannot delete records of {} before offset {}", partition.name(), offset, e);
+      return Deletion.failed(index, ErrorCode.KAFKA_STORAGE_ERROR);
+    }
+  }
+}

@@ -1,0 +1,323 @@
+package io.millrace.broker.api.record;
+
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Followers;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.broker.request.Usage;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.replication.FetchLimits;
+import io.millrace.replication.FetchPosition;
+import io.millrace.replication.FetchReader;
+import io.millrace.replication.FetchSession;
+import io.millrace.replication.FetchSessions;
+import io.millrace.replication.FetchedPartition;
+import io.millrace.replication.IsolationLevel;
+import io.millrace.replication.PartitionKey;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EpochEndOffset;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Reads committed records. Waits for `minBytes` of them, for up to `maxWaitMs`. At isolation level
+/// READ_COMMITTED, the client gets the records below the last stable offset and a list of the
+/// aborted transactions among them.
+///
+/// Versions: 4 is the oldest, with isolation levels; 6 adds KAFKA_STORAGE_ERROR; 7 adds fetch
+/// sessions (KIP-227); 9 the leader epoch that the client knows (KIP-320); 10 allows zstd; 11 sends
+/// consumers to a replica in their rack (KIP-392); 12 detects divergence by the last fetched epoch
+/// (KIP-595); 13 names topics by id; 15 moves the replica id into a tag (KIP-903); 18 lets
+/// followers tell their high watermark (KIP-1166).
+public final class FetchHandler implements ApiHandler<FetchRequest> {
+  /// The session epoch of a fetch that names all its partitions and asks for a new session. Higher
+  /// epochs belong to incremental fetches, lower ones to fetches without a session.
+  private static final int INITIAL_EPOCH = 0;
+
+  private static final short FIRST_VERSION_WITH_STORAGE_ERROR = 6;
+  private static final short FIRST_VERSION_WITH_RACK = 11;
+
+  /// Some clients of earlier versions fail at a response that has a batch but no record
+  /// (kafka-python 2.0), or go back to the start of the log (kafka-go).
+  private static final short FIRST_VERSION_WITH_EMPTY_BATCH = 11;
+
+  /// About what a response has for a partition beside its records.
+  private static final int PARTITION_OVERHEAD_BYTES = 40;
+
+  /// The longest wait, whatever the client asks for.
+  private static final int MAX_WAIT_MS = 10 * 60 * 1000;
+
+  private final FetchSessions sessions;
+  private final Clock clock;
+  private final int maxBytes;
+
+  /// `maxBytes`: the records that one response may hold, in bytes (`fetch.max.bytes`).
+  public FetchHandler(FetchSessions sessions, Clock clock, int maxBytes) {
+    this.sessions = sessions;
+    this.clock = clock;
+    this.maxBytes = maxBytes;
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.FETCH;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return version >= 7
+        ? Optional.of(FetchResponse.builder().errorCode(error.code()).build())
+        : Optional.empty();
+  }
+
+  @Override
+  public Reply handle(FetchRequest request, RequestContext context) {
+    boolean byTopicId = context.version() >= 13;
+    Map<PartitionKey, FetchPosition> positions = positions(request, byTopicId);
+    FetchReader reader = reader(request, context.version());
+    boolean incremental = request.sessionEpoch() > INITIAL_EPOCH;
+    FetchSession session;
+    if (incremental) {
+      switch (sessions.resume(request.sessionId(), request.sessionEpoch(), byTopicId, reader)) {
+        case FetchSessions.Found.Failed(ErrorCode error) -> {
+          return new Reply.Now(FetchResponse.builder().errorCode(error.code()).build());
+        }
+        case FetchSessions.Found.Session(FetchSession found) -> session = found;
+      }
+    } else {
+      if (request.sessionId() != FetchSession.NO_SESSION) {
+        sessions.close(request.sessionId());
+      }
+      boolean wanted = request.sessionEpoch() == INITIAL_EPOCH && context.version() >= 7;
+      session =
+          wanted
+              ? sessions.create(byTopicId, reader, positions.keySet())
+              : sessions.temporary(byTopicId, reader);
+    }
+    session.update(positions, forgotten(request, byTopicId));
+    if (incremental && !sessions.admit(session)) {
+      // The client begins again with a full fetch, which needs no session.
+      return new Reply.Now(
+          FetchResponse.builder().errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code()).build());
+    }
+    Reply reply = fetch(session, request, context, incremental);
+    return context.version() >= FIRST_VERSION_WITH_STORAGE_ERROR
+        ? reply
+        : reply.map(FetchHandler::withoutStorageErrors);
+  }
+
+  /// Clients that do not know the error would not look for another leader after it.
+  private static ApiMessage withoutStorageErrors(ApiMessage response) {
+    FetchResponse fetched = (FetchResponse) response;
+    List<FetchResponse.FetchableTopicResponse> topics = new ArrayList<>();
+    for (FetchResponse.FetchableTopicResponse topic : fetched.responses()) {
+      topics.add(
+          topic.toBuilder()
+              .partitions(topic.partitions().stream().map(FetchHandler::withKnownError).toList())
+              .build());
+    }
+    return fetched.toBuilder().responses(topics).build();
+  }
+
+  private static FetchResponse.PartitionData withKnownError(FetchResponse.PartitionData data) {
+    return data.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
+        ? data.toBuilder().errorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code()).build()
+        : data;
+  }
+
+  private Reply fetch(
+      FetchSession session, FetchRequest request, RequestContext context, boolean incremental) {
+    Usage usage = context.usage();
+    int mayHold = Math.clamp(request.maxBytes(), 0, Math.min(maxBytes, usage.maxFetchBytes()));
+    FetchLimits limits =
+        new FetchLimits(
+            IsolationLevel.forId(request.isolationLevel()),
+            Math.clamp(request.minBytes(), 0, Math.max(1, mayHold)),
+            mayHold,
+            incremental,
+            context.version() >= FIRST_VERSION_WITH_EMPTY_BATCH);
+    int waitMs = Math.clamp(request.maxWaitMs(), 0, MAX_WAIT_MS);
+    boolean hasNothingToWaitFor = session.size() == 0;
+    Optional<List<FetchedPartition>> answer = session.poll(limits);
+    if (answer.isPresent()) {
+      return new Reply.Now(finish(session, answer.get(), usage));
+    }
+    Deadline deadline = clock.deadlineIn(Duration.ofMillis(hasNothingToWaitFor ? 0 : waitMs));
+    return new Reply.Later(new WaitingFetch(session, limits, deadline, usage));
+  }
+
+  private static FetchReader reader(FetchRequest request, short version) {
+    int replicaId = Followers.idOf(request);
+    if (replicaId >= 0) {
+      return FetchReader.replica(replicaId, request.replicaState().replicaEpoch());
+    }
+    return version >= FIRST_VERSION_WITH_RACK
+        ? FetchReader.consumerIn(request.rackId())
+        : FetchReader.CONSUMER;
+  }
+
+  private static Map<PartitionKey, FetchPosition> positions(
+      FetchRequest request, boolean byTopicId) {
+    Map<PartitionKey, FetchPosition> positions = new LinkedHashMap<>();
+    for (FetchRequest.FetchTopic topic : request.topics()) {
+      for (FetchRequest.FetchPartition partition : topic.partitions()) {
+        PartitionKey key =
+            byTopicId
+                ? PartitionKey.byId(topic.topicId(), partition.partition())
+                : PartitionKey.byName(topic.topic(), partition.partition());
+        positions.put(
+            key,
+            new FetchPosition(
+                partition.fetchOffset(),
+                partition.partitionMaxBytes(),
+                partition.currentLeaderEpoch(),
+                partition.lastFetchedEpoch(),
+                partition.logStartOffset()));
+      }
+    }
+    return positions;
+  }
+
+  private static List<PartitionKey> forgotten(FetchRequest request, boolean byTopicId) {
+    List<PartitionKey> forgotten = new ArrayList<>();
+    for (FetchRequest.ForgottenTopic topic : request.forgottenTopicsData()) {
+      for (int partition : topic.partitions()) {
+        forgotten.add(
+            byTopicId
+                ? PartitionKey.byId(topic.topicId(), partition)
+                : PartitionKey.byName(topic.topic(), partition));
+      }
+    }
+    return forgotten;
+  }
+
+  /// A temporary session ends with its only answer.
+  private static FetchResponse finish(
+      FetchSession session, List<FetchedPartition> fetched, Usage usage) {
+    if (session.id() == FetchSession.NO_SESSION) {
+      session.close();
+    }
+    long bytes = 0;
+    for (FetchedPartition each : fetched) {
+      bytes += PARTITION_OVERHEAD_BYTES + each.records().sizeInBytes();
+    }
+    // The session keeps the partitions in its queue, so the next fetch gets the same records.
+    return response(
+        session.id(),
+        usage.takeFetched(bytes)
+            ? fetched
+            : fetched.stream().map(FetchHandler::withoutRecords).toList());
+  }
+
+  private static FetchedPartition withoutRecords(FetchedPartition fetched) {
+    fetched.records().close();
+    return new FetchedPartition(
+        fetched.key(),
+        fetched.error(),
+        fetched.offsets(),
+        fetched.divergingEpoch(),
+        RecordData.EMPTY,
+        true,
+        List.of(),
+        fetched.preferredReadReplica());
+  }
+
+  private static FetchResponse response(int sessionId, List<FetchedPartition> fetched) {
+    List<FetchResponse.FetchableTopicResponse> topics = new ArrayList<>();
+    for (int i = 0; i < fetched.size(); ) {
+      PartitionKey first = fetched.get(i).key();
+      List<FetchResponse.PartitionData> partitions = new ArrayList<>();
+      for (; i < fetched.size() && isSameTopic(first, fetched.get(i).key()); i++) {
+        partitions.add(partition(fetched.get(i)));
+      }
+      topics.add(
+          FetchResponse.FetchableTopicResponse.builder()
+              .topic(first.topic())
+              .topicId(first.topicId())
+              .partitions(partitions)
+              .build());
+    }
+    return FetchResponse.builder().sessionId(sessionId).responses(topics).build();
+  }
+
+  private static boolean isSameTopic(PartitionKey a, PartitionKey b) {
+    return a.topicId().equals(b.topicId()) && a.topic().equals(b.topic());
+  }
+
+  private static FetchResponse.PartitionData partition(FetchedPartition fetched) {
+    FetchResponse.PartitionData.Builder data =
+        FetchResponse.PartitionData.builder()
+            .partitionIndex(fetched.key().partition())
+            .errorCode(fetched.error().code())
+            .highWatermark(fetched.offsets().highWatermark())
+            .lastStableOffset(fetched.offsets().lastStable())
+            .logStartOffset(fetched.offsets().logStart())
+            .preferredReadReplica(fetched.preferredReadReplica())
+            .records(fetched.records());
+    if (!fetched.aborted().isEmpty()) {
+      data.abortedTransactions(aborted(fetched.aborted()));
+    }
+    Optional<EpochEndOffset> diverging = fetched.divergingEpoch();
+    if (diverging.isPresent()) {
+      data.divergingEpoch(
+          FetchResponse.EpochEndOffset.builder()
+              .epoch(diverging.get().leaderEpoch())
+              .endOffset(diverging.get().endOffset())
+              .build());
+    }
+    return data.build();
+  }
+
+  private static List<FetchResponse.AbortedTransaction> aborted(List<AbortedTransaction> all) {
+    List<FetchResponse.AbortedTransaction> aborted = new ArrayList<>(all.size());
+    for (AbortedTransaction transaction : all) {
+      aborted.add(
+          FetchResponse.AbortedTransaction.builder()
+              .producerId(transaction.producerId())
+              .firstOffset(transaction.firstOffset())
+              .build());
+    }
+    return aborted;
+  }
+
+  /// A fetch that waits for records.
+  private static final class WaitingFetch implements Reply.Answer {
+    private final FetchSession session;
+    private final FetchLimits limits;
+    private final Deadline deadline;
+    private final Usage usage;
+    private volatile boolean abandoned;
+
+    WaitingFetch(FetchSession session, FetchLimits limits, Deadline deadline, Usage usage) {
+      this.usage = usage;
+      this.session = session;
+      this.limits = limits;
+      this.deadline = deadline;
+    }
+
+    @Override
+    public ApiMessage await() throws InterruptedException {
+      return finish(session, session.await(limits, deadline, () -> abandoned), usage);
+    }
+
+    @Override
+    public void abandon() {
+      abandoned = true;
+      if (session.id() == FetchSession.NO_SESSION) {
+        session.close();
+      } else {
+        session.wake();
+      }
+    }
+  }
+}

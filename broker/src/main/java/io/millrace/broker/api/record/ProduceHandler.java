@@ -1,0 +1,390 @@
+package io.millrace.broker.api.record;
+
+import io.millrace.broker.replicas.PartitionLocator;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.FlushGroup;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.metadata.TopicNames;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceResponse;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.Compression;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.replication.LedPartition;
+import io.millrace.replication.PartitionKey;
+import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.health.LogDirectoryFullException;
+import io.millrace.storage.health.LogDirectoryHangsException;
+import io.millrace.storage.log.AppendResult;
+import io.millrace.storage.producer.VerificationGuard;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Appends record batches, one for each partition of the request.
+///
+/// `acks` is 0 (no response; an error closes the connection), 1 (answered when the leader has
+/// appended) or -1 (answered when the records are committed, within the request's timeout). With 1,
+/// the answer also waits for the commit if no other replica is in sync. So a client can read its
+/// records with the next request, as in Kafka, where such records are committed at once.
+///
+/// Versions: 3 is the oldest, with record batches of version 2; 4 adds KAFKA_STORAGE_ERROR; 5 adds
+/// the log start offset; 7 allows zstd; 8 adds error messages, and names the invalid records
+/// (KIP-467); 10 tells the current leader (KIP-951); 11 adds TRANSACTION_ABORTABLE; 12 is of
+/// transaction version 2, whose partitions are added to the transaction as they are written to
+/// (KIP-890); 13 names topics by id.
+public final class ProduceHandler implements ApiHandler<ProduceRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
+
+  private static final short ACKS_NONE = 0;
+  private static final short ACKS_LEADER = 1;
+  private static final short ACKS_ALL = -1;
+  private static final short FIRST_VERSION_WITH_STORAGE_ERROR = 4;
+  private static final short FIRST_VERSION_WITH_ZSTD = 7;
+  private static final short FIRST_VERSION_WITH_IDS = 13;
+
+  private final PartitionLocator partitions;
+  private final Clock clock;
+  private final ProduceVerification verification;
+  private final RefusedBatches refused;
+
+  public ProduceHandler(
+      PartitionLocator partitions, Clock clock, ProduceVerification verification) {
+    this.partitions = partitions;
+    this.clock = clock;
+    this.verification = verification;
+    this.refused = new RefusedBatches(clock);
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.PRODUCE;
+  }
+
+  @Override
+  public Reply handle(ProduceRequest request, RequestContext context)
+      throws IOException, InterruptedException {
+    short acks = request.acks();
+    ProduceVerification.Verified verified = verification.verify(request, context);
+    Appends appends = new Appends(request.topicData().size());
+    for (ProduceRequest.TopicProduceData topic : request.topicData()) {
+      List<Append> ofTopic = new ArrayList<>(topic.partitionData().size());
+      for (ProduceRequest.PartitionProduceData data : topic.partitionData()) {
+        PartitionKey key = key(topic, data, context.version());
+        Append append = append(key, data, verified.of(key), request, context);
+        if (append.error != ErrorCode.NONE) {
+          refused.note(key, data.records(), append.error);
+        }
+        ofTopic.add(append);
+      }
+      appends.add(topic, ofTopic);
+    }
+    if (acks == ACKS_NONE) {
+      Optional<Append> failed = appends.firstFailed();
+      return failed.isEmpty()
+          ? new Reply.Silent()
+          : new Reply.Close("a produce request without acks failed: " + failed.get());
+    }
+    boolean isAll = acks == ACKS_ALL;
+    if (appends.areDone(isAll)) {
+      return new Reply.Now(appends.response());
+    }
+    Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
+    return new Reply.Later(new Acknowledgement(appends, isAll, deadline));
+  }
+
+  /// The response that waits for the commit of the appends.
+  private record Acknowledgement(Appends appends, boolean isAll, Deadline deadline)
+      implements Reply.Answer {
+    /// Does not wait: producers send their next requests before they have this response.
+    @Override
+    public boolean awaitBriefly() {
+      return appends.areDone(isAll);
+    }
+
+    @Override
+    public boolean awaitsOtherNodes() {
+      return appends.haveFollowers();
+    }
+
+    @Override
+    public ApiMessage await() throws InterruptedException {
+      return appends.await(isAll, deadline);
+    }
+  }
+
+  static PartitionKey key(
+      ProduceRequest.TopicProduceData topic,
+      ProduceRequest.PartitionProduceData data,
+      short version) {
+    return version >= FIRST_VERSION_WITH_IDS
+        ? PartitionKey.byId(topic.topicId(), data.index())
+        : PartitionKey.byName(topic.name(), data.index());
+  }
+
+  private Append append(
+      PartitionKey key,
+      ProduceRequest.PartitionProduceData data,
+      ProduceVerification.Verdict verdict,
+      ProduceRequest request,
+      RequestContext context) {
+    short version = context.version();
+    short acks = request.acks();
+    if (acks != ACKS_NONE && acks != ACKS_LEADER && acks != ACKS_ALL) {
+      return Append.failed(
+          data.index(), ErrorCode.INVALID_REQUIRED_ACKS, "acks is " + acks + ", not 0, 1 or -1");
+    }
+    if (verdict.error() != ErrorCode.NONE) {
+      return Append.failed(
+          data.index(),
+          verdict.error(),
+          "the transaction coordinator does not let the batch into the transaction of "
+              + request.transactionalId());
+    }
+    Optional<LedPartition> found = partitions.find(key);
+    if (found.isEmpty()) {
+      return Append.failed(data.index(), partitions.whyMissing(key), null);
+    }
+    LedPartition partition = found.get();
+    if (TopicNames.isInternal(partition.name().topic())) {
+      return Append.failed(
+          data.index(),
+          ErrorCode.INVALID_TOPIC_EXCEPTION,
+          "only the coordinators write to " + partition.name().topic());
+    }
+    if (acks == ACKS_ALL && !partition.hasEnoughReplicas()) {
+      return Append.failed(
+          data.index(),
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          partition.name() + " has fewer replicas in sync than min.insync.replicas");
+    }
+    if (!(data.records() instanceof RecordData.Buffer(ByteBuffer batches))) {
+      return Append.failed(
+          data.index(), ErrorCode.INVALID_RECORD, "the request carries no records");
+    }
+    try {
+      Optional<Append> refusal = refusal(data.index(), batches, request, version);
+      if (refusal.isPresent()) {
+        return refusal.get();
+      }
+      if (refused.hasEarlier(key, batches, partition.log())) {
+        return Append.failed(
+            data.index(),
+            ErrorCode.NOT_ENOUGH_REPLICAS,
+            "the producer's first batch was refused, and comes before this one");
+      }
+      boolean awaitsFlush = acks == ACKS_ALL || (acks == ACKS_LEADER && partition.commitsAlone());
+      FlushGroup flushes = awaitsFlush ? context.caller().connection().flushes() : FlushGroup.NONE;
+      return append(partition, data.index(), batches, verdict.guard(), flushes, version);
+    } catch (InvalidBatchException e) {
+      LOG.info("Refused records for {}: {}", partition.name(), e.getMessage());
+      return new Append(data.index(), null, null, e.errorCode(), e.getMessage(), e.badRecords());
+    }
+  }
+
+  /// The error for a batch that the request does not allow. The log has not seen the batch yet.
+  private static Optional<Append> refusal(
+      int index, ByteBuffer batches, ProduceRequest request, short version) {
+    BatchCursor batch = RecordBatches.over(batches);
+    if (!batch.next()) {
+      return Optional.empty();
+    }
+    if (batch.isTransactional() && request.transactionalId() == null) {
+      // Without a transactional id, the request cannot vouch for the batch (CVE-2018-17196).
+      return Optional.of(
+          Append.failed(
+              index,
+              ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+              "the batch is of a transaction, but the request has no transactional id"));
+    }
+    if (version < FIRST_VERSION_WITH_ZSTD && batch.compression() == Compression.ZSTD) {
+      return Optional.of(
+          Append.failed(
+              index,
+              ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+              "zstd needs version " + FIRST_VERSION_WITH_ZSTD + " of Produce"));
+    }
+    return Optional.empty();
+  }
+
+  private static Append append(
+      LedPartition partition,
+      int index,
+      ByteBuffer batches,
+      VerificationGuard guard,
+      FlushGroup flushes,
+      short version) {
+    // After either error clients ask who leads the partition, and send the batch again.
+    ErrorCode failure =
+        version >= FIRST_VERSION_WITH_STORAGE_ERROR
+            ? ErrorCode.KAFKA_STORAGE_ERROR
+            : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    try {
+      AppendResult result = partition.append(batches, guard, flushes.deferred());
+      return new Append(index, partition, result, ErrorCode.NONE, null, List.of());
+    } catch (LogDirectoryFailedException
+        | LogDirectoryFullException
+        | LogDirectoryHangsException e) {
+      return Append.failed(index, failure, e.getMessage());
+    } catch (IOException e) {
+      LOG.error("Cannot append to {}", partition.name(), e);
+      return Append.failed(index, failure, e.getMessage());
+    }
+  }
+
+  /// The outcome for one partition. `partition` and `result` are null after an error.
+  private record Append(
+      int index,
+      @Nullable LedPartition partition,
+      @Nullable AppendResult result,
+      ErrorCode error,
+      @Nullable String message,
+      List<InvalidBatchException.BadRecord> badRecords) {
+
+    static Append failed(int index, ErrorCode error, @Nullable String message) {
+      return new Append(index, null, null, error, message, List.of());
+    }
+
+    /// Whether the response need not wait. `isAll`: for `acks=all`.
+    boolean isDone(boolean isAll) {
+      return partition == null
+          || result == null
+          || partition.isCommitted(result.lastOffset() + 1)
+          || (!isAll && !partition.commitsAlone());
+    }
+
+    Append await(boolean isAll, Deadline deadline) throws InterruptedException {
+      if (partition == null || result == null || isDone(isAll)) {
+        return this;
+      }
+      ErrorCode outcome = partition.awaitAcknowledged(result.lastOffset() + 1, deadline);
+      boolean isAppended = !isAll && outcome != ErrorCode.NOT_LEADER_OR_FOLLOWER;
+      return outcome == ErrorCode.NONE || isAppended ? this : failed(index, outcome, null);
+    }
+
+    private List<ProduceResponse.BatchIndexAndErrorMessage> recordErrors() {
+      return badRecords.stream()
+          .map(
+              bad ->
+                  ProduceResponse.BatchIndexAndErrorMessage.builder()
+                      .batchIndex(bad.index())
+                      .batchIndexErrorMessage(bad.reason())
+                      .build())
+          .toList();
+    }
+
+    ProduceResponse.PartitionProduceResponse response() {
+      ProduceResponse.PartitionProduceResponse.Builder response =
+          ProduceResponse.PartitionProduceResponse.builder()
+              .index(index)
+              .errorCode(error.code())
+              .errorMessage(message);
+      if (!badRecords.isEmpty()) {
+        response.recordErrors(recordErrors());
+      }
+      if (result == null) {
+        return response.baseOffset(-1).build();
+      }
+      if (error == ErrorCode.NONE && result.baseOffset() == AppendResult.FORGOTTEN) {
+        // Clients take this for a success without an offset. The records are committed, if that was
+        // asked for.
+        response.errorCode(ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code());
+      }
+      return response
+          .baseOffset(result.baseOffset())
+          .logAppendTimeMs(result.logAppendTimeMs())
+          .logStartOffset(result.logStartOffset())
+          .build();
+    }
+  }
+
+  /// The outcomes of one request, by topic in the order of the request.
+  private static final class Appends {
+    private final List<ProduceRequest.TopicProduceData> topics;
+    private final List<List<Append>> byTopic;
+
+    Appends(int topicCount) {
+      topics = new ArrayList<>(topicCount);
+      byTopic = new ArrayList<>(topicCount);
+    }
+
+    void add(ProduceRequest.TopicProduceData topic, List<Append> appends) {
+      // The records are gone after the request. Only the name of the topic is still needed.
+      topics.add(topic);
+      byTopic.add(appends);
+    }
+
+    Optional<Append> firstFailed() {
+      for (List<Append> appends : byTopic) {
+        for (Append append : appends) {
+          if (append.error != ErrorCode.NONE) {
+            return Optional.of(append);
+          }
+        }
+      }
+      return Optional.empty();
+    }
+
+    boolean haveFollowers() {
+      for (List<Append> appends : byTopic) {
+        for (Append append : appends) {
+          if (append.partition != null && !append.partition.commitsAlone()) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+
+    boolean areDone(boolean isAll) {
+      for (List<Append> appends : byTopic) {
+        for (Append append : appends) {
+          if (!append.isDone(isAll)) {
+            return false;
+          }
+        }
+      }
+      return true;
+    }
+
+    ApiMessage await(boolean isAll, Deadline deadline) throws InterruptedException {
+      for (List<Append> appends : byTopic) {
+        for (int i = 0; i < appends.size(); i++) {
+          appends.set(i, appends.get(i).await(isAll, deadline));
+        }
+      }
+      return response();
+    }
+
+    ApiMessage response() {
+      List<ProduceResponse.TopicProduceResponse> responses = new ArrayList<>(topics.size());
+      for (int i = 0; i < topics.size(); i++) {
+        List<ProduceResponse.PartitionProduceResponse> partitions = new ArrayList<>();
+        for (Append append : byTopic.get(i)) {
+          partitions.add(append.response());
+        }
+        responses.add(
+            ProduceResponse.TopicProduceResponse.builder()
+                .name(topics.get(i).name())
+                .topicId(topics.get(i).topicId())
+                .partitionResponses(partitions)
+                .build());
+      }
+      return ProduceResponse.builder().responses(responses).build();
+    }
+  }
+}

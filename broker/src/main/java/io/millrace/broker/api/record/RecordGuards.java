@@ -1,0 +1,183 @@
+package io.millrace.broker.api.record;
+
+import static io.millrace.broker.access.ResourceType.TOPIC;
+import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
+
+import io.millrace.broker.access.Operation;
+import io.millrace.broker.access.Rights;
+import io.millrace.broker.api.Guard;
+import io.millrace.broker.api.Split;
+import io.millrace.broker.api.TopicIds;
+import io.millrace.broker.request.Followers;
+import io.millrace.broker.request.Reply;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.DeleteRecordsRequest;
+import io.millrace.protocol.message.DeleteRecordsResponse;
+import io.millrace.protocol.message.DescribeBacklogRequest;
+import io.millrace.protocol.message.DescribeBacklogResponse;
+import io.millrace.protocol.message.DescribeProducersRequest;
+import io.millrace.protocol.message.DescribeProducersResponse;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.ListOffsetsRequest;
+import io.millrace.protocol.message.ListOffsetsResponse;
+import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
+import io.millrace.protocol.message.OffsetForLeaderEpochResponse;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceResponse;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Guards the records of topics.
+public record RecordGuards(TopicIds ids) {
+  private static final ErrorCode ERROR = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  private static final short ACKS_NONE = 0;
+
+  /// The session epoch of a fetch that wants no session (KIP-227). Those above 0 go on with one.
+  private static final int NO_SESSION = -1;
+
+  /// A topic that there is not is for the handler, which says so.
+  private boolean may(Rights rights, Operation operation, String given, Uuid id) {
+    @Nullable String name = ids.name(given, id);
+    return name == null || rights.may(operation, TOPIC, name);
+  }
+
+  Reply produce(Guard.Asked<ProduceRequest> asked) throws IOException, InterruptedException {
+    ProduceRequest request = asked.request();
+    String transaction = request.transactionalId();
+    boolean isOwn =
+        transaction == null || asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, transaction);
+    ErrorCode error = isOwn ? ERROR : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+    Split<ProduceRequest.TopicProduceData> topics =
+        Split.of(
+            request.topicData(),
+            topic -> isOwn && may(asked.rights(), Operation.WRITE, topic.name(), topic.topicId()));
+    Reply reply =
+        asked.passAllowed(
+            topics,
+            part -> request.toBuilder().topicData(part).build(),
+            topic -> RecordRefusals.of(topic, error),
+            ProduceResponse.class,
+            (done, refused) ->
+                done.toBuilder().responses(Split.joined(done.responses(), refused)).build());
+    return request.acks() == ACKS_NONE && !topics.isWhole()
+        ? new Reply.Close("it may not write to a topic, and expects no answer")
+        : reply;
+  }
+
+  /// Whoever fetches as a replica gets everything, and has to be a node.
+  ///
+  /// A session remembers partitions that later fetches do not name, while rules change. So nothing
+  /// that is refused gets into one: the client goes on without a session, and names it again.
+  public Reply fetch(Guard.Asked<FetchRequest> asked) throws IOException, InterruptedException {
+    FetchRequest request = asked.request();
+    if (Followers.idOf(request) >= 0) {
+      return asked.passWithCluster(Operation.CLUSTER_ACTION);
+    }
+    Split<FetchRequest.FetchTopic> topics =
+        Split.of(
+            request.topics(),
+            topic -> may(asked.rights(), Operation.READ, topic.topic(), topic.topicId()));
+    if (request.sessionEpoch() > 0) {
+      return topics.isWhole()
+          ? asked.pass().map(response -> onlyReadable((FetchResponse) response, asked.rights()))
+          : new Reply.Now(endOfSession());
+    }
+    return asked.passAllowed(
+        topics,
+        part -> request.toBuilder().topics(part).maxWaitMs(0).sessionEpoch(NO_SESSION).build(),
+        topic -> RecordRefusals.of(topic, ERROR),
+        FetchResponse.class,
+        (fetched, refused) ->
+            fetched.errorCode() == ErrorCode.NONE.code()
+                ? fetched.toBuilder().responses(Split.joined(fetched.responses(), refused)).build()
+                : fetched);
+  }
+
+  /// The response, unless it has records that may not be read any more.
+  private FetchResponse onlyReadable(FetchResponse response, Rights rights) {
+    boolean isReadable =
+        response.responses().stream()
+            .allMatch(topic -> may(rights, Operation.READ, topic.topic(), topic.topicId()));
+    if (isReadable) {
+      return response;
+    }
+    response.close();
+    return endOfSession();
+  }
+
+  /// After this error clients close their session, and name all their partitions again.
+  private static FetchResponse endOfSession() {
+    return FetchResponse.builder().errorCode(ErrorCode.INVALID_FETCH_SESSION_EPOCH.code()).build();
+  }
+
+  Reply listOffsets(Guard.Asked<ListOffsetsRequest> asked)
+      throws IOException, InterruptedException {
+    ListOffsetsRequest request = asked.request();
+    return asked.passAllowed(
+        Split.of(
+            request.topics(), topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.name())),
+        part -> request.toBuilder().topics(part).build(),
+        topic -> RecordRefusals.of(topic, ERROR),
+        ListOffsetsResponse.class,
+        (found, refused) ->
+            found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
+  }
+
+  Reply deleteRecords(Guard.Asked<DeleteRecordsRequest> asked)
+      throws IOException, InterruptedException {
+    DeleteRecordsRequest request = asked.request();
+    return asked.passAllowed(
+        Split.of(
+            request.topics(), topic -> asked.rights().may(Operation.DELETE, TOPIC, topic.name())),
+        part -> request.toBuilder().topics(part).build(),
+        topic -> RecordRefusals.of(topic, ERROR),
+        DeleteRecordsResponse.class,
+        (found, refused) ->
+            found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
+  }
+
+  Reply offsetForLeaderEpoch(Guard.Asked<OffsetForLeaderEpochRequest> asked)
+      throws IOException, InterruptedException {
+    if (asked.rights().couldWithCluster(Operation.CLUSTER_ACTION)) {
+      return asked.pass();
+    }
+    OffsetForLeaderEpochRequest request = asked.request();
+    return asked.passAllowed(
+        Split.of(
+            request.topics(),
+            topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.topic())),
+        part -> request.toBuilder().topics(part).build(),
+        topic -> RecordRefusals.of(topic, ERROR),
+        OffsetForLeaderEpochResponse.class,
+        (found, refused) ->
+            found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
+  }
+
+  Reply describeBacklog(Guard.Asked<DescribeBacklogRequest> asked)
+      throws IOException, InterruptedException {
+    DescribeBacklogRequest request = asked.request();
+    return asked.passAllowed(
+        Split.of(
+            request.topics(), topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.name())),
+        part -> request.toBuilder().topics(part).build(),
+        topic -> RecordRefusals.of(topic, ERROR),
+        DescribeBacklogResponse.class,
+        (found, refused) ->
+            found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
+  }
+
+  Reply describeProducers(Guard.Asked<DescribeProducersRequest> asked)
+      throws IOException, InterruptedException {
+    DescribeProducersRequest request = asked.request();
+    return asked.passAllowed(
+        Split.of(
+            request.topics(), topic -> asked.rights().may(Operation.READ, TOPIC, topic.name())),
+        part -> request.toBuilder().topics(part).build(),
+        topic -> RecordRefusals.of(topic, ERROR),
+        DescribeProducersResponse.class,
+        (found, refused) ->
+            found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
+  }
+}

@@ -1,0 +1,33 @@
+package io.millrace.broker.api.record;
+
+import io.millrace.broker.api.Route;
+import io.millrace.broker.api.TopicIds;
+import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.replicas.PartitionLocator;
+import io.millrace.host.Clock;
+import io.millrace.replication.FetchSessions;
+import java.util.List;
+
+/// The APIs that write, read and delete records.
+public final class RecordRoutes {
+  private RecordRoutes() {}
+
+  /// @param maxFetchBytes the most that one fetch response may hold
+  public static List<Route<?>> all(
+      PartitionLocator locator,
+      ProduceVerification verification,
+      FetchSessions sessions,
+      int maxFetchBytes,
+      ClusterMetadata metadata,
+      Clock clock) {
+    RecordGuards guards = new RecordGuards(new TopicIds(metadata));
+    return List.of(
+        new Route<>(new ProduceHandler(locator, clock, verification), guards::produce),
+        new Route<>(new FetchHandler(sessions, clock, maxFetchBytes), guards::fetch),
+        new Route<>(new ListOffsetsHandler(locator), guards::listOffsets),
+        new Route<>(new OffsetForLeaderEpochHandler(locator), guards::offsetForLeaderEpoch),
+        new Route<>(new DeleteRecordsHandler(locator, clock), guards::deleteRecords),
+        new Route<>(new DescribeProducersHandler(locator), guards::describeProducers),
+        new Route<>(new DescribeBacklogHandler(locator), guards::describeBacklog));
+  }
+}

@@ -1,0 +1,128 @@
+package io.millrace.broker.api.record;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.replication.PartitionKey;
+import io.millrace.storage.log.PartitionLog;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers the batches of idempotent producers that were refused a short time ago and will be
+/// sent again, for example because this broker does not lead the partition yet. The producer's next
+/// batch must not overtake them. A log that knows the producer notices this by itself; this class
+/// is for new producers.
+///
+/// Remembers [#MAX_PRODUCERS] at most, and forgets the oldest first.
+final class RefusedBatches {
+  private static final int MAX_PRODUCERS = 10_000;
+
+  /// Longer than any client waits before it sends a refused batch again.
+  private static final Duration KEPT = Duration.ofSeconds(10);
+
+  /// The errors after which a client sends a batch again, perhaps in smaller ones.
+  private static final Set<ErrorCode> SENT_AGAIN =
+      Set.of(
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          ErrorCode.UNKNOWN_TOPIC_ID,
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          ErrorCode.KAFKA_STORAGE_ERROR,
+          ErrorCode.MESSAGE_TOO_LARGE,
+          ErrorCode.CORRUPT_MESSAGE);
+
+  private final Clock clock;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// In the order of the refusals. Guarded by the lock.
+  private final LinkedHashMap<Key, Refused> all = new LinkedHashMap<>();
+
+  private volatile boolean isEmpty = true;
+
+  private record Key(PartitionKey partition, long producerId) {}
+
+  /// The first refused batch of a producer.
+  private record Refused(short epoch, int baseSequence, Deadline until) {}
+
+  RefusedBatches(Clock clock) {
+    this.clock = clock;
+  }
+
+  /// Remembers a refused batch, if its producer is idempotent and will send it again after this
+  /// error.
+  void note(PartitionKey partition, @Nullable RecordData records, ErrorCode error) {
+    if (SENT_AGAIN.contains(error) && records instanceof RecordData.Buffer(ByteBuffer batches)) {
+      BatchCursor batch = RecordBatches.over(batches);
+      if (batch.next() && isSequenced(batch)) {
+        add(partition, batch);
+      }
+    }
+  }
+
+  /// Batches in a transaction are kept in order by the verification.
+  private static boolean isSequenced(BatchCursor batch) {
+    return batch.hasProducerId() && !batch.isTransactional();
+  }
+
+  private void add(PartitionKey partition, BatchCursor batch) {
+    Key key = new Key(partition, batch.producerId());
+    int sequence = batch.baseSequence();
+    lock.lock();
+    try {
+      Refused known = all.remove(key);
+      if (known != null && known.epoch == batch.producerEpoch() && !clock.isPast(known.until)) {
+        sequence = Math.min(sequence, known.baseSequence);
+      }
+      all.put(key, new Refused(batch.producerEpoch(), sequence, clock.deadlineIn(KEPT)));
+      if (all.size() > MAX_PRODUCERS) {
+        all.pollFirstEntry();
+      }
+      isEmpty = false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Whether the log does not know the producer of a batch yet, and an earlier batch was refused
+  /// and is still to be sent again.
+  boolean hasEarlier(PartitionKey partition, ByteBuffer batches, PartitionLog log) {
+    if (isEmpty) {
+      return false;
+    }
+    BatchCursor batch = RecordBatches.over(batches);
+    return batch.next()
+        && isSequenced(batch)
+        && hasEarlier(partition, batch)
+        && !log.hasProducer(batch.producerId());
+  }
+
+  private boolean hasEarlier(PartitionKey partition, BatchCursor batch) {
+    lock.lock();
+    try {
+      forgetOld();
+      Refused known = all.get(new Key(partition, batch.producerId()));
+      return known != null
+          && known.epoch == batch.producerEpoch()
+          && known.baseSequence < batch.baseSequence();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void forgetOld() {
+    for (Map.Entry<Key, Refused> eldest = all.firstEntry();
+        eldest != null && clock.isPast(eldest.getValue().until);
+        eldest = all.firstEntry()) {
+      all.pollFirstEntry();
+    }
+    isEmpty = all.isEmpty();
+  }
+}

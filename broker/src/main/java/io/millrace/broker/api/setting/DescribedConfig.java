@@ -1,0 +1,28 @@
+package io.millrace.broker.api.setting;
+
+import io.millrace.metadata.config.ConfigDefinition;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A setting as clients see it.
+///
+/// @param key the description of the setting; empty for one that this version does not know
+/// @param value null if there is none, or if it is a secret
+/// @param synonyms all places that name a value, the one in force first
+public record DescribedConfig(
+    String name,
+    Optional<ConfigDefinition> key,
+    @Nullable String value,
+    boolean isSensitive,
+    boolean isReadOnly,
+    List<Synonym> synonyms) {
+
+  /// The value of a setting at one place, perhaps under another name.
+  record Synonym(String name, @Nullable String value, ConfigSource source) {}
+
+  /// The source of the value in force.
+  public ConfigSource source() {
+    return synonyms.isEmpty() ? ConfigSource.DEFAULT : synonyms.getFirst().source();
+  }
+}

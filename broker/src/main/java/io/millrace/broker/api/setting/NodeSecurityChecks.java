@@ -1,0 +1,152 @@
+package io.millrace.broker.api.setting;
+
+import io.millrace.broker.config.BrokerConfig;
+import io.millrace.broker.config.ValueProviders;
+import io.millrace.broker.listeners.StoreChanges;
+import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.SecurityScope;
+import io.millrace.metadata.config.SettingName;
+import io.millrace.metadata.config.StoreKeys;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Checks changes of a node's security settings on that node, before the controller stores them:
+/// only the node has its files and knows what it was started with.
+///
+/// @param isForController whether the requests come in at the controller listener, where other
+///   nodes forward those that they have checked
+public record NodeSecurityChecks(
+    BrokerConfig config, CommittedMetadata metadata, StoreChanges stores, boolean isForController) {
+
+  /// A change of the settings of a resource.
+  ///
+  /// @param values those that are set
+  /// @param removed the names that are deleted; empty optional if all others are
+  record Change(
+      byte type,
+      String resource,
+      SortedMap<String, String> values,
+      Optional<Set<String>> removed) {}
+
+  /// Why the change is refused; empty if it may go to the controller.
+  Optional<String> complaint(Change change, boolean validateOnly) {
+    if (change.type() != ConfigResource.Type.BROKER.id()) {
+      return Optional.empty();
+    }
+    Optional<String> ofProviders =
+        change.values().entrySet().stream()
+            .flatMap(each -> ofProviders(each.getKey(), each.getValue()).stream())
+            .findFirst();
+    if (ofProviders.isPresent() || change.resource().isEmpty()) {
+      return ofProviders;
+    }
+    if (!change.resource().equals(Integer.toString(config.node().id()))) {
+      return change.values().entrySet().stream()
+          .filter(each -> !isForController && StoreKeys.isSet(each.getKey(), each.getValue()))
+          .map(Map.Entry::getKey)
+          .findFirst()
+          .map(
+              name ->
+                  "%s has to be sent to broker %s itself, which checks it"
+                      .formatted(name, change.resource()));
+    }
+    return change.values().entrySet().stream()
+        .flatMap(each -> fixed(each.getKey(), each.getValue()).stream())
+        .findFirst()
+        .or(() -> ofStores(change, validateOnly));
+  }
+
+  /// Whether a setting only repeats the providers of this node's `server.properties`, as Kafka
+  /// requires beside a placeholder. It is in force already, and is not stored.
+  boolean isRepetition(byte type, String resource, String name, @Nullable String value) {
+    return type == ConfigResource.Type.BROKER.id()
+        && resource.equals(Integer.toString(config.node().id()))
+        && value != null
+        && ValueProviders.isOfProviders(name)
+        && config.network().providers().has(name, value);
+  }
+
+  /// Only secrets can have placeholders, since other values appear in messages.
+  private static Optional<String> ofProviders(String name, String value) {
+    if (ValueProviders.isOfProviders(name) && !value.isBlank()) {
+      return Optional.of(
+          name
+              + " is taken from server.properties only, and can be repeated for one broker as it is there: set it there, and restart the broker");
+    }
+    return ValueProviders.hasPlaceholder(value)
+            && !(StoreKeys.contains(name) && BrokerConfigs.mayBeSecret(name))
+        ? Optional.of(
+            name
+                + ": while the broker runs, ${...} is replaced only in the passwords and PEM texts of key stores and trust stores: write the value itself")
+        : Optional.empty();
+  }
+
+  /// The controller accepts the default of a setting that cannot change, since tools send those. It
+  /// does not know whether this node was started with another value.
+  private Optional<String> fixed(String name, String value) {
+    SettingName split = SettingName.of(name);
+    boolean isDefault =
+        BrokerConfigs.find(name)
+            .flatMap(key -> key.defaultText())
+            .filter(value::equals)
+            .isPresent();
+    boolean canChange = StoreKeys.contains(name) && split.listener().isPresent();
+    if (!isDefault || canChange || SecurityScope.of(split.setting()).isEmpty()) {
+      return Optional.empty();
+    }
+    String started =
+        config.network().connections().ofListeners().entrySet().stream()
+            .filter(each -> SettingName.of(each.getKey()).equals(split))
+            .map(each -> each.getValue().strip())
+            .findFirst()
+            .or(() -> config.settings().findText(split.setting()))
+            .orElse("");
+    return started.equals(value)
+        ? Optional.empty()
+        : Optional.of(
+            name + " is taken from server.properties only: set it there, and restart the broker");
+  }
+
+  private Optional<String> ofStores(Change change, boolean validateOnly) {
+    Map<String, String> before =
+        metadata.committed().config(ConfigResource.broker(config.node().id()));
+    TreeMap<String, String> after = new TreeMap<>(before);
+    after.keySet().removeAll(change.removed().orElse(new TreeSet<>(before.keySet())));
+    after.putAll(change.values());
+    Set<String> set = new TreeSet<>();
+    change
+        .values()
+        .forEach(
+            (name, value) ->
+                listener(name)
+                    .filter(each -> stores.has(each) || StoreKeys.isSet(name, value))
+                    .ifPresent(set::add));
+    // What is left of a listener that is gone can be deleted.
+    before.keySet().stream()
+        .filter(name -> !after.containsKey(name))
+        .forEach(name -> listener(name).filter(stores::has).ifPresent(set::add));
+    Optional<String> complaint =
+        set.stream().flatMap(listener -> stores.complaint(listener, after).stream()).findFirst();
+    if (complaint.isEmpty() && !validateOnly) {
+      set.stream()
+          .filter(
+              listener ->
+                  StoreKeys.ofListener(before, listener)
+                      .equals(StoreKeys.ofListener(after, listener)))
+          .forEach(stores::reload);
+    }
+    return complaint;
+  }
+
+  /// The listener whose stores a setting is about, if it is.
+  private static Optional<String> listener(String name) {
+    return SettingName.of(name).listener().filter(_ -> StoreKeys.contains(name));
+  }
+}

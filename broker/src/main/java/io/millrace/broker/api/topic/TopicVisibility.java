@@ -1,0 +1,68 @@
+package io.millrace.broker.api.topic;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Topic;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.CreatePartitionsRequest;
+import io.millrace.protocol.message.CreatePartitionsRequest.CreatePartitionsTopic;
+import io.millrace.protocol.message.CreatePartitionsResponse;
+import io.millrace.protocol.message.CreatePartitionsResponse.CreatePartitionsTopicResult;
+import io.millrace.protocol.message.CreateTopicsRequest;
+import io.millrace.protocol.message.CreateTopicsResponse;
+import io.millrace.protocol.message.DeleteTopicsRequest;
+import io.millrace.protocol.message.DeleteTopicsResponse;
+import io.millrace.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.List;
+
+/// Tells whether the metadata of a broker show the change of topics that a response reports.
+final class TopicVisibility {
+  private TopicVisibility() {}
+
+  static boolean isCreated(ClusterImage image, CreateTopicsRequest request, ApiMessage response) {
+    return request.validateOnly()
+        || !(response instanceof CreateTopicsResponse created)
+        || created.topics().stream()
+            .filter(topic -> isDone(topic.errorCode()))
+            .allMatch(topic -> image.topic(topic.name()).isPresent());
+  }
+
+  static boolean isDeleted(ClusterImage image, DeleteTopicsRequest request, ApiMessage response) {
+    return !(response instanceof DeleteTopicsResponse deleted)
+        || deleted.responses().stream()
+            .filter(topic -> isDone(topic.errorCode()))
+            .noneMatch(topic -> exists(image, topic));
+  }
+
+  private static boolean exists(ClusterImage image, DeletableTopicResult topic) {
+    String name = topic.name();
+    // There may be a new topic of that name. Only its id tells.
+    if (name != null && topic.topicId().isZero()) {
+      return image.topic(name).isPresent();
+    }
+    return image.topic(topic.topicId()).isPresent();
+  }
+
+  static boolean isGrown(ClusterImage image, CreatePartitionsRequest request, ApiMessage response) {
+    return request.validateOnly()
+        || !(response instanceof CreatePartitionsResponse grown)
+        || request.topics().stream().allMatch(topic -> isGrown(image, topic, grown.results()));
+  }
+
+  private static boolean isGrown(
+      ClusterImage image, CreatePartitionsTopic wanted, List<CreatePartitionsTopicResult> results) {
+    boolean isDone =
+        results.stream()
+            .anyMatch(each -> each.name().equals(wanted.name()) && isDone(each.errorCode()));
+    return !isDone
+        || image
+            .topic(wanted.name())
+            .map(Topic::partitionCount)
+            .filter(count -> count >= wanted.count())
+            .isPresent();
+  }
+
+  private static boolean isDone(short errorCode) {
+    return errorCode == ErrorCode.NONE.code();
+  }
+}

@@ -1,0 +1,209 @@
+package io.millrace.broker.api.transaction;
+
+import static io.millrace.broker.access.ResourceType.GROUP;
+import static io.millrace.broker.access.ResourceType.TOPIC;
+import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
+
+import io.millrace.broker.access.Operation;
+import io.millrace.broker.access.Rights;
+import io.millrace.broker.api.Guard;
+import io.millrace.broker.api.Split;
+import io.millrace.broker.api.TopicIds;
+import io.millrace.broker.request.Reply;
+import io.millrace.coordinator.group.offset.OffsetCommits;
+import io.millrace.protocol.message.AddOffsetsToTxnRequest;
+import io.millrace.protocol.message.AddPartitionsToTxnRequest;
+import io.millrace.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
+import io.millrace.protocol.message.AddPartitionsToTxnResponse;
+import io.millrace.protocol.message.DescribeTransactionsRequest;
+import io.millrace.protocol.message.DescribeTransactionsResponse;
+import io.millrace.protocol.message.EndTxnRequest;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.InitProducerIdRequest;
+import io.millrace.protocol.message.ListTransactionsRequest;
+import io.millrace.protocol.message.ListTransactionsResponse;
+import io.millrace.protocol.message.TxnOffsetCommitRequest;
+import io.millrace.protocol.message.TxnOffsetCommitResponse;
+import java.io.IOException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Guards producer ids and transactions.
+record TransactionGuards(TopicIds ids) {
+  private static final ErrorCode ERROR = ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+  private static final short FIRST_OF_BROKERS = 4;
+
+  /// Whoever may write to some topic may be an idempotent producer (KIP-679).
+  static Reply initProducerId(Guard.Asked<InitProducerIdRequest> asked)
+      throws IOException, InterruptedException {
+    String id = asked.request().transactionalId();
+    if (id != null) {
+      return asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, id)
+          ? asked.pass()
+          : asked.refuse(ERROR);
+    }
+    return asked.rights().couldSomewhere(Operation.WRITE, TOPIC)
+        ? asked.pass()
+        : asked.passWithCluster(Operation.IDEMPOTENT_WRITE);
+  }
+
+  /// Up to version 3 clients ask, later only brokers.
+  static Reply addPartitions(Guard.Asked<AddPartitionsToTxnRequest> asked)
+      throws IOException, InterruptedException {
+    if (asked.version() >= FIRST_OF_BROKERS) {
+      return asked.passWithCluster(Operation.CLUSTER_ACTION);
+    }
+    AddPartitionsToTxnRequest request = asked.request();
+    if (!asked
+        .rights()
+        .may(Operation.WRITE, TRANSACTIONAL_ID, request.v3AndBelowTransactionalId())) {
+      return refused(request, _ -> ERROR);
+    }
+    Split<AddPartitionsToTxnTopic> topics =
+        Split.of(
+            request.v3AndBelowTopics(),
+            topic -> asked.rights().may(Operation.WRITE, TOPIC, topic.name()));
+    return topics.isWhole()
+        ? asked.pass()
+        : refused(
+            request,
+            topic ->
+                topics.refused().contains(topic)
+                    ? ErrorCode.TOPIC_AUTHORIZATION_FAILED
+                    : ErrorCode.OPERATION_NOT_ATTEMPTED);
+  }
+
+  private static Reply refused(
+      AddPartitionsToTxnRequest request, Function<AddPartitionsToTxnTopic, ErrorCode> error) {
+    return new Reply.Now(
+        AddPartitionsToTxnResponse.builder()
+            .resultsByTopicV3AndBelow(
+                request.v3AndBelowTopics().stream()
+                    .map(topic -> refused(topic, error.apply(topic).code()))
+                    .toList())
+            .build());
+  }
+
+  private static AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult refused(
+      AddPartitionsToTxnTopic topic, short error) {
+    return AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult.builder()
+        .name(topic.name())
+        .resultsByPartition(
+            topic.partitions().stream()
+                .map(
+                    index ->
+                        AddPartitionsToTxnResponse.AddPartitionsToTxnPartitionResult.builder()
+                            .partitionIndex(index)
+                            .partitionErrorCode(error)
+                            .build())
+                .toList())
+        .build();
+  }
+
+  static Reply addOffsets(Guard.Asked<AddOffsetsToTxnRequest> asked)
+      throws IOException, InterruptedException {
+    AddOffsetsToTxnRequest request = asked.request();
+    if (!asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
+      return asked.refuse(ERROR);
+    }
+    return asked.rights().may(Operation.READ, GROUP, request.groupId())
+        ? asked.pass()
+        : asked.refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+  }
+
+  static Reply end(Guard.Asked<EndTxnRequest> asked) throws IOException, InterruptedException {
+    return asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, asked.request().transactionalId())
+        ? asked.pass()
+        : asked.refuse(ERROR);
+  }
+
+  Reply commitOffsets(Guard.Asked<TxnOffsetCommitRequest> asked)
+      throws IOException, InterruptedException {
+    TxnOffsetCommitRequest request = asked.request();
+    Rights rights = asked.rights();
+    if (!rights.may(Operation.WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
+      return new Reply.Now(OffsetCommits.failed(request, ERROR));
+    }
+    if (!rights.may(Operation.READ, GROUP, request.groupId())) {
+      return new Reply.Now(OffsetCommits.failed(request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
+    }
+    Split<TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic> topics =
+        Split.of(
+            request.topics(),
+            topic -> {
+              @Nullable String name = ids.name(topic.name(), topic.topicId());
+              return name == null || rights.may(Operation.READ, TOPIC, name);
+            });
+    return asked.passAllowed(
+        topics,
+        part -> request.toBuilder().topics(part).build(),
+        topic -> OffsetCommits.failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
+        TxnOffsetCommitResponse.class,
+        (done, refused) -> done.toBuilder().topics(Split.joined(done.topics(), refused)).build());
+  }
+
+  static Reply describe(Guard.Asked<DescribeTransactionsRequest> asked)
+      throws IOException, InterruptedException {
+    DescribeTransactionsRequest request = asked.request();
+    Rights rights = asked.rights();
+    return asked
+        .passAllowed(
+            Split.of(
+                request.transactionalIds(),
+                id -> rights.may(Operation.DESCRIBE, TRANSACTIONAL_ID, id)),
+            part -> request.toBuilder().transactionalIds(part).build(),
+            id ->
+                DescribeTransactionsResponse.TransactionState.builder()
+                    .transactionalId(id)
+                    .errorCode(ERROR.code())
+                    .build(),
+            DescribeTransactionsResponse.class,
+            (described, refused) ->
+                described.toBuilder()
+                    .transactionStates(Split.joined(described.transactionStates(), refused))
+                    .build())
+        .map(
+            response -> {
+              DescribeTransactionsResponse described = (DescribeTransactionsResponse) response;
+              return described.toBuilder()
+                  .transactionStates(
+                      described.transactionStates().stream()
+                          .map(state -> onlyKnown(state, rights))
+                          .toList())
+                  .build();
+            });
+  }
+
+  private static DescribeTransactionsResponse.TransactionState onlyKnown(
+      DescribeTransactionsResponse.TransactionState state, Rights rights) {
+    return state.toBuilder()
+        .topics(
+            state.topics().stream()
+                .filter(topic -> rights.could(Operation.DESCRIBE, TOPIC, topic.topic()))
+                .toList())
+        .build();
+  }
+
+  static Reply list(Guard.Asked<ListTransactionsRequest> asked)
+      throws IOException, InterruptedException {
+    return asked
+        .pass()
+        .map(
+            response -> {
+              ListTransactionsResponse listed = (ListTransactionsResponse) response;
+              return listed.toBuilder()
+                  .transactionStates(
+                      listed.transactionStates().stream()
+                          .filter(
+                              state ->
+                                  asked
+                                      .rights()
+                                      .could(
+                                          Operation.DESCRIBE,
+                                          TRANSACTIONAL_ID,
+                                          state.transactionalId()))
+                          .toList())
+                  .build();
+            });
+  }
+}

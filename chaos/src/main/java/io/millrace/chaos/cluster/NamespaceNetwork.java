@@ -1,0 +1,184 @@
+package io.millrace.chaos.cluster;
+
+import io.millrace.nodes.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// A network namespace for each node. All are connected to one bridge, and so are the clients.
+/// Needs root and iproute2. A machine can have several such networks: each has a bridge `mrcN` and
+/// the addresses 10.91.N.*.
+final class NamespaceNetwork implements Network {
+  private static final int MAX_NETWORKS = 200;
+  private static final int CLIENT_PORT = 9092;
+  private static final int CONTROLLER_PORT = 9093;
+
+  private final int nodes;
+  private final int number;
+  private final String bridge;
+
+  private NamespaceNetwork(int nodes, int number) {
+    this.nodes = nodes;
+    this.number = number;
+    this.bridge = "mrc" + number;
+  }
+
+  /// Whether this user can create such a network on this machine.
+  static boolean isPossible() throws InterruptedException {
+    String probe = "mrcprobe" + ProcessHandle.current().pid();
+    if (!Shell.succeeds("ip", "netns", "add", probe)) {
+      return false;
+    }
+    boolean entered = Shell.succeeds("nsenter", "--net=/run/netns/" + probe, "true");
+    Shell.attempt("ip", "netns", "del", probe);
+    return entered;
+  }
+
+  static NamespaceNetwork create(int nodes) throws IOException, InterruptedException {
+    for (int number = 1; number <= MAX_NETWORKS; number++) {
+      NamespaceNetwork network = new NamespaceNetwork(nodes, number);
+      if (network.claim()) {
+        network.build();
+        return network;
+      }
+    }
+    throw new IOException("all of mrc1 to mrc" + MAX_NETWORKS + " are taken: see ip link");
+  }
+
+  /// Takes a bridge. It belongs to the process whose id is its alias, or to nobody if that process
+  /// is dead.
+  private boolean claim() throws IOException, InterruptedException {
+    Path alias = Path.of("/sys/class/net/" + bridge + "/ifalias");
+    if (Files.exists(alias)) {
+      String owner = Files.readString(alias).strip();
+      boolean alive =
+          !owner.matches("[0-9]+")
+              || ProcessHandle.of(Long.parseLong(owner)).map(ProcessHandle::isAlive).orElse(false);
+      if (alive) {
+        return false;
+      }
+      remove();
+    }
+    if (!Shell.succeeds("ip", "link", "add", bridge, "type", "bridge")) {
+      return false;
+    }
+    Shell.run("ip", "link", "set", bridge, "alias", Long.toString(ProcessHandle.current().pid()));
+    return true;
+  }
+
+  private void build() throws IOException, InterruptedException {
+    Shell.run("ip", "addr", "add", "10.91." + number + ".254/24", "dev", bridge);
+    Shell.run("ip", "link", "set", bridge, "up");
+    for (int node = 1; node <= nodes; node++) {
+      String space = space(node);
+      Shell.run("ip", "netns", "add", space);
+      Shell.run("ip", "link", "add", space, "type", "veth", "peer", "name", "eth0", "netns", space);
+      Shell.run("ip", "link", "set", space, "master", bridge, "up");
+      Shell.run("ip", "-n", space, "addr", "add", host(node) + "/24", "dev", "eth0");
+      Shell.run("ip", "-n", space, "link", "set", "eth0", "up");
+      Shell.run("ip", "-n", space, "link", "set", "lo", "up");
+    }
+  }
+
+  private String space(int node) {
+    return bridge + "-" + node;
+  }
+
+  @Override
+  public List<String> prefix(int node) {
+    return List.of("nsenter", "--net=/run/netns/" + space(node));
+  }
+
+  private String host(int node) {
+    return "10.91." + number + "." + node;
+  }
+
+  @Override
+  public List<NodeAddress> nodes() {
+    return IntStream.rangeClosed(1, nodes)
+        .mapToObj(node -> new NodeAddress(node, host(node), CLIENT_PORT, CONTROLLER_PORT))
+        .toList();
+  }
+
+  @Override
+  public boolean hasFaults() {
+    return true;
+  }
+
+  /// Takes the port off the bridge. Nobody is told of that, and packets are lost.
+  @Override
+  public void isolate(int node) throws IOException, InterruptedException {
+    Shell.run("ip", "link", "set", space(node), "nomaster");
+  }
+
+  /// Gives the sender a wrong hardware address for the receiver.
+  @Override
+  public void cut(int from, int to) throws IOException, InterruptedException {
+    Shell.run(
+        "ip",
+        "-n",
+        space(from),
+        "neigh",
+        "replace",
+        host(to),
+        "lladdr",
+        "02:00:00:00:00:99",
+        "dev",
+        "eth0",
+        "nud",
+        "permanent");
+  }
+
+  @Override
+  public void slow(int node) throws IOException, InterruptedException {
+    Shell.run(
+        "tc",
+        "-n",
+        space(node),
+        "qdisc",
+        "replace",
+        "dev",
+        "eth0",
+        "root",
+        "tbf",
+        "rate",
+        "1mbit",
+        "burst",
+        "10kb",
+        "latency",
+        "200ms");
+  }
+
+  @Override
+  public void heal(int node) throws IOException, InterruptedException {
+    Shell.run("ip", "link", "set", space(node), "master", bridge);
+    for (int other = 1; other <= nodes; other++) {
+      // Fails if there is no entry, which does no harm.
+      Shell.attempt("ip", "-n", space(node), "neigh", "del", host(other), "dev", "eth0");
+    }
+    Shell.attempt("tc", "-n", space(node), "qdisc", "del", "dev", "eth0", "root");
+  }
+
+  @Override
+  public void close() {
+    try {
+      remove();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void remove() throws InterruptedException {
+    String spaces = Shell.attempt("ip", "netns", "list").output();
+    for (String line : spaces.split("\n", -1)) {
+      String space = line.split(" ", 2)[0];
+      if (space.startsWith(bridge + "-")) {
+        Shell.attempt("ip", "netns", "del", space);
+        Shell.attempt("ip", "link", "del", space);
+      }
+    }
+    Shell.attempt("ip", "link", "del", bridge);
+  }
+}

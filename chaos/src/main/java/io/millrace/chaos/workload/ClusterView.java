@@ -1,0 +1,232 @@
+package io.millrace.chaos.workload;
+
+import io.millrace.chaos.cluster.ChaosSettings;
+import io.millrace.nodes.NodeAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.DuplicateVoterException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.VoterNotFoundException;
+
+/// Questions and requests to the cluster through the admin client.
+public final class ClusterView implements AutoCloseable {
+  private static final long ANSWER_MS = 15_000;
+
+  private final Admin admin;
+  private final int nodes;
+
+  public ClusterView(Clients clients, int nodes) {
+    this.admin = clients.admin();
+    this.nodes = nodes;
+  }
+
+  /// A request was not answered, or failed.
+  public static final class NoAnswer extends Exception {
+    private static final long serialVersionUID = 1;
+
+    public NoAnswer(String question, Throwable cause) {
+      super(question + ": " + cause, cause);
+    }
+  }
+
+  private static <T> T get(String question, KafkaFuture<T> answer)
+      throws NoAnswer, InterruptedException {
+    try {
+      return answer.get(ANSWER_MS, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw new NoAnswer(question, e.getCause() == null ? e : e.getCause());
+    } catch (TimeoutException e) {
+      throw new NoAnswer(question, e);
+    }
+  }
+
+  /// Waits for the answer. If an earlier attempt of the client has succeeded without an answer, the
+  /// next one fails with `alreadyDone`, which counts as success.
+  private static void getOnce(
+      String question, KafkaFuture<Void> answer, Class<? extends Exception> alreadyDone)
+      throws NoAnswer, InterruptedException {
+    try {
+      get(question, answer);
+    } catch (NoAnswer e) {
+      if (!alreadyDone.isInstance(e.getCause())) {
+        throw e;
+      }
+    }
+  }
+
+  /// Waits until all nodes are registered brokers.
+  public void awaitBrokers(Duration limit) throws NoAnswer, InterruptedException {
+    long deadlineNs = System.nanoTime() + limit.toNanos();
+    while (true) {
+      NoAnswer last;
+      try {
+        int found = get("brokers", admin.describeCluster().nodes()).size();
+        if (found >= nodes) {
+          return;
+        }
+        last = new NoAnswer("brokers", new IllegalStateException(found + " of " + nodes));
+      } catch (NoAnswer e) {
+        last = e;
+      }
+      if (System.nanoTime() > deadlineNs) {
+        throw last;
+      }
+      Thread.sleep(100);
+    }
+  }
+
+  public void createTopics(Keys keys, ChaosSettings settings)
+      throws NoAnswer, InterruptedException {
+    for (String topic : Keys.TOPICS) {
+      NewTopic wanted =
+          new NewTopic(topic, Keys.PARTITIONS, (short) settings.replicationFactor())
+              .configs(
+                  Map.of("min.insync.replicas", Integer.toString(settings.minInsyncReplicas())));
+      try {
+        get("create " + topic, admin.createTopics(List.of(wanted)).all());
+      } catch (NoAnswer e) {
+        if (!(e.getCause() instanceof TopicExistsException)) {
+          throw e;
+        }
+      }
+    }
+    if (keys.count() != describe().size()) {
+      throw new NoAnswer("topics", new IllegalStateException("they are not all there"));
+    }
+  }
+
+  public Map<TopicPartition, TopicPartitionInfo> describe() throws NoAnswer, InterruptedException {
+    Map<String, TopicDescription> topics =
+        get("describe topics", admin.describeTopics(Keys.TOPICS).allTopicNames());
+    Map<TopicPartition, TopicPartitionInfo> partitions = new HashMap<>();
+    topics.forEach(
+        (topic, description) ->
+            description
+                .partitions()
+                .forEach(
+                    info -> partitions.put(new TopicPartition(topic, info.partition()), info)));
+    return partitions;
+  }
+
+  /// The node that leads the most partitions of the run.
+  public Optional<Integer> busiestLeader() throws InterruptedException {
+    Map<Integer, Integer> counts = new TreeMap<>();
+    try {
+      for (TopicPartitionInfo info : describe().values()) {
+        Node leader = info.leader();
+        if (leader != null && !leader.isEmpty()) {
+          counts.merge(leader.id(), 1, Integer::sum);
+        }
+      }
+    } catch (NoAnswer e) {
+      return Optional.empty();
+    }
+    return counts.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+  }
+
+  /// The active controller.
+  public Optional<Integer> controller() throws InterruptedException {
+    try {
+      int leader = quorum().leaderId();
+      return leader > 0 ? Optional.of(leader) : Optional.empty();
+    } catch (NoAnswer e) {
+      return Optional.empty();
+    }
+  }
+
+  private QuorumInfo quorum() throws NoAnswer, InterruptedException {
+    return get("describe quorum", admin.describeMetadataQuorum().quorumInfo());
+  }
+
+  /// Removes a voter. Returns the directory id with which it can be added again.
+  public Uuid removeVoter(int id) throws NoAnswer, InterruptedException {
+    for (QuorumInfo.ReplicaState voter : quorum().voters()) {
+      if (voter.replicaId() == id) {
+        Uuid directory = voter.replicaDirectoryId();
+        getOnce(
+            "remove voter " + id,
+            admin.removeRaftVoter(id, directory).all(),
+            VoterNotFoundException.class);
+        return directory;
+      }
+    }
+    throw new NoAnswer("remove voter " + id, new IllegalStateException("it is none"));
+  }
+
+  public void addVoter(int id, Uuid directory, NodeAddress address)
+      throws NoAnswer, InterruptedException {
+    getOnce(
+        "add voter " + id,
+        admin
+            .addRaftVoter(
+                id,
+                directory,
+                new java.util.LinkedHashSet<>(
+                    List.of(
+                        new RaftVoterEndpoint(
+                            "CONTROLLER", address.host(), address.controllerPort()))))
+            .all(),
+        DuplicateVoterException.class);
+  }
+
+  public void reassign(Map<TopicPartition, List<Integer>> targets)
+      throws NoAnswer, InterruptedException {
+    Map<TopicPartition, Optional<NewPartitionReassignment>> wanted = new HashMap<>();
+    targets.forEach(
+        (partition, replicas) ->
+            wanted.put(partition, Optional.of(new NewPartitionReassignment(replicas))));
+    get("reassign", admin.alterPartitionReassignments(wanted).all());
+  }
+
+  public boolean isReassigning() throws NoAnswer, InterruptedException {
+    return !get("reassignments", admin.listPartitionReassignments().reassignments()).isEmpty();
+  }
+
+  /// Describes the partitions whose replicas are not all in sync. Empty if there is none.
+  public List<String> underReplicated() throws InterruptedException {
+    List<String> found = new ArrayList<>();
+    try {
+      new TreeMap<>(byName(describe()))
+          .forEach(
+              (name, info) -> {
+                if (info.isr().size() < info.replicas().size() || info.leader() == null) {
+                  found.add(name + ": " + info);
+                }
+              });
+    } catch (NoAnswer e) {
+      found.add(e.getMessage());
+    }
+    return found;
+  }
+
+  private static Map<String, TopicPartitionInfo> byName(
+      Map<TopicPartition, TopicPartitionInfo> partitions) {
+    Map<String, TopicPartitionInfo> named = new HashMap<>();
+    partitions.forEach((partition, info) -> named.put(partition.toString(), info));
+    return named;
+  }
+
+  @Override
+  public void close() {
+    admin.close(Duration.ofSeconds(5));
+  }
+}

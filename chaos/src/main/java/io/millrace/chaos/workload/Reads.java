@@ -1,0 +1,89 @@
+package io.millrace.chaos.workload;
+
+import io.millrace.checker.Action;
+import io.millrace.checker.Action.Work;
+import io.millrace.checker.Event;
+import io.millrace.checker.Mop;
+import io.millrace.client.record.StoredRecord;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+
+/// Records what consumers do as operations, and checks each record.
+final class Reads {
+  private Reads() {}
+
+  /// Notes that a consumer reads these topics as a member of a group from now on.
+  static void subscribed(Session session, int process, List<String> topics) {
+    List<Integer> keys = new ArrayList<>();
+    for (String topic : topics) {
+      for (int i = 0; i < Keys.PARTITIONS; i++) {
+        keys.add(session.keys().of(topic, i));
+      }
+    }
+    session
+        .recording()
+        .add(process, System.nanoTime(), Event.Type.OK, new Action.Assign(keys, true, true));
+  }
+
+  /// Notes that a consumer reads all partitions from the positions that it has sought.
+  static void assignedAll(Session session, int process) {
+    List<Integer> keys = session.keys().all().stream().map(session.keys()::of).toList();
+    session
+        .recording()
+        .add(process, System.nanoTime(), Event.Type.OK, new Action.Assign(keys, false, true));
+  }
+
+  static void add(
+      Session session,
+      int process,
+      long invokedNs,
+      boolean committed,
+      List<Integer> rebalanced,
+      ConsumerRecords<byte[], byte[]> records) {
+    List<StoredRecord<byte[], byte[]>> found = new ArrayList<>();
+    records.forEach(
+        record ->
+            found.add(
+                new StoredRecord<>(
+                    record.topic(),
+                    record.partition(),
+                    record.offset(),
+                    -1,
+                    record.timestamp(),
+                    record.key(),
+                    record.value(),
+                    List.of())));
+    add(session, process, invokedNs, committed, rebalanced, found);
+  }
+
+  static void add(
+      Session session,
+      int process,
+      long invokedNs,
+      boolean committed,
+      List<Integer> rebalanced,
+      List<StoredRecord<byte[], byte[]>> records) {
+    if (records.isEmpty()) {
+      return;
+    }
+    List<Mop> mops = new ArrayList<>();
+    for (StoredRecord<byte[], byte[]> record : records) {
+      String place = record.place();
+      byte[] value = record.value();
+      int key = session.keys().of(record.topic(), record.partition());
+      try {
+        Payload payload = Payload.decode(value == null ? new byte[0] : value);
+        if (payload.key() != key || payload.run() != session.run()) {
+          session.recording().anomaly("misrouted", place + " holds " + payload);
+        }
+        mops.add(new Mop.Read(key, record.offset(), payload.value()));
+      } catch (IllegalArgumentException e) {
+        session.recording().anomaly("corrupt", place + ": " + e.getMessage());
+      }
+    }
+    session
+        .recording()
+        .add(process, invokedNs, Event.Type.OK, new Work(mops, false, committed, rebalanced));
+  }
+}

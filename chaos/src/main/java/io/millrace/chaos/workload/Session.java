@@ -1,0 +1,25 @@
+package io.millrace.chaos.workload;
+
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// The things that all clients of a run share.
+///
+/// @param stopped set when the clients have to end
+public record Session(
+    long run,
+    Clients clients,
+    Keys keys,
+    Recording recording,
+    Availability availability,
+    AtomicBoolean stopped) {
+  boolean isRunning() {
+    return !stopped.get();
+  }
+
+  /// The time at which a client is thrown away and replaced. On average that is half a minute from
+  /// now.
+  long nextCrashNs(SplittableRandom random) {
+    return System.nanoTime() + random.nextLong(10_000_000_000L, 50_000_000_000L);
+  }
+}

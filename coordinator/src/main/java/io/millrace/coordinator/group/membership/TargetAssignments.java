@@ -1,0 +1,209 @@
+package io.millrace.coordinator.group.membership;
+
+import io.millrace.coordinator.Now;
+import io.millrace.coordinator.group.assignor.Assignment;
+import io.millrace.coordinator.group.context.GroupContext;
+import io.millrace.coordinator.group.context.RecordSizes;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives each group a target assignment for its epoch.
+///
+/// The target of a small group is computed by the command that raises the epoch. For a large group
+/// a task computes it, one per group at a time, and members go on with the last target until then
+/// (KIP-1263). The fields are soft state.
+public final class TargetAssignments<G extends Membership> {
+  private static final Logger LOG = LoggerFactory.getLogger(TargetAssignments.class);
+
+  /// The largest size of the epochs and lengths in the record of a member's partitions.
+  private static final int MEMBER_OVERHEAD = 160;
+
+  /// The largest size of a topic in that record: its id and the lengths of two lists.
+  private static final long TOPIC_OVERHEAD = 28;
+
+  private final GroupContext<?> context;
+  private final AssignmentProtocol<G> protocol;
+  private final TreeMap<String, Running<G>> running = new TreeMap<>();
+
+  private final TreeMap<String, Overfull> overfull = new TreeMap<>();
+
+  /// A computation in a task of its own.
+  ///
+  /// @param followsDropped whether it replaces one whose result was dropped
+  private record Running<G>(
+      AssignmentProtocol.Computation<G> computation, boolean followsDropped) {}
+
+  /// Members whose target assignment is too large for a record.
+  ///
+  /// @param partitions the number of partitions that each member would have
+  /// @param limitBytes the size limit of a record at that time
+  private record Overfull(SortedMap<String, Integer> partitions, long limitBytes) {}
+
+  public TargetAssignments(GroupContext<?> context, AssignmentProtocol<G> protocol) {
+    this.context = context;
+    this.protocol = protocol;
+  }
+
+  /// Forgets a group that was removed. If a task still computes its target, the result is dropped.
+  public void forget(String groupId) {
+    running.remove(groupId);
+    overfull.remove(groupId);
+    protocol.cancelScheduled(groupId);
+  }
+
+  /// Whether members were refused for the size of their targets, and the limit has been raised.
+  public boolean mayHaveRoom(String groupId) {
+    Overfull refused = overfull.get(groupId);
+    return refused != null && refused.limitBytes() < context.maxRecordBytes();
+  }
+
+  /// Computes a target assignment, or has it computed, if the epoch of the group has none. If the
+  /// last one was computed less than the assignment interval ago, a timeout does it later
+  /// (KIP-1263).
+  ///
+  /// Returns the members whose target is too large for a record, with the number of their
+  /// partitions.
+  public SortedMap<String, Integer> update(GroupDraft<G> draft, Now now) {
+    G group = draft.group();
+    if (group.target().epoch() >= group.epoch()) {
+      Overfull refused = overfull.get(group.id());
+      return refused == null ? Collections.emptySortedMap() : refused.partitions();
+    }
+    return running.containsKey(group.id())
+        ? Collections.emptySortedMap()
+        : compute(draft, false, now);
+  }
+
+  private SortedMap<String, Integer> compute(GroupDraft<G> draft, boolean followsDropped, Now now) {
+    G group = draft.group();
+    long delayMs = delayMs(group, now);
+    if (delayMs > 0) {
+      draft.afterwards(() -> protocol.schedule(group.id(), delayMs));
+      return Collections.emptySortedMap();
+    }
+    AssignmentProtocol.Computation<G> computation = protocol.computation(group);
+    // Without any target a new member would get epoch 0, which says that it has to join.
+    if (group.target().epoch() > 0 && computation.exceeds(context.settings().maxCommandSteps())) {
+      draft.afterwards(() -> start(new Running<>(computation, followsDropped)));
+      return Collections.emptySortedMap();
+    }
+    return write(draft, group.epoch(), computation.run(), now);
+  }
+
+  private void start(Running<G> next) {
+    running.put(next.computation().group().id(), next);
+    protocol.start(next.computation());
+  }
+
+  /// Decides about a target assignment that a task has computed.
+  ///
+  /// If the group has a newer epoch by now, the result is dropped and the task starts again for the
+  /// newest. The second result in a row is taken even so: a group whose members come and go all the
+  /// time would never have a new target.
+  @SuppressWarnings("ReferenceEquality")
+  public // a group may be removed, and another have its id and epoch
+  void take(
+      GroupDraft<G> draft,
+      AssignmentProtocol.Computation<G> computation,
+      SortedMap<String, Assignment> targets,
+      Now now) {
+    G group = draft.group();
+    Running<G> done = running.get(group.id());
+    if (done == null || done.computation() != computation) {
+      return;
+    }
+    draft.afterwards(() -> running.remove(group.id()));
+    int epoch = computation.group().epoch();
+    // The group has a target for a newer epoch if it was empty meanwhile.
+    boolean isTaken =
+        epoch > group.target().epoch() && (epoch == group.epoch() || done.followsDropped());
+    if (isTaken) {
+      write(draft, epoch, ofPresentMembers(computation.group(), group, targets), now);
+    }
+    if (draft.group().target().epoch() < group.epoch()) {
+      compute(draft, !isTaken, now);
+    }
+  }
+
+  /// The targets of those who are still members. A static member may have come back under another
+  /// id, which does not change the epoch.
+  private SortedMap<String, Assignment> ofPresentMembers(
+      G before, G now, SortedMap<String, Assignment> targets) {
+    TreeMap<String, Assignment> present = new TreeMap<>();
+    targets.forEach(
+        (memberId, target) -> {
+          String id = protocol.currentId(before, now, memberId);
+          if (id != null) {
+            present.put(id, target);
+          }
+        });
+    return present;
+  }
+
+  /// Writes a target assignment for an epoch of the group. Members whose target is too large for a
+  /// record get no partitions; returns these members with the number of their partitions.
+  ///
+  /// The target of each member may be in a batch of its own, as the epoch comes last. If the log
+  /// loses the epoch, the group still needs a target assignment for it.
+  private SortedMap<String, Integer> write(
+      GroupDraft<G> draft, int epoch, SortedMap<String, Assignment> targets, Now now) {
+    G group = draft.group();
+    long limitBytes = context.maxRecordBytes();
+    TreeMap<String, Integer> tooLarge = new TreeMap<>();
+    draft.cut();
+    for (var entry : targets.entrySet()) {
+      String member = entry.getKey();
+      Assignment target = entry.getValue();
+      if (!target.isEmpty() && sizeOf(group.id(), member, target) > limitBytes) {
+        tooLarge.put(member, target.size());
+        target = Assignment.EMPTY;
+      }
+      if (!Objects.equals(target, group.target().byMember().get(member))) {
+        draft.write(protocol.targetRecord(group.id(), member, target));
+        draft.cut();
+      }
+    }
+    draft.write(protocol.targetEpochRecord(group.id(), epoch, now.wallMs()));
+    draft.cut();
+    draft.afterwards(() -> setOverfull(group.id(), new Overfull(tooLarge, limitBytes)));
+    return tooLarge;
+  }
+
+  /// The largest size of the record of a member's partitions, with the epoch in which it got each
+  /// of them.
+  private static long sizeOf(String groupId, String memberId, Assignment assignment) {
+    return RecordSizes.OVERHEAD
+        + MEMBER_OVERHEAD
+        + RecordSizes.ofText(groupId)
+        + RecordSizes.ofText(memberId)
+        + assignment.topicCount() * TOPIC_OVERHEAD
+        + assignment.size() * 2L * Integer.BYTES;
+  }
+
+  private void setOverfull(String groupId, Overfull members) {
+    if (members.partitions().isEmpty()) {
+      overfull.remove(groupId);
+      return;
+    }
+    LOG.warn(
+        "{} members of group {} would have more partitions than max.message.bytes of"
+            + " __consumer_offsets lets be written down: they are refused",
+        members.partitions().size(),
+        groupId);
+    overfull.put(groupId, members);
+  }
+
+  /// How long the next target assignment has to wait. Zero if the clock was set back, or if the
+  /// last target had no members.
+  public long delayMs(G group, Now now) {
+    long sinceMs = now.wallMs() - group.target().computedMs();
+    if (group.target().computedMs() == 0 || group.target().byMember().isEmpty() || sinceMs < 0) {
+      return 0;
+    }
+    return Math.max(0, protocol.intervalMs(group.id()) - sinceMs);
+  }
+}

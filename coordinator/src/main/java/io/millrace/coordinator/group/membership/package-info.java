@@ -1,0 +1,6 @@
+/// Group epochs, target assignments and reconciliation (KIP-848), for every type of group whose
+/// partitions the coordinator assigns.
+@NullMarked
+package io.millrace.coordinator.group.membership;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-package io.millrace.metadata.controller;
-
-/// The outcome for one partition of a command.
-public record PartitionOutcome(String topic, int partition, Outcome outcome) {}

@@ -1,8 +1,0 @@
-package io.millrace.metadata.controller;
-
-import org.jspecify.annotations.Nullable;
-
-/// A setting that a client gives to a topic or another resource.
-///
-/// @param value the value; null if the client left it out by mistake
-public record Setting(String name, @Nullable String value) {}

@@ -1,0 +1,35 @@
+package io.millrace.metadata.controller.access;
+
+import io.millrace.metadata.AccessRule;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Adds access rules. Existing rules stay as they are.
+public record AddAccessRules(List<AccessRule> rules) implements Command<Outcome> {
+  @Override
+  public Decision<Outcome> decide(Situation situation) {
+    return new Decision<>(records(situation, rules), Outcome.DONE);
+  }
+
+  /// The records that add those rules that there are not.
+  static List<MetadataRecord> records(Situation situation, List<AccessRule> rules) {
+    Set<AccessRule> known = new HashSet<>(situation.image().accessRules().byId().values());
+    List<MetadataRecord> records = new ArrayList<>();
+    for (AccessRule rule : rules) {
+      if (known.add(rule)) {
+        records.add(
+            rule.toRecord(
+                new Uuid(situation.entropy().nextLong(), situation.entropy().nextLong())));
+      }
+    }
+    return records;
+  }
+}

@@ -1,0 +1,25 @@
+package io.millrace.metadata.controller.access;
+
+import io.millrace.metadata.AccessRule;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.UserScramCredentialRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Makes the first user of a cluster, with the rules that let it do everything. Does nothing once
+/// there is a user.
+public record AddAdministrator(List<UserScramCredentialRecord> passwords, List<AccessRule> rules)
+    implements Command<Boolean> {
+  @Override
+  public Decision<Boolean> decide(Situation situation) {
+    if (!situation.image().passwords().byUser().isEmpty()) {
+      return Decision.unchanged(false);
+    }
+    List<MetadataRecord> records = new ArrayList<>(passwords);
+    records.addAll(AddAccessRules.records(situation, rules));
+    return new Decision<>(records, true);
+  }
+}

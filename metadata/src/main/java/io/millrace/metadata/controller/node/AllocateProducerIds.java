@@ -1,0 +1,57 @@
+package io.millrace.metadata.controller.node;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.controller.decision.BrokerEpoch;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.record.ProducerIdsRecord;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.List;
+
+/// Reserves the next block of producer ids for a broker, which gives them to producers.
+public record AllocateProducerIds(int brokerId, long brokerEpoch)
+    implements Command<AllocateProducerIds.ProducerIdBlock> {
+
+  /// The number of producer ids in a block, as in Kafka.
+  static final int BLOCK_SIZE = 1000;
+
+  /// Ids follow the clock, so that metadata from a backup do not give out an id again: a partition
+  /// would take the new producer's batches for retries, acknowledge them and store nothing. At this
+  /// rate ids stay exact as JavaScript numbers.
+  static final long IDS_PER_MS = 100;
+
+  /// A block of `count` producer ids from `first` on, which nobody else has or will get.
+  public record ProducerIdBlock(Outcome outcome, long first, int count) {}
+
+  @Override
+  public Decision<ProducerIdBlock> decide(Situation situation) {
+    ClusterImage image = situation.image();
+    if (image.broker(brokerId).isEmpty()) {
+      return refused(
+          Outcome.failed(
+              ErrorCode.BROKER_ID_NOT_REGISTERED, "Broker " + brokerId + " is not registered"));
+    }
+    Outcome outcome = BrokerEpoch.check(image, brokerId, brokerEpoch);
+    if (!outcome.isDone()) {
+      return refused(outcome);
+    }
+    long first = Math.max(image.producerIds().next(), situation.nowMs() * IDS_PER_MS);
+    if (first > Long.MAX_VALUE - BLOCK_SIZE) {
+      return refused(
+          Outcome.failed(ErrorCode.UNKNOWN_SERVER_ERROR, "All producer ids are used up"));
+    }
+    ProducerIdsRecord record =
+        ProducerIdsRecord.builder()
+            .brokerId(brokerId)
+            .brokerEpoch(brokerEpoch)
+            .nextProducerId(first + BLOCK_SIZE)
+            .build();
+    return new Decision<>(List.of(record), new ProducerIdBlock(Outcome.DONE, first, BLOCK_SIZE));
+  }
+
+  private static Decision<ProducerIdBlock> refused(Outcome outcome) {
+    return Decision.unchanged(new ProducerIdBlock(outcome, -1, 0));
+  }
+}

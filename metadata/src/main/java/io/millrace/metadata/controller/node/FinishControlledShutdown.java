@@ -1,0 +1,19 @@
+package io.millrace.metadata.controller.node;
+
+import io.millrace.metadata.controller.decision.BrokerEpoch;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.Situation;
+
+/// Fences a broker that is about to stop. The only broker of a cluster is not fenced, so that it
+/// goes on leading after its restart.
+public record FinishControlledShutdown(int brokerId, long brokerEpoch) implements Command<Outcome> {
+
+  @Override
+  public Decision<Outcome> decide(Situation situation) {
+    return situation.image().brokers().size() == 1
+        ? Decision.unchanged(BrokerEpoch.check(situation.image(), brokerId, brokerEpoch))
+        : new FenceBroker(brokerId, brokerEpoch).decide(situation);
+  }
+}

@@ -1,0 +1,14 @@
+package io.millrace.metadata.controller.node;
+
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Situation;
+
+/// Asks whether an offset is beyond all that this quorum has decided. A broker that has seen such
+/// an offset has it from other metadata: the controllers came back empty or from a backup.
+public record IsBeyondLog(long offset) implements Command<Boolean> {
+  @Override
+  public Decision<Boolean> decide(Situation situation) {
+    return Decision.unchanged(offset > situation.image().offset());
+  }
+}

@@ -1,0 +1,202 @@
+package io.millrace.metadata.controller.node;
+
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.BrokerStorage;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.FeatureRange;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.SharedSettings;
+import io.millrace.metadata.controller.BrokerSessions;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.partition.AssignReplicas;
+import io.millrace.metadata.controller.partition.PartitionChanges;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Registers a new broker, or a new process of a known one, which has another `incarnationId`. The
+/// broker is fenced until [UnfenceBroker]. The caller has made sure that no other process runs
+/// under its id ([BrokerSessions#register]).
+///
+/// @param features the feature levels that it supports, by name
+/// @param proof what shows that its log directories are those that the cluster last saw
+public record RegisterBroker(
+    int brokerId,
+    Uuid incarnationId,
+    List<Broker.Endpoint> endpoints,
+    Optional<String> rack,
+    List<Uuid> logDirs,
+    SortedMap<String, FeatureRange> features,
+    StorageProof proof)
+    implements Command<RegisterBroker.Registration> {
+
+  /// The epoch under which a broker is registered, -1 if it is not.
+  ///
+  /// @param wentBack its log directories that are older than the cluster has seen them
+  public record Registration(Outcome outcome, long brokerEpoch, Set<Uuid> wentBack) {
+    public Registration(Outcome outcome, long brokerEpoch) {
+      this(outcome, brokerEpoch, Set.of());
+    }
+  }
+
+  /// A broker that shows only the epoch of its last clean shutdown.
+  public RegisterBroker(
+      int brokerId,
+      Uuid incarnationId,
+      List<Broker.Endpoint> endpoints,
+      Optional<String> rack,
+      List<Uuid> logDirs,
+      SortedMap<String, FeatureRange> features,
+      long previousBrokerEpoch) {
+    this(
+        brokerId,
+        incarnationId,
+        endpoints,
+        rack,
+        logDirs,
+        features,
+        StorageProof.of(previousBrokerEpoch));
+  }
+
+  /// A broker without data on features and on its last shutdown.
+  public RegisterBroker(
+      int brokerId,
+      Uuid incarnationId,
+      List<Broker.Endpoint> endpoints,
+      Optional<String> rack,
+      List<Uuid> logDirs) {
+    this(
+        brokerId,
+        incarnationId,
+        endpoints,
+        rack,
+        logDirs,
+        Collections.unmodifiableSortedMap(new TreeMap<>()),
+        -1);
+  }
+
+  @Override
+  public Decision<Registration> decide(Situation situation) {
+    ClusterImage image = situation.image();
+    Optional<Broker> before = image.broker(brokerId);
+    boolean isSame = before.isPresent() && before.get().incarnationId().equals(incarnationId);
+    Broker broker =
+        new Broker(
+            brokerId,
+            incarnationId,
+            isSame ? before.get().epoch() : image.offset() + 1,
+            List.copyOf(endpoints),
+            rack,
+            List.copyOf(logDirs),
+            features,
+            isSame ? before.get().state() : Broker.State.FENCED);
+    Optional<Outcome> refusal =
+        unsupportedFeature(image, broker)
+            .or(
+                () ->
+                    proof
+                        .objection(brokerId, image)
+                        .map(why -> Outcome.failed(ErrorCode.INVALID_REGISTRATION, why)));
+    if (refusal.isPresent()) {
+      return Decision.unchanged(new Registration(refusal.get(), -1));
+    }
+    if (isSame && broker.equals(before.get())) {
+      return Decision.unchanged(new Registration(Outcome.DONE, broker.epoch()));
+    }
+    BrokerStorage recorded = image.nodes().storageOf(brokerId);
+    Set<Uuid> wentBack = isSame ? Set.of() : proof.wentBack(recorded);
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(
+        broker.toRecord(
+            isSame ? recorded : proof.toRecord(recorded, id -> holdsReplicas(image, id))));
+    if (!isSame) {
+      records.addAll(SharedSettings.missing(situation.started(), situation.after(records).image()));
+      records.addAll(restarted(situation.after(records), broker, before, wentBack));
+    }
+    return new Decision<>(records, new Registration(Outcome.DONE, broker.epoch(), wentBack));
+  }
+
+  private boolean holdsReplicas(ClusterImage image, Uuid directory) {
+    return image.topics().all().stream()
+        .flatMap(topic -> topic.partitions().values().stream())
+        .anyMatch(partition -> isIn(partition, Set.of(directory)));
+  }
+
+  private boolean isIn(Partition partition, Set<Uuid> directories) {
+    Uuid named = partition.directory(brokerId);
+    return directories.stream().anyMatch(id -> id.equals(named) || id.asUnusable().equals(named));
+  }
+
+  private static Optional<Outcome> unsupportedFeature(ClusterImage image, Broker broker) {
+    for (Map.Entry<String, FeatureRange> feature : broker.features().entrySet()) {
+      short level = image.features().level(feature.getKey());
+      // A level below the range is accepted: the broker then only supports more than is used.
+      if (level > feature.getValue().max()) {
+        return Optional.of(
+            Outcome.failed(
+                ErrorCode.UNSUPPORTED_VERSION,
+                "Broker %d supports levels %s of %s, but the cluster uses level %d"
+                    .formatted(broker.id(), feature.getValue(), feature.getKey(), level)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Changes the partitions of a broker that was started again. Its last process may have lost
+  /// records that were not on stable storage. So its replicas stay eligible to lead only in two
+  /// cases: the broker proves, by its epoch, that it shut down cleanly, or the topic acknowledges
+  /// records only when they are on stable storage. Neither helps a replica in a directory that went
+  /// back in time: it leads again only after it has copied what it lacks.
+  ///
+  /// If only this broker holds a partition, nobody else can lead it, and its leadership and leader
+  /// epoch go on. So a cluster of one broker restarts without a record for each partition. Replicas
+  /// in directories that the broker does not name any more are not active. The broker finds out
+  /// whether these directories come back or are gone for good ([AssignReplicas]).
+  private List<MetadataRecord> restarted(
+      Situation situation, Broker broker, Optional<Broker> before, Set<Uuid> wentBack) {
+    long lastEpoch = before.map(Broker::epoch).orElse(-1L);
+    long cleanEpoch = proof.previousBrokerEpoch();
+    boolean isClean = before.isPresent() && lastEpoch == cleanEpoch;
+    // All that tells an old copy of a directory from a version without stamps. It is also true
+    // after a start that was cut short before the answer to its registration, so it counts only
+    // where another replica has the records.
+    boolean looksOld =
+        cleanEpoch >= 0
+            && cleanEpoch < lastEpoch
+            && proof.storage().directories().stream()
+                .anyMatch(each -> each.stamp() == DirectoryStatus.NO_STAMP);
+    PartitionChanges changes = new PartitionChanges(situation);
+    changes.all(
+        partition -> isIn(partition, wentBack) || isAffected(partition, broker, before),
+        change -> {
+          if (isIn(change.before(), wentBack)) {
+            change.lost(brokerId);
+          } else if ((!isClean && !change.rules().survivesCrashes())
+              || (looksOld && change.before().isCompleteWithout(brokerId))) {
+            change.suspect(brokerId);
+          }
+        });
+    return changes.records();
+  }
+
+  private static boolean isAffected(Partition partition, Broker broker, Optional<Broker> before) {
+    boolean wasFenced = before.isEmpty() || before.get().fenced();
+    return partition.isOn(broker.id())
+        && (wasFenced
+            || !broker.isOnline(partition.directory(broker.id()))
+            || !partition.replicas().equals(List.of(broker.id()))
+            || !partition.isr().equals(partition.replicas()));
+  }
+}

@@ -1,0 +1,74 @@
+package io.millrace.metadata.controller.node;
+
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.BrokerStorage;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.controller.decision.BrokerEpoch;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.partition.PartitionChange;
+import io.millrace.metadata.controller.partition.PartitionChanges;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Records what brokers report of their log directories. Replicas in a directory that has become
+/// impaired give up their leaderships and leave the ISRs that they would stall, as far as other
+/// replicas are better off ([PartitionChange]).
+///
+/// @param reports at most one for each broker
+public record ReportDirectories(List<Report> reports) implements Command<Outcome> {
+  /// The report of a broker. It is ignored if the broker has registered again since.
+  public record Report(int brokerId, long brokerEpoch, List<DirectoryStatus> directories) {
+    /// The directories of which the image knows less. A stamp never goes down, because heartbeats
+    /// may overtake each other.
+    public List<DirectoryStatus> news(ClusterImage image) {
+      if (!BrokerEpoch.check(image, brokerId, brokerEpoch).isDone()) {
+        return List.of();
+      }
+      BrokerStorage known = image.nodes().storageOf(brokerId);
+      List<Uuid> online = image.broker(brokerId).orElseThrow().logDirs();
+      List<DirectoryStatus> news = new ArrayList<>();
+      for (DirectoryStatus each : directories) {
+        long reported =
+            each.stamp() == DirectoryStatus.TRUSTED ? DirectoryStatus.NO_STAMP : each.stamp();
+        long stamp = Math.max(reported, known.stamp(each.id()));
+        if (online.contains(each.id())
+            && (stamp != known.stamp(each.id())
+                || each.impairment() != known.impairment(each.id()))) {
+          news.add(new DirectoryStatus(each.id(), stamp, each.impairment()));
+        }
+      }
+      return news;
+    }
+  }
+
+  @Override
+  public Decision<Outcome> decide(Situation situation) {
+    ClusterImage image = situation.image();
+    List<MetadataRecord> records = new ArrayList<>();
+    List<Integer> concerned = new ArrayList<>();
+    for (Report report : reports) {
+      List<DirectoryStatus> news = report.news(image);
+      if (!news.isEmpty()) {
+        Broker broker = image.broker(report.brokerId()).orElseThrow();
+        records.add(broker.change().unknownTaggedFields(DirectoryStatus.toFields(news)).build());
+        if (image.nodes().storageOf(broker.id()).differsInImpairment(news)) {
+          concerned.add(broker.id());
+        }
+      }
+    }
+    if (!concerned.isEmpty()) {
+      PartitionChanges changes = new PartitionChanges(situation.after(records));
+      changes.all(
+          partition ->
+              partition.isr().size() > 1 && concerned.stream().anyMatch(partition::countsOn));
+      records.addAll(changes.records());
+    }
+    return new Decision<>(records, Outcome.DONE);
+  }
+}

@@ -1,0 +1,156 @@
+package io.millrace.metadata.controller.partition;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.PartitionOutcome;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Moves partitions to other brokers, or cancels such a reassignment (KIP-455).
+///
+/// During a reassignment, the list of replicas has the new brokers first, and then those that the
+/// partition leaves. The reassignment ends with the change of the ISR that has all new replicas in
+/// sync ([PartitionChange]).
+public record AlterPartitionReassignments(
+    List<ReassignPartition> partitions, boolean allowReplicationFactorChange)
+    implements Command<List<PartitionOutcome>> {
+
+  /// The brokers that a partition is to move to, the preferred leader first. Null cancels the
+  /// current reassignment.
+  public record ReassignPartition(String topic, int partition, @Nullable List<Integer> replicas) {}
+
+  @Override
+  public Decision<List<PartitionOutcome>> decide(Situation situation) {
+    PartitionChanges changes = new PartitionChanges(situation);
+    Set<TopicPartition> seen = new HashSet<>();
+    List<PartitionOutcome> answers = new ArrayList<>();
+    for (ReassignPartition wanted : partitions) {
+      boolean isFirst = seen.add(new TopicPartition(wanted.topic(), wanted.partition()));
+      Outcome outcome =
+          isFirst ? decide(situation.image(), wanted, changes) : Outcome.repeatedPartition();
+      answers.add(new PartitionOutcome(wanted.topic(), wanted.partition(), outcome));
+    }
+    return new Decision<>(changes.records(), answers);
+  }
+
+  private Outcome decide(ClusterImage image, ReassignPartition wanted, PartitionChanges changes) {
+    Optional<Topic> topic = image.topic(wanted.topic());
+    @Nullable Partition partition =
+        topic.isEmpty() ? null : topic.get().partition(wanted.partition());
+    if (topic.isEmpty() || partition == null) {
+      return Outcome.unknownPartition(wanted.topic(), wanted.partition());
+    }
+    PartitionChange change = changes.of(topic.get(), wanted.partition(), partition);
+    @Nullable List<Integer> target = wanted.replicas();
+    return target == null
+        ? cancel(wanted, change, changes)
+        : reassign(image, wanted, target, change, changes);
+  }
+
+  private Outcome reassign(
+      ClusterImage image,
+      ReassignPartition wanted,
+      List<Integer> target,
+      PartitionChange change,
+      PartitionChanges changes) {
+    Partition partition = change.before();
+    List<Integer> original = original(partition);
+    Outcome outcome = check(image, wanted.partition(), target);
+    if (!outcome.isDone()) {
+      return outcome;
+    }
+    if (!allowReplicationFactorChange && target.size() != partition.replicationFactor()) {
+      return Outcome.failed(
+          ErrorCode.INVALID_REPLICATION_FACTOR,
+          "The partition has %d replicas; %d are not allowed to be assigned"
+              .formatted(partition.replicationFactor(), target.size()));
+    }
+    List<Integer> removing = minus(original, target);
+    List<Integer> replicas = new ArrayList<>(target);
+    replicas.addAll(removing);
+    if (loses(change, replicas)) {
+      return invalid(
+          "Only %s are in sync, of which the assignment of partition %d has too few"
+              .formatted(partition.isr(), wanted.partition()));
+    }
+    outcome = changes.limits().take(wanted.topic(), List.of(minus(target, partition.replicas())));
+    if (!outcome.isDone()) {
+      return outcome;
+    }
+    changes.add(
+        change.replicas(
+            replicas,
+            new Partition.Reassignment(removing, minus(target, original)),
+            changes.directories()));
+    return Outcome.DONE;
+  }
+
+  private static Outcome cancel(
+      ReassignPartition wanted, PartitionChange change, PartitionChanges changes) {
+    Partition partition = change.before();
+    if (!partition.isReassigning()) {
+      return Outcome.failed(
+          ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+          "Partition %d of topic '%s' is not being reassigned"
+              .formatted(wanted.partition(), wanted.topic()));
+    }
+    List<Integer> original = original(partition);
+    if (original.isEmpty() || loses(change, original)) {
+      return invalid(
+          "Partition %d of topic '%s' cannot go back to %s: too few of them are in sync"
+              .formatted(wanted.partition(), wanted.topic(), original));
+    }
+    changes.add(change.replicas(original, Partition.Reassignment.NONE, changes.directories()));
+    return Outcome.DONE;
+  }
+
+  /// The replicas before the current reassignment.
+  private static List<Integer> original(Partition partition) {
+    return minus(partition.replicas(), partition.adding());
+  }
+
+  /// Whether too few of `replicas` have all committed records.
+  private static boolean loses(PartitionChange change, List<Integer> replicas) {
+    Partition partition = change.before();
+    TopicRules.Rules rules = change.rules();
+    return !rules.allowsUncleanElection()
+        && !PartitionChange.keepsEnough(partition.isr(), partition.elr(), replicas, rules.minIsr());
+  }
+
+  private static List<Integer> minus(List<Integer> list, List<Integer> out) {
+    return list.stream().filter(each -> !out.contains(each)).toList();
+  }
+
+  private static Outcome check(ClusterImage image, int partition, List<Integer> target) {
+    if (target.isEmpty()) {
+      return invalid("The assignment of partition %d has no replicas".formatted(partition));
+    }
+    if (new HashSet<>(target).size() < target.size()) {
+      return invalid(
+          "The assignment of partition %d names a broker twice: %s".formatted(partition, target));
+    }
+    for (int id : target) {
+      if (image.broker(id).isEmpty()) {
+        return invalid(
+            "The assignment of partition %d names broker %d, which is not registered"
+                .formatted(partition, id));
+      }
+    }
+    return Outcome.DONE;
+  }
+
+  private static Outcome invalid(String message) {
+    return Outcome.failed(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
+  }
+}

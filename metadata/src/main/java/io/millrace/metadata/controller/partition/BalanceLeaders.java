@@ -1,0 +1,29 @@
+package io.millrace.metadata.controller.partition;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Situation;
+
+/// Gives the leadership of up to `limit` partitions back to their preferred leaders, if these are
+/// in sync.
+public record BalanceLeaders(int limit) implements Command<Moved> {
+
+  @Override
+  public Decision<Moved> decide(Situation situation) {
+    return Moved.some(
+        situation,
+        limit,
+        partition -> isUnbalanced(situation.image(), partition),
+        PartitionChange::preferred);
+  }
+
+  private static boolean isUnbalanced(ClusterImage image, Partition partition) {
+    int preferred = partition.replicas().getFirst();
+    return partition.hasLeader()
+        && partition.leader() != preferred
+        && partition.isr().contains(preferred)
+        && image.isActive(preferred, partition.directory(preferred));
+  }
+}

@@ -1,0 +1,59 @@
+package io.millrace.metadata.controller.partition;
+
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.BrokerStorage;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.Topic;
+import io.millrace.protocol.Uuid;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Chooses the log directories of new replicas: of the least impaired online directories of the
+/// broker, the one with the fewest replicas, counting those that were chosen before.
+///
+/// In Kafka the broker chooses a directory and reports it later (KIP-858). If a directory fails
+/// before that, the controller does not know which replicas are lost, and one could start again,
+/// empty, while it counts as in sync. Here the metadata always say where a replica is.
+public final class DirectoryPlacer {
+  private final ClusterImage image;
+
+  /// The number of replicas in each directory. Filled only when a broker has several directories,
+  /// because counting looks at all partitions.
+  private final Map<Uuid, Integer> counts = new HashMap<>();
+
+  public DirectoryPlacer(ClusterImage image) {
+    this.image = image;
+  }
+
+  /// Chooses the directory for one more replica on a broker. Zero if the broker named none.
+  Uuid place(int broker) {
+    List<Uuid> directories = image.broker(broker).map(Broker::logDirs).orElse(List.of());
+    if (directories.size() <= 1) {
+      return directories.isEmpty() ? Uuid.ZERO : directories.getFirst();
+    }
+    if (counts.isEmpty()) {
+      for (Topic topic : image.topics().all()) {
+        for (Partition partition : topic.partitions().values()) {
+          partition.directories().forEach(this::count);
+        }
+      }
+    }
+    BrokerStorage storage = image.nodes().storageOf(broker);
+    Uuid chosen = directories.getFirst();
+    for (Uuid each : directories) {
+      int impairment = storage.impairment(each).compareTo(storage.impairment(chosen));
+      if (impairment < 0
+          || (impairment == 0 && counts.getOrDefault(each, 0) < counts.getOrDefault(chosen, 0))) {
+        chosen = each;
+      }
+    }
+    count(chosen);
+    return chosen;
+  }
+
+  private void count(Uuid directory) {
+    counts.merge(directory, 1, Integer::sum);
+  }
+}

@@ -1,0 +1,5 @@
+/// Commands that change partitions: placement, ISRs, elections and reassignments.
+@NullMarked
+package io.millrace.metadata.controller.partition;
+
+import org.jspecify.annotations.NullMarked;

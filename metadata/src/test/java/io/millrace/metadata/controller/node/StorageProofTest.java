@@ -1,0 +1,42 @@
+package io.millrace.metadata.controller.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.BrokerStorage;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.Impairment;
+import io.millrace.metadata.record.RegisterBrokerRecord;
+import io.millrace.protocol.Uuid;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class StorageProofTest {
+  private static final Uuid DIRECTORY = new Uuid(7, 7);
+
+  private static BrokerStorage stamped(long stamp) {
+    return new BrokerStorage(100, List.of(new DirectoryStatus(DIRECTORY, stamp, Impairment.NONE)));
+  }
+
+  private static Optional<String> objection(long recordedHere, long seenRecorded) {
+    RegisterBrokerRecord registration =
+        RegisterBrokerRecord.builder()
+            .brokerId(1)
+            .unknownTaggedFields(stamped(recordedHere).toFields())
+            .build();
+    ClusterImage grown = ClusterImage.EMPTY.applyAll(1, Collections.nCopies(50, registration));
+    StorageProof sent =
+        new StorageProof(stamped(20), -1, List.of(), Map.of(DIRECTORY, seenRecorded));
+    return StorageProof.in(sent.toFields(), -1).objection(1, grown);
+  }
+
+  @Test
+  void restoredMetadataAreRecognisedAfterTheirLogHasGrownPastTheStamp() {
+    assertThat(objection(10, 15).orElseThrow()).contains("has seen stamp 15", "10 here");
+    assertThat(objection(15, 15)).isEmpty();
+    assertThat(objection(20, 15)).isEmpty();
+  }
+}

@@ -1,0 +1,351 @@
+package io.millrace.storage.checkpoint;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.health.DirectoryFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the checkpoints of a log directory ([DirectoryCheckpoint]). Keeps the last known states
+/// of the logs that are not open yet.
+public final class Checkpoints {
+  /// Adds the states of the open logs to a checkpoint.
+  public interface OpenLogs {
+    void addTo(Next next) throws IOException;
+  }
+
+  private final Disk disk;
+  private final Path path;
+  private final DirectoryFailure failure;
+  private final OpenLogs openLogs;
+
+  /// Held while a checkpoint is written; taken before the lock of any log.
+  private final ReentrantLock writing = new ReentrantLock();
+
+  /// Changed under `writing`.
+  private final AtomicLong generation;
+
+  /// Whether the directory is being closed.
+  @GuardedBy("writing")
+  private boolean isEnding;
+
+  private volatile boolean hasChanged;
+
+  /// Whether a log has changed since the last call of [#changes].
+  private volatile boolean hasNews;
+
+  private long changes;
+
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final TreeMap<TopicPartition, CheckpointedLog> unopened = new TreeMap<>();
+
+  /// Unopened logs whose topic was deleted and created again. The next checkpoint leaves them out.
+  @GuardedBy("lock")
+  private final Set<TopicPartition> replaced = new HashSet<>();
+
+  /// Logs that are gone, but may still be in the last checkpoint.
+  @GuardedBy("lock")
+  private final Set<TopicPartition> gone = new HashSet<>();
+
+  /// The directories of logs that have a mark because there was no room for a checkpoint.
+  private final Set<Path> marked = ConcurrentHashMap.newKeySet();
+
+  public Checkpoints(
+      Disk disk,
+      Path path,
+      DirectoryFailure failure,
+      Optional<DirectoryCheckpoint.Content> last,
+      OpenLogs openLogs) {
+    this.disk = disk;
+    this.path = path;
+    this.failure = failure;
+    this.openLogs = openLogs;
+    this.generation = new AtomicLong(last.isPresent() ? last.get().generation() : 0);
+    if (last.isPresent()) {
+      for (CheckpointedLog state : last.get().logs()) {
+        unopened.put(state.partition(), state);
+      }
+    }
+  }
+
+  /// Notes that a log is marked as [LogNames#BEING_CUT] until there is room for a checkpoint.
+  public void noteMark(Path log) {
+    marked.add(log);
+  }
+
+  public void forgetMark(Path log) {
+    marked.remove(log);
+  }
+
+  public boolean hasMark(Path log) {
+    return marked.contains(log);
+  }
+
+  /// Counts the checkpoints.
+  public long generation() {
+    return generation.get();
+  }
+
+  public @Nullable CheckpointedLog state(TopicPartition partition) {
+    lock.lock();
+    try {
+      return unopened.get(partition);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The logs that are not open, as far as they are known.
+  public List<TopicPartition> unopened() {
+    lock.lock();
+    try {
+      return List.copyOf(unopened.keySet());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The number of logs that are not open.
+  public int countUnopened() {
+    lock.lock();
+    try {
+      return unopened.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Adds the state of a log that came from another directory.
+  public void put(CheckpointedLog state) {
+    lock.lock();
+    try {
+      unopened.put(state.partition(), state);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Notes that a log is open. The next checkpoint asks the log itself for its state.
+  public void noteOpened(TopicPartition partition) {
+    lock.lock();
+    try {
+      unopened.remove(partition);
+      replaced.remove(partition);
+    } finally {
+      lock.unlock();
+    }
+    noteChanged();
+  }
+
+  /// Notes that a log was deleted or set aside.
+  public void noteGone(TopicPartition partition) {
+    lock.lock();
+    try {
+      unopened.remove(partition);
+      replaced.remove(partition);
+      gone.add(partition);
+    } finally {
+      lock.unlock();
+    }
+    noteChanged();
+  }
+
+  /// Notes that a topic was deleted and created again while the node was down. All logs of the
+  /// former topic are noted at once, so that one checkpoint forgets them all.
+  public void noteReplaced(Uuid formerTopicId) {
+    lock.lock();
+    try {
+      for (CheckpointedLog state : unopened.values()) {
+        if (state.topicId().equals(formerTopicId) && replaced.add(state.partition())) {
+          gone.add(state.partition());
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Called before a new directory gets the name of a partition. Writes a checkpoint if the last
+  /// one may still contain an earlier log of that name. Otherwise the new log would be taken for
+  /// the earlier one after a crash.
+  public void forgetGone(TopicPartition partition) throws IOException {
+    boolean isKnown;
+    lock.lock();
+    try {
+      isKnown = gone.contains(partition);
+    } finally {
+      lock.unlock();
+    }
+    if (isKnown) {
+      write();
+    }
+  }
+
+  /// Notes that the next checkpoint would differ from the last.
+  public void noteChanged() {
+    if (!hasChanged) {
+      hasChanged = true;
+    }
+    if (!hasNews) {
+      hasNews = true;
+    }
+  }
+
+  /// A number that differs from that of the last call if a log has changed since. Called by one
+  /// task.
+  public long changes() {
+    if (hasNews) {
+      hasNews = false;
+      changes++;
+    }
+    return changes;
+  }
+
+  /// Writes a checkpoint if there is something new to say. Whatever was noted before the call
+  /// ([#noteChanged]) is durable on return. Throws a [DiskFullException] if there is no room; the
+  /// last checkpoint counts until there is.
+  public void writeIfChanged() throws IOException {
+    write(false);
+  }
+
+  /// Writes a checkpoint of all logs of the directory. It is durable on return.
+  public void write() throws IOException {
+    write(true);
+  }
+
+  private void write(boolean isForced) throws IOException {
+    writing.lock();
+    try {
+      failure.throwIfHappened();
+      // The last checkpoint has been written, or will be, and says more.
+      if (isEnding || !(isForced || hasChanged)) {
+        return;
+      }
+      hasChanged = false;
+      Next next = next(false);
+      openLogs.addTo(next);
+      write(next);
+    } catch (DiskFullException e) {
+      hasChanged = true;
+      throw e;
+    } catch (IOException e) {
+      throw failure.happen(e);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /// Replaces a checkpoint according to which logs were closed in order, because they will be
+  /// written to from now on.
+  public void begin() throws IOException {
+    writing.lock();
+    try {
+      if (hasExact()) {
+        Next next = next(false);
+        try {
+          write(next);
+        } catch (DiskFullException e) {
+          // A node has to start on a full disk, so that something can be deleted.
+          DirectoryCheckpoint.overwrite(
+              disk, path, generation.incrementAndGet(), next.states().values());
+        }
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /// Begins the last checkpoint, for logs that are being closed. No other checkpoint is written
+  /// from now on.
+  public Next beginLast() {
+    writing.lock();
+    try {
+      isEnding = true;
+      return next(true);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  public void writeLast(Next last) throws IOException {
+    writing.lock();
+    try {
+      write(last);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private boolean hasExact() {
+    lock.lock();
+    try {
+      for (CheckpointedLog state : unopened.values()) {
+        if (state.isExact()) {
+          return true;
+        }
+      }
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// A checkpoint in the making. The open logs are listed after [#next]. In the other order, a log
+  /// that is opened in between would be missing.
+  ///
+  /// @param gone logs that this checkpoint no longer contains
+  public record Next(Map<TopicPartition, CheckpointedLog> states, Set<TopicPartition> gone) {
+    public void add(CheckpointedLog state) {
+      states.put(state.partition(), state);
+    }
+  }
+
+  /// Begins a checkpoint with the logs that are not open. They may be opened and written to
+  /// afterwards, unless it is the last checkpoint.
+  private Next next(boolean isLast) {
+    lock.lock();
+    try {
+      Map<TopicPartition, CheckpointedLog> states = new TreeMap<>();
+      for (Map.Entry<TopicPartition, CheckpointedLog> each : unopened.entrySet()) {
+        if (!replaced.contains(each.getKey())) {
+          states.put(each.getKey(), isLast ? each.getValue() : each.getValue().inexact());
+        }
+      }
+      return new Next(states, Set.copyOf(gone));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("writing")
+  private void write(Next next) throws IOException {
+    try {
+      DirectoryCheckpoint.write(disk, path, generation.incrementAndGet(), next.states().values());
+    } catch (DiskFullException e) {
+      generation.decrementAndGet(); // it counts what was written
+      throw e;
+    }
+    lock.lock();
+    try {
+      gone.removeAll(next.gone());
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package io.millrace.storage.checkpoint;
+
+import io.millrace.host.Disk;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.file.SmallFile;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.segment.LeaderEpochs;
+import io.millrace.storage.segment.SegmentState;
+import java.io.IOException;
+import java.nio.BufferOverflowException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/// The file `millrace-checkpoint` of a log directory: the [CheckpointedLog] of each of its logs,
+/// from which they are opened. It is replaced every few seconds while something is written. After a
+/// clean shutdown it marks every log as exact.
+///
+/// Format: magic "MRCP", version, generation (counts the checkpoints), length of what follows up to
+/// the CRC32C of all before, then number of logs and logs, and a byte that says that the [Journal]
+/// is known. Earlier versions neither write that byte nor read it. If the checksum is wrong, no
+/// part of the file is used, and the logs are scanned in full.
+public final class DirectoryCheckpoint {
+  public static final String FILE = "millrace-checkpoint";
+
+  private static final int MAGIC = 0x4d524350;
+
+  /// Without data on transactions.
+  private static final short FIRST_VERSION = 1;
+
+  /// Without high watermarks, which it did not need while no log had more than one replica.
+  private static final short SECOND_VERSION = 2;
+
+  private static final short VERSION = 3;
+  private static final int HEADER_BYTES = 4 + 2 + 8 + 4;
+  private static final int FIRST_CAPACITY = 64 << 10;
+
+  private DirectoryCheckpoint() {}
+
+  /// The content of the file. The next checkpoint has to exceed its generation.
+  ///
+  /// @param knowsJournal whether the version that wrote it replays the [Journal]
+  public record Content(long generation, List<CheckpointedLog> logs, boolean knowsJournal) {
+    /// The generation if that version does not; otherwise 0.
+    public long generationWithoutJournal() {
+      return knowsJournal ? 0 : generation;
+    }
+  }
+
+  public static void write(
+      Disk disk, Path directory, long generation, Collection<CheckpointedLog> logs)
+      throws IOException {
+    SmallFile.replace(disk, directory.resolve(FILE), encode(generation, logs));
+  }
+
+  /// Writes the checkpoint of a single log, without an fsync.
+  public static void writeLazily(Disk disk, Path directory, CheckpointedLog log)
+      throws IOException {
+    SmallFile.replaceLazily(disk, directory.resolve(FILE), encode(0, List.of(log)));
+  }
+
+  /// Writes a checkpoint over the last one, which has the same size, because there is no room
+  /// beside it. If that is interrupted, the file is damaged, and all logs are read.
+  static void overwrite(
+      Disk disk, Path directory, long generation, Collection<CheckpointedLog> logs)
+      throws IOException {
+    try (Disk.File file = disk.open(directory.resolve(FILE), Disk.OpenMode.EXISTING)) {
+      ByteBuffer content = encode(generation, logs);
+      int size = content.remaining();
+      file.write(content, 0);
+      file.truncate(size);
+      file.force();
+    }
+  }
+
+  /// Empty if the file is missing or damaged. [Disk#exists] tells which.
+  public static Optional<Content> read(Disk disk, Path directory) throws IOException {
+    Optional<ByteBuffer> bytes = SmallFile.read(disk, directory.resolve(FILE));
+    return bytes.flatMap(DirectoryCheckpoint::decode);
+  }
+
+  static ByteBuffer encode(long generation, Collection<CheckpointedLog> logs) {
+    int capacity = FIRST_CAPACITY;
+    while (true) {
+      try {
+        return encode(generation, logs, ByteBuffer.allocate(capacity));
+      } catch (BufferOverflowException tooSmall) {
+        capacity = Math.multiplyExact(capacity, 4);
+      }
+    }
+  }
+
+  private static ByteBuffer encode(
+      long generation, Collection<CheckpointedLog> logs, ByteBuffer out) {
+    out.putInt(MAGIC).putShort(VERSION).putLong(generation).putInt(0);
+    out.putInt(logs.size());
+    for (CheckpointedLog log : logs) {
+      encode(log, out);
+    }
+    out.put((byte) 1);
+    out.putInt(HEADER_BYTES - 4, out.position() - HEADER_BYTES);
+    return out.putInt(checksum(out, out.position())).flip();
+  }
+
+  private static int checksum(ByteBuffer bytes, int size) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes.slice(0, size));
+    return (int) crc.getValue();
+  }
+
+  private static void encode(CheckpointedLog log, ByteBuffer out) {
+    byte[] topic = log.partition().topic().getBytes(StandardCharsets.UTF_8);
+    out.putShort((short) topic.length).put(topic).putInt(log.partition().partition());
+    out.putLong(log.topicId().mostSignificantBits());
+    out.putLong(log.topicId().leastSignificantBits());
+    out.put((byte) ((log.isExact() ? 1 : 0) | (log.hasProducers() ? 2 : 0)));
+    CheckpointedLog.Offsets offsets = log.offsets();
+    out.putLong(offsets.start()).putLong(offsets.end()).putLong(log.snapshotOffset());
+    out.putLong(offsets.highWatermark());
+    out.putInt(log.segments().size());
+    for (SegmentState segment : log.segments()) {
+      out.putLong(segment.baseOffset())
+          .putInt(segment.sizeInBytes())
+          .putLong(segment.maxTimestamp())
+          .putLong(segment.offsetOfMaxTimestamp())
+          .putLong(segment.firstTimestamp())
+          .putLong(segment.createdMs())
+          .putInt(segment.indexEntries().offsets())
+          .putInt(segment.indexEntries().times())
+          .putInt(segment.indexEntries().transactions());
+    }
+    out.putInt(log.epochs().entries().size());
+    for (LeaderEpochs.Entry epoch : log.epochs().entries()) {
+      out.putInt(epoch.epoch()).putLong(epoch.startOffset());
+    }
+  }
+
+  static Optional<Content> decode(ByteBuffer in) {
+    int size = in.limit() - 4;
+    if (size < HEADER_BYTES
+        || in.getInt(0) != MAGIC
+        || in.getShort(4) < FIRST_VERSION
+        || in.getShort(4) > VERSION
+        || in.getInt(HEADER_BYTES - 4) != size - HEADER_BYTES
+        || in.getInt(size) != checksum(in, size)) {
+      return Optional.empty();
+    }
+    try {
+      long generation = in.getLong(6);
+      in.position(HEADER_BYTES);
+      int count = in.getInt();
+      List<CheckpointedLog> logs = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        logs.add(decodeLog(in, in.getShort(4)));
+      }
+      return Optional.of(new Content(generation, logs, in.position() < size));
+    } catch (BufferUnderflowException writtenWrong) {
+      return Optional.empty();
+    }
+  }
+
+  private static CheckpointedLog decodeLog(ByteBuffer in, short version) {
+    byte[] topic = new byte[in.getShort()];
+    in.get(topic);
+    TopicPartition partition =
+        new TopicPartition(new String(topic, StandardCharsets.UTF_8), in.getInt());
+    Uuid topicId = new Uuid(in.getLong(), in.getLong());
+    byte flags = in.get();
+    long logStartOffset = in.getLong();
+    long endOffset = in.getLong();
+    long snapshotOffset = in.getLong();
+    long highWatermark = version > SECOND_VERSION ? in.getLong() : endOffset;
+    int segmentCount = in.getInt();
+    List<SegmentState> segments = new ArrayList<>();
+    for (int i = 0; i < segmentCount; i++) {
+      segments.add(
+          new SegmentState(
+              in.getLong(),
+              in.getInt(),
+              in.getLong(),
+              in.getLong(),
+              in.getLong(),
+              in.getLong(),
+              new SegmentState.IndexEntries(
+                  in.getInt(), in.getInt(), version > FIRST_VERSION ? in.getInt() : 0)));
+    }
+    int epochCount = in.getInt();
+    List<LeaderEpochs.Entry> epochs = new ArrayList<>();
+    for (int i = 0; i < epochCount; i++) {
+      epochs.add(new LeaderEpochs.Entry(in.getInt(), in.getLong()));
+    }
+    return new CheckpointedLog(
+        partition,
+        topicId,
+        (flags & 1) != 0,
+        new CheckpointedLog.Offsets(logStartOffset, endOffset, highWatermark),
+        (flags & 2) != 0,
+        snapshotOffset,
+        segments,
+        new LeaderEpochs(epochs));
+  }
+}

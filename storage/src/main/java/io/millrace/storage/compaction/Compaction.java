@@ -1,0 +1,340 @@
+package io.millrace.storage.compaction;
+
+import io.millrace.host.Clock;
+import io.millrace.host.DiskFullException;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.BatchFilter;
+import io.millrace.protocol.record.DecompressionLimit;
+import io.millrace.protocol.record.RecordCursor;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.log.OffsetOutOfRangeException;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.SegmentSwap;
+import io.millrace.storage.producer.PassingTransactions;
+import io.millrace.storage.producer.ProducerState;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndMarker;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentAges;
+import io.millrace.storage.segment.SegmentBatches;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Compacts a log once: of the records with the same key, the last one stays.
+///
+/// First the keys of the dirty part are collected with their last offsets ([LatestOffsets]). Then
+/// all segments up to there are rewritten without the records that have a later one. Small segments
+/// are written together.
+///
+/// Compaction keeps the same data as Kafka's: the last record of a key even if it is a tombstone,
+/// until `delete.retention.ms` are over; the marker of a transaction as long as the transaction has
+/// a batch, and for the same time after that; the last batches of each producer, by which it is
+/// recognised. Of batches that are needed but have no record any more the header stays. So does
+/// that of the first batch of each leader epoch and of the last one of each segment: a log without
+/// a checkpoint can be opened from its batches.
+///
+/// The last record of a log stays until another one follows, as it does in Kafka's active segment:
+/// many clients recognise the end of a log only by a record there.
+///
+/// Where `retention.ms` applies, only segments of about the same age are written together, because
+/// retention goes by the newest record of a segment. Expired batches at the start of the log go,
+/// too.
+final class Compaction {
+  /// Waits if the work goes faster than allowed, and ends it if the directory is being closed.
+  interface Pace {
+    void passed(int bytes) throws IOException, InterruptedException;
+  }
+
+  /// @param compactedTo the offset up to which the log is compacted now. The same as before if
+  ///   segments were cut off or deleted meanwhile
+  record Result(long compactedTo, long bytesBefore, long bytesAfter) {}
+
+  private final PartitionLog log;
+  private final LogConfig config;
+  private final List<Segment> segments;
+  private final Pace pace;
+  private final long nowMs;
+  private final BatchFilter filter = new BatchFilter();
+
+  /// The last offsets of the batches by which producers are recognised.
+  private final Set<Long> remembered = new HashSet<>();
+
+  /// The epochs of the producers that only a marker is left of.
+  private final Map<Long, Short> markedEpochs = new HashMap<>();
+
+  private final long lastOffset;
+  private int latestEpoch = -1;
+
+  /// Whether all records so far were past `retention.ms`.
+  private boolean isExpired = true;
+
+  private Compaction(DirtyPart dirty, Clock clock, Pace pace) {
+    this.log = dirty.log();
+    this.config = log.config();
+    this.segments = dirty.segments();
+    this.lastOffset = dirty.lastOffset();
+    this.pace = pace;
+    this.nowMs = clock.wallMs();
+  }
+
+  /// Compacts the dirty part of a log, or as much of it as `keyBytes` allow. Throws an
+  /// [OffsetOutOfRangeException] if the first segment was deleted meanwhile.
+  static Result run(DirtyPart dirty, KeyHash hash, int keyBytes, Clock clock, Pace pace)
+      throws IOException, InterruptedException {
+    return new Compaction(dirty, clock, pace).run(dirty.from(), dirty.end(), hash, keyBytes);
+  }
+
+  private Result run(long from, long end, KeyHash hash, int keyBytes)
+      throws IOException, InterruptedException {
+    long before = segments.stream().mapToLong(Segment::sizeInBytes).sum();
+    long after = 0;
+    checkRoom(groups(end).getFirst()); // before all of it is read
+    long first = segments.getFirst().baseOffset();
+    List<AbortedTransaction> aborted = log.abortedTransactions(first, end);
+    log.forEachProducer(this::remember);
+    try (LatestOffsets latest = new LatestOffsets(hash, from, Math.max(0, end - from), keyBytes)) {
+      long mapped = collect(latest, from, end, new PassingTransactions(aborted));
+      PassingTransactions transactions = new PassingTransactions(aborted);
+      for (List<Segment> group : groups(mapped)) {
+        OptionalLong written = write(group, latest, mapped, transactions);
+        if (written.isEmpty()) {
+          // Old values are still there. So the tombstones after them have to count as new.
+          return new Result(from, before, before);
+        }
+        after += written.getAsLong();
+      }
+      return new Result(Math.max(from, mapped), before, after);
+    }
+  }
+
+  private void remember(ProducerState producer) {
+    if (producer.batchCount() == 0) {
+      markedEpochs.put(producer.producerId(), producer.epoch());
+    }
+    for (int i = 0; i < producer.batchCount(); i++) {
+      remembered.add(producer.lastOffsetAt(producer.slot(i)));
+    }
+  }
+
+  /// Collects the keys from `from` on. Returns the offset up to which there was room for them, or
+  /// `end`.
+  private long collect(LatestOffsets latest, long from, long end, PassingTransactions transactions)
+      throws IOException, InterruptedException {
+    for (Segment segment : segments) {
+      if (segment.nextOffset(segment.end()) <= from) {
+        continue;
+      }
+      try (SegmentBatches batches = new SegmentBatches(segment)) {
+        while (batches.next()) {
+          BatchCursor batch = batches.batch();
+          pace.passed(batch.sizeInBytes());
+          if (batch.isControl() || isAborted(batch, transactions) || batch.lastOffset() < from) {
+            continue;
+          }
+          long full = collect(latest, from, batch);
+          if (full >= 0) {
+            return full;
+          }
+        }
+      }
+    }
+    return end;
+  }
+
+  /// Returns the first offset for whose key there was no room; -1 if there was room for all.
+  private static long collect(LatestOffsets latest, long from, BatchCursor batch) {
+    try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {
+      while (records.next()) {
+        if (records.hasKey()
+            && records.offset() >= from
+            && !latest.put(
+                records.buffer(), records.keyPosition(), records.keySize(), records.offset())) {
+          return records.offset();
+        }
+      }
+    }
+    return -1;
+  }
+
+  private static boolean isAborted(BatchCursor batch, PassingTransactions transactions) {
+    return batch.isTransactional()
+        && transactions.isAborted(batch.producerId(), batch.lastOffset());
+  }
+
+  /// The segments with records below `end`, in groups that are written to one segment each.
+  private List<List<Segment>> groups(long end) throws IOException, InterruptedException {
+    List<List<Segment>> groups = new ArrayList<>();
+    List<Segment> group = new ArrayList<>();
+    long size = 0;
+    long oldestMs = SegmentAges.NEVER;
+    long newestMs = 0;
+    for (Segment segment : segments) {
+      if (segment.baseOffset() >= end) {
+        break;
+      }
+      size += segment.sizeInBytes();
+      long firstMs = firstRecordMs(segment);
+      oldestMs = Math.min(oldestMs, firstMs);
+      newestMs = Math.max(newestMs, segment.retentionTimestamp());
+      boolean isTooWide =
+          oldestMs != SegmentAges.NEVER && newestMs - oldestMs > DirtyPart.spanMs(config);
+      long last = segment.nextOffset(segment.end()) - 1;
+      if (!group.isEmpty()
+          && (size > config.segments().bytes() || isTooWide || !group.getFirst().canHold(last))) {
+        groups.add(group);
+        group = new ArrayList<>();
+        size = segment.sizeInBytes();
+        oldestMs = firstMs;
+        newestMs = segment.retentionTimestamp();
+      }
+      group.add(segment);
+    }
+    if (!group.isEmpty()) {
+      groups.add(group);
+    }
+    return groups;
+  }
+
+  private long firstRecordMs(Segment segment) throws IOException, InterruptedException {
+    return DirtyPart.hasRetention(config)
+        ? AgeScan.of(segment, lastOffset, pace).firstRecordMs()
+        : SegmentAges.NEVER;
+  }
+
+  /// Rewrites a group of segments and replaces them by the result. Returns its size; empty if the
+  /// log does not have these segments any more.
+  private OptionalLong write(
+      List<Segment> group, LatestOffsets latest, long mapped, PassingTransactions transactions)
+      throws IOException, InterruptedException {
+    checkRoom(group);
+    CompactedSegment target =
+        new CompactedSegment(
+            log.home().host().disk(), log.path(), group, config.segments().indexIntervalBytes());
+    SegmentSwap swap = new SegmentSwap(log);
+    boolean isDone = false;
+    try {
+      for (Segment segment : group) {
+        boolean isLast = segment == group.getLast();
+        try (SegmentBatches batches = new SegmentBatches(segment)) {
+          while (batches.next()) {
+            BatchCursor batch = batches.batch();
+            pace.passed(batch.sizeInBytes());
+            boolean isNeeded = isNeeded(batch) || (isLast && batches.isAtLast());
+            ByteBuffer kept =
+                batch.isControl()
+                    ? marker(batch, isNeeded, transactions, target)
+                    : records(batch, isNeeded, isAborted(batch, transactions), latest, mapped);
+            if (kept == null) {
+              target.drop();
+            } else if (kept.remaining() == batch.sizeInBytes() && isSame(kept, batch)) {
+              target.keep(kept);
+            } else {
+              target.replace(kept);
+            }
+          }
+        }
+      }
+      Optional<Segment> written = target.finish();
+      isDone = written.isEmpty() || swap.run(group, written.get());
+      return isDone
+          ? OptionalLong.of(written.orElse(group.getFirst()).sizeInBytes())
+          : OptionalLong.empty();
+    } finally {
+      if (!isDone && !swap.hasBegun()) {
+        target.discard();
+      }
+    }
+  }
+
+  /// The old segments are deleted only after a while.
+  private void checkRoom(List<Segment> group) throws IOException {
+    long most = group.stream().mapToLong(Segment::sizeInBytes).sum();
+    if (log.home().host().disk().space(log.path()).usableBytes() < most) {
+      throw new DiskFullException("no room to compact " + log.path());
+    }
+  }
+
+  private static boolean isSame(ByteBuffer kept, BatchCursor batch) {
+    return BatchHeader.crc(kept, kept.position()) == (int) batch.crc();
+  }
+
+  /// Whether at least the header of a batch has to stay.
+  private boolean isNeeded(BatchCursor batch) {
+    boolean beginsEpoch = batch.partitionLeaderEpoch() > latestEpoch;
+    latestEpoch = Math.max(latestEpoch, batch.partitionLeaderEpoch());
+    return beginsEpoch || (batch.hasProducerId() && remembered.contains(batch.lastOffset()));
+  }
+
+  private long horizon() {
+    long horizon = nowMs + config.compaction().deleteRetentionMs();
+    return horizon < 0 ? Long.MAX_VALUE : horizon;
+  }
+
+  private boolean isBeyondHorizon(BatchCursor batch) {
+    return batch.hasDeleteHorizon() && nowMs >= batch.baseTimestamp();
+  }
+
+  /// What stays of a batch with data; null if nothing does.
+  private @Nullable ByteBuffer records(
+      BatchCursor batch, boolean isNeeded, boolean isAborted, LatestOffsets latest, long mapped) {
+    ByteBuffer kept;
+    if (batch.recordCount() == 0) {
+      kept = batch.slice();
+    } else if (isAborted) {
+      kept = BatchFilter.withoutRecords(batch);
+    } else {
+      isExpired &= DirtyPart.isPastRetention(config, batch.maxTimestamp(), nowMs);
+      boolean areTombstonesOver = isBeyondHorizon(batch);
+      kept =
+          filter.keep(batch, record -> stays(record, latest, mapped, areTombstonesOver), horizon());
+    }
+    return isNeeded || BatchHeader.recordCount(kept, kept.position()) > 0 ? kept : null;
+  }
+
+  private boolean stays(
+      RecordCursor record, LatestOffsets latest, long mapped, boolean areTombstonesOver) {
+    if (record.offset() >= mapped || record.offset() == lastOffset) {
+      return true;
+    }
+    // A record without a key is from the time before the topic was compacted.
+    return !isExpired
+        && record.hasKey()
+        && record.offset() >= latest.get(record.buffer(), record.keyPosition(), record.keySize())
+        && (record.hasValue() || !areTombstonesOver);
+  }
+
+  /// What stays of the marker of a transaction; null if nothing does.
+  private @Nullable ByteBuffer marker(
+      BatchCursor batch,
+      boolean isNeeded,
+      PassingTransactions transactions,
+      CompactedSegment target) {
+    EndMarker marker = EndMarker.read(batch.buffer(), batch.position());
+    if (marker == null) {
+      return isNeeded || batch.recordCount() > 0 ? batch.slice() : null;
+    }
+    if (transactions.end(marker.producerId())) {
+      AbortedTransaction aborted = transactions.abortedBy(marker.producerId(), batch.baseOffset());
+      if (aborted != null) {
+        target.add(aborted);
+      }
+      return batch.slice();
+    }
+    if (!batch.hasDeleteHorizon()) {
+      return filter.withDeleteHorizon(batch, horizon());
+    }
+    Short epoch = markedEpochs.get(marker.producerId());
+    boolean hasEpoch = epoch != null && epoch == marker.producerEpoch();
+    return isNeeded || hasEpoch || !isBeyondHorizon(batch) ? batch.slice() : null;
+  }
+}

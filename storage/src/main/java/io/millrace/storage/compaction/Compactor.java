@@ -1,0 +1,297 @@
+package io.millrace.storage.compaction;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.host.DiskFullException;
+import io.millrace.host.StopSignal;
+import io.millrace.host.Tasks;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.storage.health.DirectoryWork;
+import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.log.LogHome;
+import io.millrace.storage.log.LogRetention;
+import io.millrace.storage.log.OffsetOutOfRangeException;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentAges;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Compacts the logs of a directory in the background, one after the other, the one with the
+/// largest dirty part first. Logs that are past a limit of age come before all others.
+public final class Compactor {
+  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+
+  /// How much is read between two looks whether to wait or to end.
+  private static final int BYTES_PER_LOOK = 64 << 10;
+
+  /// How long it works before it rests.
+  private static final long WORK_NANOS = 2_000_000;
+
+  /// How much longer it rests than it worked.
+  private static final int REST_FACTOR = 2;
+
+  /// How long a log rests that cannot be compacted now. One with a damaged batch is repaired
+  /// meanwhile.
+  private static final Duration REST = Duration.ofMinutes(1);
+
+  /// The urgency of a log that is past a limit of age. That of others is their dirty ratio.
+  private static final double OVERDUE = 2;
+
+  /// The urgency of a log of which only some [SegmentAges] have to be read.
+  private static final double UNREAD = 0;
+
+  private static final double NOT_DUE = -1;
+
+  private final LogHome home;
+  private final Clock clock;
+  private final Supplier<List<PartitionLog>> logs;
+  private final StopSignal stop;
+  private final KeyHash hash;
+
+  /// The logs that cannot be compacted, and when they are tried again.
+  private final Map<PartitionLog, Deadline> unfit = new HashMap<>();
+
+  private volatile @Nullable CompactionOptions options;
+
+  /// Written by the compactor's own task only.
+  private volatile DirectoryWork work = DirectoryWork.NONE;
+
+  private Tasks.@Nullable Task task;
+
+  public Compactor(LogHome home, Supplier<List<PartitionLog>> logs) {
+    this.home = home;
+    this.clock = home.host().clock();
+    this.logs = logs;
+    this.stop = new StopSignal(clock);
+    this.hash = KeyHash.random(home.host().entropy());
+  }
+
+  /// Begins to compact, or goes on with other options.
+  public void configure(CompactionOptions newOptions) {
+    boolean isFirst = options == null;
+    options = newOptions;
+    if (isFirst) {
+      task = home.host().tasks().startDedicated("log-compactor", () -> run(newOptions));
+    }
+  }
+
+  public DirectoryWork work() {
+    return work;
+  }
+
+  public void stop() throws IOException {
+    stop.give();
+    if (task != null) {
+      task.joinOnClose();
+    }
+  }
+
+  private void run(CompactionOptions first) throws InterruptedException {
+    CompactionOptions current = first;
+    while (!stop.await(current.pause())) {
+      CompactionOptions changed = options;
+      current = changed == null ? current : changed;
+      try {
+        while (current.isEnabled() && !stop.isGiven() && runRound(current)) {
+          // There may be more to compact.
+        }
+      } catch (LogDirectoryFailedException e) {
+        return;
+      }
+    }
+  }
+
+  /// A log that has work, and how urgent that is.
+  private record Due(PartitionLog log, double urgency) {}
+
+  /// Works on the logs that have work, the most urgent first. Ends after the time of a pause, so
+  /// that a log that reaches a limit of age meanwhile need not wait for all others. Returns false
+  /// if no log has work.
+  private boolean runRound(CompactionOptions current)
+      throws LogDirectoryFailedException, InterruptedException {
+    home.failure().throwIfHappened();
+    List<PartitionLog> all = logs.get();
+    if (!unfit.isEmpty()) {
+      unfit.keySet().retainAll(new HashSet<>(all));
+    }
+    List<Due> due = new ArrayList<>();
+    long nowMs = clock.wallMs();
+    for (PartitionLog log : all) {
+      if (log.config().retention().isCompacting() && isFit(log)) {
+        double urgency = sealedPart(log, nowMs).map(part -> urgency(part, nowMs)).orElse(NOT_DUE);
+        if (urgency > NOT_DUE) {
+          due.add(new Due(log, urgency));
+        }
+      }
+    }
+    due.sort(Comparator.comparingDouble(Due::urgency).reversed());
+    Deadline end = clock.deadlineIn(current.pause());
+    for (Due each : due) {
+      if (!workOn(each.log(), current) || stop.isGiven()) {
+        return false;
+      }
+      if (clock.isPast(end)) {
+        break;
+      }
+    }
+    return !due.isEmpty();
+  }
+
+  private static double urgency(DirtyPart part, long nowMs) {
+    if (part.isOverdue(nowMs) || part.expired(nowMs).isPresent()) {
+      return OVERDUE;
+    }
+    if (part.isDue(nowMs)) {
+      return part.ratio();
+    }
+    return part.unread().isEmpty() ? NOT_DUE : UNREAD;
+  }
+
+  private boolean isFit(PartitionLog log) {
+    Deadline until = unfit.get(log);
+    return until == null || clock.isPast(until);
+  }
+
+  /// What may be compacted of a log, after sealing its active segment if that is due.
+  private Optional<DirtyPart> sealedPart(PartitionLog log, long nowMs)
+      throws LogDirectoryFailedException {
+    // Read first: if the log is cut or repaired from here on, the rest is out of date.
+    int revision = log.reshaping().revision();
+    long from = log.reshaping().compactedTo();
+    try {
+      Segment active = log.view().segments().active();
+      if (DirtyPart.isWorthRolling(log, from)
+          || LogRetention.isLagging(active, log.config(), nowMs)) {
+        log.reshaping().roll(nowMs);
+      }
+    } catch (IOException e) {
+      home.failure().throwIfHappened();
+      return Optional.empty(); // closed meanwhile
+    }
+    return log.isOffline() ? Optional.empty() : DirtyPart.sealed(log, revision, from, nowMs);
+  }
+
+  /// Returns false if the directory is being closed.
+  private boolean workOn(PartitionLog log, CompactionOptions current)
+      throws LogDirectoryFailedException, InterruptedException {
+    long nowMs = clock.wallMs();
+    DirtyPart part = sealedPart(log, nowMs).orElse(null);
+    if (part == null || !log.config().retention().isCompacting()) {
+      return true;
+    }
+    Compaction.Pace pace = pace(current.bytesPerSecond());
+    try {
+      Optional<DirtyPart> due = part.isDue(nowMs) ? Optional.of(part) : part.expired(nowMs);
+      if (due.isPresent()) {
+        compact(due.get(), current, pace);
+      } else {
+        readAges(part, clock.deadlineIn(current.pause()), pace);
+      }
+      return true;
+    } catch (StoppedException e) {
+      return false;
+    } catch (OffsetOutOfRangeException e) {
+      return true; // Retention has deleted the first segment meanwhile. It looks again.
+    } catch (DamagedBatchException e) {
+      unfit.put(log, clock.deadlineIn(REST));
+      home.damages().add(log.partition(), e.segmentOffset());
+      return true;
+    } catch (InvalidBatchException e) {
+      unfit.put(log, Deadline.NEVER);
+      LOG.error("{} is not compacted any more, because it is damaged: {}", log, e.getMessage());
+      return true;
+    } catch (IOException e) {
+      home.failure().throwIfHappened();
+      if (!log.isOffline()) {
+        // The other logs need not wait for it. They may be smaller, and make room.
+        unfit.put(log, clock.deadlineIn(REST));
+        if (e instanceof DiskFullException) {
+          LOG.debug("no room to compact {}", log, e);
+        } else {
+          LOG.warn("{} is compacted later: {}", log, e.toString());
+        }
+      }
+      return true;
+    }
+  }
+
+  private void compact(DirtyPart dirty, CompactionOptions current, Compaction.Pace pace)
+      throws IOException, InterruptedException {
+    PartitionLog log = dirty.log();
+    Compaction.Result result = Compaction.run(dirty, hash, current.keyBytes(), clock, pace);
+    log.reshaping().noteCompacted(result.compactedTo(), dirty.revision());
+    LOG.debug(
+        "compacted {} up to offset {}: {} bytes instead of {}",
+        log.partition(),
+        result.compactedTo(),
+        result.bytesAfter(),
+        result.bytesBefore());
+    work = work.plus(DirectoryWork.compacted(result.bytesBefore(), result.bytesAfter()));
+  }
+
+  private void readAges(DirtyPart part, Deadline end, Compaction.Pace pace)
+      throws IOException, InterruptedException {
+    for (Segment segment : part.unread()) {
+      AgeScan.of(segment, part.lastOffset(), pace);
+      if (clock.isPast(end)) {
+        return;
+      }
+    }
+  }
+
+  /// Ends a compaction, because the directory is being closed.
+  private static final class StoppedException extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /// Keeps to the rate that is set, and works only a third of the time, a few milliseconds at once:
+  /// producers need the processors, too.
+  private Compaction.Pace pace(double bytesPerSecond) {
+    long begin = clock.nanos();
+    long[] total = {0};
+    long[] looked = {0};
+    long[] resumed = {begin};
+    return bytes -> {
+      total[0] += bytes;
+      if (total[0] - looked[0] < BYTES_PER_LOOK) {
+        return;
+      }
+      looked[0] = total[0];
+      long now = clock.nanos();
+      long worked = now - resumed[0];
+      Deadline due = Deadline.after(begin, nanosFor(total[0], bytesPerSecond));
+      if (worked >= WORK_NANOS) {
+        due = later(due, Deadline.after(now, Duration.ofNanos(REST_FACTOR * worked)));
+      }
+      if (clock.isPast(due) ? stop.isGiven() : stop.await(due)) {
+        throw new StoppedException();
+      }
+      if (worked >= WORK_NANOS) {
+        resumed[0] = clock.nanos();
+      }
+    };
+  }
+
+  private static Deadline later(Deadline one, Deadline other) {
+    return one.earlier(other).equals(one) ? other : one;
+  }
+
+  private static Duration nanosFor(long bytes, double bytesPerSecond) {
+    return bytesPerSecond > 0
+        ? Duration.ofNanos((long) (bytes / bytesPerSecond * 1e9))
+        : Duration.ZERO;
+  }
+}

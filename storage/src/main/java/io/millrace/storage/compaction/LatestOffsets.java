@@ -1,0 +1,95 @@
+package io.millrace.storage.compaction;
+
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/// The latest offset of each record key in a part of a log. A hash table of fixed size outside of
+/// the heap, used by one task.
+///
+/// An entry takes [#SLOT_BYTES]: half of the key's hash, and the offset relative to that of the
+/// first record. The other half of the hash says where the entry is, so two keys are taken for one
+/// only if about 90 bits of their hashes agree.
+final class LatestOffsets implements AutoCloseable {
+  static final int SLOT_BYTES = 12;
+
+  /// No record with the key was put in.
+  static final long NONE = -1;
+
+  /// The share of slots that may be taken. With more, a look-up passes too many of them.
+  private static final double MOST_LOAD = 0.8;
+
+  private static final long MOST_OFFSETS = 0xffff_fffeL;
+
+  private final Arena memory = Arena.ofConfined();
+  private final ByteBuffer slots;
+  private final int slotCount;
+  private final int mostKeys;
+  private final long firstOffset;
+  private final KeyHash hash;
+  private int keys;
+
+  /// Makes room for the keys of `records` records from `firstOffset` on, as far as `mostBytes`
+  /// allow.
+  LatestOffsets(KeyHash hash, long firstOffset, long records, int mostBytes) {
+    long wanted = (long) (Math.min(records, MOST_OFFSETS) / MOST_LOAD) + 2;
+    this.hash = hash;
+    this.firstOffset = firstOffset;
+    this.slotCount = (int) Math.min(wanted, Math.max(2, mostBytes / SLOT_BYTES));
+    this.mostKeys = Math.max(1, (int) (slotCount * MOST_LOAD));
+    this.slots =
+        memory
+            .allocate((long) slotCount * SLOT_BYTES, Long.BYTES)
+            .asByteBuffer()
+            .order(ByteOrder.nativeOrder());
+  }
+
+  /// Notes that the record at `offset` has this key. Offsets ascend. Returns false if there is no
+  /// room.
+  boolean put(ByteBuffer bytes, int position, int size, long offset) {
+    if (offset - firstOffset >= MOST_OFFSETS) {
+      return false;
+    }
+    int at = find(bytes, position, size);
+    if (slots.getInt(at + Long.BYTES) == 0) {
+      if (keys == mostKeys) {
+        return false;
+      }
+      keys++;
+      slots.putLong(at, hash.first());
+    }
+    slots.putInt(at + Long.BYTES, (int) (offset - firstOffset + 1));
+    return true;
+  }
+
+  /// The offset of the last record with this key; [#NONE] if there is none.
+  long get(ByteBuffer bytes, int position, int size) {
+    int relative = slots.getInt(find(bytes, position, size) + Long.BYTES);
+    return relative == 0 ? NONE : firstOffset + Integer.toUnsignedLong(relative) - 1;
+  }
+
+  /// The position of the key's slot, or of the free one where it belongs.
+  private int find(ByteBuffer bytes, int position, int size) {
+    hash.update(bytes, position, size);
+    long tag = hash.first();
+    int slot = (int) Math.unsignedMultiplyHigh(hash.second(), slotCount);
+    while (true) {
+      int at = slot * SLOT_BYTES;
+      if (slots.getInt(at + Long.BYTES) == 0 || slots.getLong(at) == tag) {
+        return at;
+      }
+      slot = slot + 1 == slotCount ? 0 : slot + 1;
+    }
+  }
+
+  /// The number of keys.
+  int size() {
+    return keys;
+  }
+
+  /// Frees the memory.
+  @Override
+  public void close() {
+    memory.close();
+  }
+}

@@ -1,0 +1,42 @@
+package io.millrace.storage.directory;
+
+import io.millrace.host.Disk;
+import io.millrace.storage.file.SmallFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// The mark of a directory that was closed in order: a file with the broker's epoch (KIP-966). It
+/// is removed, durably, before anything else is written to the directory.
+final class CleanShutdown {
+  static final String FILE = "millrace-clean-shutdown";
+
+  /// No epoch.
+  static final long NONE = -1;
+
+  private CleanShutdown() {}
+
+  /// Writes the mark. Does nothing without an epoch.
+  static void note(Disk disk, Path directory, long brokerEpoch) throws IOException {
+    if (brokerEpoch != NONE) {
+      SmallFile.replace(disk, directory.resolve(FILE), "broker.epoch=" + brokerEpoch + "\n");
+    }
+  }
+
+  /// Removes the mark. Returns its epoch, or [#NONE] if there was no readable mark.
+  static long take(Disk disk, Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
+    Optional<String> text = SmallFile.readText(disk, file);
+    if (text.isEmpty()) {
+      return NONE;
+    }
+    disk.delete(file);
+    disk.forceDirectory(directory);
+    String line = text.get().strip();
+    try {
+      return Long.parseLong(line.substring(line.indexOf('=') + 1));
+    } catch (NumberFormatException e) {
+      return NONE;
+    }
+  }
+}

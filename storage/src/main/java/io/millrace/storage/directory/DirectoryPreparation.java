@@ -1,0 +1,100 @@
+package io.millrace.storage.directory;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Deadline;
+import io.millrace.host.DiskFullException;
+import io.millrace.host.Host;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.recovery.JournalReplay;
+import io.millrace.storage.recovery.SegmentTails;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// The writes to a log directory that precede the opening of its logs: the identity of a new
+/// directory, and the replay of the [Journal]. If the disk has no room for them, they are tried
+/// again every second, and whenever a log is to be opened.
+final class DirectoryPreparation {
+  /// How long an attempt in vain counts. There may be thousands of logs to open.
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final Host host;
+  private final Path directory;
+  private final MetaProperties meta;
+  private final long generationWithoutJournal;
+  private final SegmentTails tails;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// Why the last attempt was in vain.
+  @GuardedBy("lock")
+  private @Nullable DiskFullException refusal;
+
+  @GuardedBy("lock")
+  private Deadline nextAttempt;
+
+  private volatile boolean isDone;
+
+  /// @param checkpoint is not kept, since it would take much memory for as long as the process
+  ///   lives
+  DirectoryPreparation(
+      Host host,
+      Path directory,
+      MetaProperties meta,
+      Optional<DirectoryCheckpoint.Content> checkpoint) {
+    this.host = host;
+    this.directory = directory;
+    this.meta = meta;
+    this.generationWithoutJournal =
+        checkpoint.isPresent() ? checkpoint.get().generationWithoutJournal() : 0;
+    this.tails =
+        new SegmentTails(
+            host, directory, checkpoint.isPresent() ? checkpoint.get().logs() : List.of());
+    this.nextAttempt = host.clock().deadlineIn(Duration.ZERO);
+  }
+
+  SegmentTails tails() {
+    return tails;
+  }
+
+  MetaProperties meta() {
+    return meta;
+  }
+
+  /// Does what is left to do. Throws a [DiskFullException] if there is no room for it.
+  void finish() throws IOException {
+    if (isDone) {
+      return;
+    }
+    lock.lock();
+    try {
+      DiskFullException last = refusal;
+      if (last != null && !host.clock().isPast(nextAttempt)) {
+        throw new DiskFullException(String.valueOf(last.getMessage()), last);
+      }
+      if (!isDone) {
+        attempt();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void attempt() throws IOException {
+    try {
+      meta.writeIfMissing(host.disk(), directory);
+      tails.force(JournalReplay.run(host, directory, generationWithoutJournal));
+      refusal = null;
+      isDone = true;
+    } catch (DiskFullException e) {
+      refusal = e;
+      nextAttempt = host.clock().deadlineIn(PAUSE);
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.millrace.storage.directory;
+
+import io.millrace.host.DiskFullException;
+import io.millrace.host.Tasks;
+import io.millrace.storage.file.WatchedDisk;
+import io.millrace.storage.health.DirectoryState;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.log.LogHome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out whether a log directory hangs or is short of space, and keeps its [DirectoryStamp] up
+/// to date. [#tick] never touches the disk: writes of the stamp run on a task of their own.
+///
+/// One slow call does not make a hanging disk, since forcing or deleting a large segment may take
+/// many seconds. So after a slow call the stamp is written as a probe. The disk hangs if that small
+/// write does not finish either, or if a call takes [#PATIENCE] times the timeout.
+final class DirectoryWatch {
+  static final Duration TICK = Duration.ofMillis(250);
+
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryWatch.class);
+  private static final int PATIENCE = 6;
+  private static final int TICKS_BETWEEN_WRITES = 2;
+
+  /// Early retention refuses producers for moments, which is no reason to move a leader.
+  private static final int TICKS_UNTIL_SHORT = 4;
+
+  private final LogHome home;
+  private final Path path;
+  private final WatchedDisk disk;
+  private final DirectoryStamp stamp;
+  private final Duration timeout;
+  private final int timeoutTicks;
+
+  /// The write of the stamp that was started last.
+  private Tasks.@Nullable Task write;
+
+  private int ticksSinceWrite = TICKS_BETWEEN_WRITES;
+  private int ticksShort;
+  private long stampedChanges;
+  private long reportedStamp;
+
+  DirectoryWatch(
+      LogHome home, Path path, WatchedDisk disk, DirectoryStamp stamp, Duration timeout) {
+    this.home = home;
+    this.path = path;
+    this.disk = disk;
+    this.stamp = stamp;
+    this.timeout = timeout;
+    this.timeoutTicks = Math.clamp(timeout.dividedBy(TICK), 2, Integer.MAX_VALUE / PATIENCE);
+    this.reportedStamp = stamp.get();
+  }
+
+  /// Returns whether the state or the stamp has changed.
+  ///
+  /// @param metadataOffset what to raise the stamp to if the directory has changed
+  /// @param recorded the stamp that the metadata have for it; negative if that is not known
+  boolean tick(long metadataOffset, long recorded) {
+    disk.forces().tick();
+    disk.others().tick();
+    ticksSinceWrite = Math.min(ticksSinceWrite + 1, timeoutTicks + TICKS_BETWEEN_WRITES);
+    if (home.failure().hasHappened()) {
+      return enter(DirectoryState.HEALTHY);
+    }
+    int oldest = Math.max(disk.forces().oldestAge(), disk.others().oldestAge());
+    boolean isWriting = write != null && !write.isDone();
+    boolean hasNewState = enter(judge(isWriting, oldest));
+    long changes = home.checkpoints().changes();
+    boolean isStale = changes != stampedChanges && metadataOffset > stamp.get();
+    if (!isWriting
+        && ticksSinceWrite >= TICKS_BETWEEN_WRITES
+        && (isStale || oldest > 0 || recorded > stamp.recorded())) {
+      stampedChanges = isStale ? changes : stampedChanges;
+      ticksSinceWrite = 0;
+      long next = isStale ? metadataOffset : DirectoryStamp.NONE;
+      write =
+          home.host()
+              .tasks()
+              .startDedicated(
+                  "log-stamp",
+                  () -> setStamp(old -> Math.max(old, next), old -> Math.max(old, recorded)));
+    }
+    long before = reportedStamp;
+    reportedStamp = stamp.get();
+    return hasNewState || reportedStamp != before;
+  }
+
+  private DirectoryState judge(boolean isWriting, int oldest) {
+    boolean hangs =
+        (isWriting && ticksSinceWrite >= timeoutTicks)
+            || oldest >= PATIENCE * timeoutTicks
+            || (home.health().state().hangs() && oldest >= timeoutTicks);
+    if (hangs) {
+      return disk.others().oldestAge() >= timeoutTicks / 2
+          ? DirectoryState.IO_HANGS
+          : DirectoryState.FSYNC_HANGS;
+    }
+    DirectoryState space = home.reserve().state();
+    ticksShort = space == DirectoryState.HEALTHY ? 0 : Math.min(ticksShort + 1, TICKS_UNTIL_SHORT);
+    return ticksShort < TICKS_UNTIL_SHORT ? DirectoryState.HEALTHY : space;
+  }
+
+  /// [DiskReserve] logs the lack of space.
+  private boolean enter(DirectoryState next) {
+    DirectoryState before = home.health().state();
+    home.health().enter(next);
+    if (next.hangs() && !before.hangs()) {
+      LOG.error(
+          "Log directory {} {}: no answer for {} ms (disk.stall.timeout.ms). Other replicas take"
+              + " over its partitions, and records for the rest are refused. Check the disk",
+          path,
+          next.description(),
+          timeout.toMillis());
+    } else if (before.hangs() && !next.hangs() && !home.failure().hasHappened()) {
+      LOG.info("The disk of log directory {} answers again", path);
+    }
+    return next != before;
+  }
+
+  /// The number of tasks that have been waiting for the disk for a tick or longer.
+  int blockedTasks() {
+    return disk.others().slowCount();
+  }
+
+  /// Writes the stamp on the calling task. Without room for the file the old stamp stays.
+  void setStamp(LongUnaryOperator change, LongUnaryOperator recordedChange) {
+    try {
+      home.failure().throwIfHappened();
+      stamp.write(change, recordedChange);
+    } catch (DiskFullException e) {
+      LOG.debug("no room for the stamp of {}", path, e);
+    } catch (IOException e) {
+      home.failure().happen(e);
+    }
+  }
+
+  /// Waits for the last write. Called after the last [#tick].
+  void close() throws IOException {
+    if (write != null) {
+      write.joinOnClose();
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.millrace.storage.directory;
+
+import io.millrace.host.Host;
+import io.millrace.host.StopSignal;
+import io.millrace.host.Tasks;
+import io.millrace.protocol.Uuid;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The task that has the log directories of a node watched ([DirectoryWatch]). It has a thread of
+/// its own, because virtual threads may all be stuck behind calls of a hanging disk.
+public final class DiskMonitor implements Closeable {
+  private final Host host;
+  private final List<LogDirectory> directories;
+  private final LongSupplier metadataOffset;
+  private final ToLongFunction<Uuid> recordedStamps;
+  private final Runnable onChange;
+  private final StopSignal stop;
+  private Tasks.@Nullable Task task;
+  private int blockedTasks;
+
+  /// @param metadataOffset what the stamp of a directory is raised to when the directory has
+  ///   changed; negative to leave the stamps as they are
+  /// @param recordedStamps the stamp that the metadata have for a directory; negative if unknown
+  /// @param onChange called when the state or the stamp of a directory has changed. Must not wait
+  ///   for a disk
+  public DiskMonitor(
+      Host host,
+      LogDirectories directories,
+      LongSupplier metadataOffset,
+      ToLongFunction<Uuid> recordedStamps,
+      Runnable onChange) {
+    this.recordedStamps = recordedStamps;
+    this.host = host;
+    this.directories = directories.all();
+    this.metadataOffset = metadataOffset;
+    this.onChange = onChange;
+    this.stop = new StopSignal(host.clock());
+  }
+
+  public void start() {
+    task = host.tasks().startDedicated("disk monitor", this::run);
+  }
+
+  private void run() throws InterruptedException {
+    while (!stop.await(DirectoryWatch.TICK)) {
+      long offset = metadataOffset.getAsLong();
+      boolean hasChanged = false;
+      int blocked = 0;
+      for (LogDirectory directory : directories) {
+        hasChanged |=
+            directory.watch().tick(offset, recordedStamps.applyAsLong(directory.directoryId()));
+        blocked += directory.watch().blockedTasks();
+      }
+      if (blocked != blockedTasks) {
+        blockedTasks = blocked;
+        host.tasks().compensateForBlocked(blocked);
+      }
+      if (hasChanged) {
+        onChange.run();
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    stop.give();
+    if (task != null) {
+      task.joinOnClose();
+    }
+    for (LogDirectory directory : directories) {
+      directory.watch().close();
+    }
+  }
+}

@@ -1,0 +1,426 @@
+package io.millrace.storage.directory;
+
+import io.millrace.host.Host;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.compaction.CompactionOptions;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.health.LogDirectoryException;
+import io.millrace.storage.log.LogDirectoryOptions;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.repair.OtherReplicas;
+import io.millrace.storage.repair.ScrubOptions;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The log directories of a node, one on each of its disks (KIP-112), and the directory of each
+/// replica.
+///
+/// One of them keeps the metadata, and the node cannot do without it. When that directory fails, or
+/// the last one that holds partitions, an exception ends the process, so that other nodes take
+/// over. Any other directory may be offline, from the start or since a write to it failed, until
+/// the node is restarted.
+///
+/// [#homeOf] is called by one task; the rest is safe for many.
+public final class LogDirectories implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
+
+  /// In place of a directory id: the log of the replica lacks records that others have.
+  public static final Uuid LOST = Uuid.LOST_DIRECTORY;
+
+  /// In place of a directory id: there is no log of the replica that could be used now. No
+  /// directory has such a low id.
+  static final Uuid ABSENT = new Uuid(0, 3);
+
+  private final LogDirectory metadata;
+
+  /// The directories that hold partitions, in the order of the settings.
+  private final List<LogDirectory> opened;
+
+  /// The directories that could not be opened.
+  private final List<Path> unopened;
+
+  /// The directories in which replicas are to be created again, until their logs are there.
+  private final Map<TopicPartition, LogDirectory> chosen = new HashMap<>();
+
+  /// Where a replica is.
+  public sealed interface Home {
+    /// In this directory. Its log may still have to be created.
+    record Here(LogDirectory directory) implements Home {}
+
+    /// In the directory with this id, which is not the one that the metadata name. Its log may
+    /// still have to be created there. The controller has to know before the replica is used.
+    record Elsewhere(Uuid directoryId) implements Home {}
+
+    /// In a directory that is offline, as far as this node can tell.
+    record Offline() implements Home {}
+  }
+
+  private LogDirectories(LogDirectory metadata, List<LogDirectory> opened, List<Path> unopened) {
+    this.metadata = metadata;
+    this.opened = List.copyOf(opened);
+    this.unopened = List.copyOf(unopened);
+  }
+
+  /// Opens the directories of a node, all with the same node and cluster id. `metadataPath` is one
+  /// of `paths`, or a directory that holds no partitions.
+  ///
+  /// Throws [LogDirectoryException], with a message for the operator, if the directory of the
+  /// metadata cannot be used, or another one for a reason other than its disk. Other directories
+  /// whose disks fail are offline.
+  public static LogDirectories open(
+      Host host, Path metadataPath, List<Path> paths, LogDirectoryOptions given)
+      throws IOException {
+    LogDirectoryOptions options = given.withBudgets();
+    LogDirectory metadata = LogDirectory.open(host, metadataPath, options);
+    List<LogDirectory> opened = new ArrayList<>();
+    List<Path> unopened = new ArrayList<>();
+    try {
+      LogDirectoryOptions same = options.withClusterId(metadata.clusterId());
+      for (Path path : paths) {
+        if (path.equals(metadataPath)) {
+          opened.add(metadata);
+        } else {
+          openOther(host, path, same).ifPresentOrElse(opened::add, () -> unopened.add(path));
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      opened.remove(metadata);
+      opened.add(metadata);
+      closeAll(opened, e);
+      throw e;
+    }
+    LogDirectories directories = new LogDirectories(metadata, opened, unopened);
+    directories.endWithoutThem(host);
+    return directories;
+  }
+
+  private static Optional<LogDirectory> openOther(Host host, Path path, LogDirectoryOptions options)
+      throws IOException {
+    try {
+      return Optional.of(LogDirectory.open(host, path, options, false));
+    } catch (LogDirectoryException e) {
+      if (!e.isOfDisk()) {
+        throw e;
+      }
+      LOG.error("{}; it is offline until restart, with all that is in it", e.getMessage());
+    } catch (IOException e) {
+      LOG.error("log directory {} is offline until restart: {}", path, e.toString());
+      LOG.debug("the failure of {}", path, e);
+    }
+    return Optional.empty();
+  }
+
+  private void endWithoutThem(Host host) {
+    for (LogDirectory directory : all()) {
+      directory.onFailure(
+          () -> {
+            if (metadata.isFailed() || online().isEmpty()) {
+              host.tasks().start("log directories", directory.home().failure()::throwIfHappened);
+            }
+          });
+    }
+  }
+
+  /// The directory that keeps the metadata of the cluster.
+  public LogDirectory metadata() {
+    return metadata;
+  }
+
+  public String clusterId() {
+    return metadata.clusterId();
+  }
+
+  /// The directories that could be opened and hold partitions, in the order of the settings. Some
+  /// may have failed since.
+  public List<LogDirectory> opened() {
+    return opened;
+  }
+
+  /// The paths of the directories that could not be opened.
+  public List<Path> unopened() {
+    return unopened;
+  }
+
+  /// The directories that could be opened, with that of the metadata last.
+  public List<LogDirectory> all() {
+    List<LogDirectory> all = new ArrayList<>(opened);
+    all.remove(metadata);
+    all.add(metadata);
+    return all;
+  }
+
+  /// The directories that hold partitions and have not failed.
+  public List<LogDirectory> online() {
+    return opened(false);
+  }
+
+  private List<LogDirectory> opened(boolean haveFailed) {
+    List<LogDirectory> found = new ArrayList<>();
+    for (LogDirectory directory : opened) {
+      if (directory.isFailed() == haveFailed) {
+        found.add(directory);
+      }
+    }
+    return found;
+  }
+
+  /// The ids of the directories that are online.
+  public List<Uuid> onlineIds() {
+    return ids(online());
+  }
+
+  /// The ids of the directories that have failed since they were opened.
+  public List<Uuid> failedIds() {
+    return ids(opened(true));
+  }
+
+  private static List<Uuid> ids(List<LogDirectory> directories) {
+    List<Uuid> ids = new ArrayList<>();
+    for (LogDirectory directory : directories) {
+      ids.add(directory.directoryId());
+    }
+    Collections.sort(ids);
+    return ids;
+  }
+
+  /// Whether the directory with this id has failed since it was opened, or the id is [#LOST].
+  public boolean isOffline(Uuid directoryId) {
+    return directoryId.equals(LOST) || failedIds().contains(directoryId);
+  }
+
+  /// Calls `callback` whenever a directory fails.
+  public void onFailure(Runnable callback) {
+    for (LogDirectory directory : opened) {
+      directory.onFailure(callback);
+    }
+  }
+
+  /// Begins to compact logs, or goes on with other options. The directories share the memory for
+  /// keys.
+  public void compactWith(CompactionOptions options) {
+    List<LogDirectory> online = online();
+    CompactionOptions each =
+        new CompactionOptions(
+            options.isEnabled(),
+            options.pause(),
+            options.keyBytes() / Math.max(1, online.size()),
+            options.bytesPerSecond());
+    for (LogDirectory directory : online) {
+      directory.compactWith(each);
+    }
+  }
+
+  /// Begins to check the data in the background, or goes on with other options. Called by one task.
+  public void scrubWith(ScrubOptions options) {
+    for (LogDirectory directory : opened) {
+      directory.scrubWith(options);
+    }
+  }
+
+  /// Begins to repair logs in use. To be called once.
+  public void repairFrom(OtherReplicas others) {
+    for (LogDirectory directory : opened) {
+      directory.repairFrom(others);
+    }
+  }
+
+  /// The broker epoch under which all directories were closed in order the last time. It is -1 if
+  /// one was not, or if the epochs differ.
+  public long cleanShutdownEpoch() {
+    long epoch = metadata.cleanShutdownEpoch();
+    for (LogDirectory directory : opened) {
+      if (directory.cleanShutdownEpoch() != epoch) {
+        return CleanShutdown.NONE;
+      }
+    }
+    return epoch;
+  }
+
+  /// Sets the broker epoch under which [#close] closes the directories. Before that, it is the one
+  /// of the last time.
+  public void closeUnder(long brokerEpoch) {
+    metadata.closeUnder(brokerEpoch);
+    for (LogDirectory directory : opened) {
+      directory.closeUnder(brokerEpoch);
+    }
+  }
+
+  /// Changes the stamps of the online directories ([DirectoryStamp]), durably. A directory that
+  /// cannot be written fails.
+  public void stamp(LongUnaryOperator change, LongUnaryOperator recordedChange) {
+    for (LogDirectory directory : online()) {
+      directory.watch().setStamp(change, recordedChange);
+    }
+  }
+
+  /// The ids of up to `limit` topics that have a log on this node.
+  public Set<Uuid> topicIds(int limit) {
+    Set<Uuid> ids = new TreeSet<>();
+    for (LogDirectory directory : online()) {
+      try {
+        directory.addTopicIds(ids, limit);
+      } catch (IOException e) {
+        LOG.warn("Cannot tell which topics {} holds: {}", directory.path(), e.toString());
+      }
+    }
+    return ids;
+  }
+
+  /// Where the replica is that the metadata place in directory `assigned`, whether or not it could
+  /// be used there ([Uuid#asUnusable]).
+  ///
+  /// - A: `assigned` is online, and has the log or no directory has it. The replica is there. A log
+  ///   in another directory is an old copy.
+  /// - B: `assigned` is online, but only another directory has the log, because somebody moved it
+  ///   by hand. The replica is in that directory.
+  /// - C: `assigned` is not online, and some directory is offline. The replica is offline, even if
+  ///   another directory has a log of the partition.
+  /// - D: `assigned` is not online, although all directories are: its disk was replaced or removed.
+  ///   The replica is where somebody moved its log by hand. Otherwise it is created again, in the
+  ///   directory with the fewest logs, of those with room.
+  /// - E: The log was being moved to `assigned` when the node ended, and the directory that it came
+  ///   from is offline. The controller has to know that there is no log for now.
+  public Home homeOf(TopicPartition partition, Uuid assigned) throws IOException {
+    List<LogDirectory> online = online();
+    @Nullable LogDirectory home = null;
+    for (LogDirectory directory : online) {
+      Uuid id = directory.directoryId();
+      if (id.equals(assigned) || id.asUnusable().equals(assigned)) {
+        home = directory;
+      }
+    }
+    boolean areAllOnline = unopened.isEmpty() && online.size() == opened.size();
+    boolean isOnlyOne = unopened.isEmpty() && opened.size() == 1;
+    if (home == null && !areAllOnline) {
+      return new Home.Offline(); // C
+    }
+    if (home != null && (isOnlyOne || home.has(partition))) {
+      chosen.remove(partition);
+      return new Home.Here(home); // A
+    }
+    for (LogDirectory directory : online) {
+      if (directory.has(partition)) {
+        return new Home.Elsewhere(directory.directoryId()); // B, D
+      }
+    }
+    if (home != null) {
+      if (home.futures().isLeft(partition)) {
+        return new Home.Elsewhere(ABSENT); // E
+      }
+      chosen.remove(partition);
+      return new Home.Here(home); // A
+    }
+    for (LogDirectory directory : online) {
+      directory.futures().discard(partition);
+    }
+    return new Home.Elsewhere(
+        chosen.computeIfAbsent(partition, _ -> emptiest(online)).directoryId()); // D
+  }
+
+  private LogDirectory emptiest(List<LogDirectory> online) {
+    List<LogDirectory> withRoom =
+        online.stream()
+            .filter(directory -> directory.home().reserve().admits(DiskReserve.Use.COPIED))
+            .toList();
+    List<LogDirectory> candidates = withRoom.isEmpty() ? online : withRoom;
+    LogDirectory found = candidates.getFirst();
+    for (LogDirectory each : candidates) {
+      if (load(each) < load(found)) {
+        found = each;
+      }
+    }
+    return found;
+  }
+
+  private long load(LogDirectory directory) {
+    return directory.logCount() + chosen.values().stream().filter(directory::equals).count();
+  }
+
+  /// The open log of a partition.
+  public Optional<PartitionLog> log(TopicPartition partition) {
+    return online().stream().flatMap(directory -> directory.log(partition).stream()).findFirst();
+  }
+
+  /// The directory of a log that was opened here.
+  public LogDirectory directoryOf(PartitionLog log) {
+    return opened.stream().filter(each -> each.home().equals(log.home())).findFirst().orElseThrow();
+  }
+
+  /// The logs that were being moved when the node ended the last time, and the directories that
+  /// they were moved to.
+  public Map<TopicPartition, LogDirectory> unfinishedMoves() {
+    Map<TopicPartition, LogDirectory> moves = new TreeMap<>();
+    for (LogDirectory directory : online()) {
+      for (TopicPartition partition : directory.futures().left()) {
+        moves.put(partition, directory);
+      }
+    }
+    return moves;
+  }
+
+  /// Whether a directory has the log of a partition with this topic id.
+  public boolean has(TopicPartition partition, Uuid topicId) throws IOException {
+    for (LogDirectory directory : online()) {
+      if (directory.has(partition, topicId)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Deletes the log of a partition, whichever directory it is in.
+  public void deleteLog(TopicPartition partition) throws IOException {
+    for (LogDirectory directory : online()) {
+      directory.futures().discard(partition);
+      directory.deleteLog(partition);
+    }
+  }
+
+  /// Renames the directories of partitions that `known` does not accept, and old copies of logs
+  /// that are in use in another directory. So they are kept, but not in the way.
+  public void setAsideStrays(Predicate<TopicPartition> known) throws IOException {
+    for (LogDirectory directory : online()) {
+      directory.setAsideStrays(
+          partition ->
+              known.test(partition)
+                  && opened.stream()
+                      .noneMatch(other -> other != directory && other.log(partition).isPresent()));
+    }
+  }
+
+  /// Closes all directories in order, each as far as it still works.
+  @Override
+  public void close() throws IOException {
+    IOException failure = new IOException("not all log directories were closed in order");
+    closeAll(all(), failure);
+    if (failure.getSuppressed().length > 0) {
+      throw failure;
+    }
+  }
+
+  private static void closeAll(List<LogDirectory> directories, Exception failure) {
+    for (LogDirectory directory : directories) {
+      try {
+        directory.close();
+      } catch (IOException e) {
+        failure.addSuppressed(e);
+      }
+    }
+  }
+}

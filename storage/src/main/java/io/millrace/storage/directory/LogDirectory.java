@@ -1,0 +1,572 @@
+package io.millrace.storage.directory;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
+import io.millrace.host.Host;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.checkpoint.Checkpoints;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.compaction.CompactionOptions;
+import io.millrace.storage.compaction.Compactor;
+import io.millrace.storage.file.CachingDisk;
+import io.millrace.storage.file.DurableNames;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.OpenFiles;
+import io.millrace.storage.file.PartitionMetadata;
+import io.millrace.storage.file.WatchedDisk;
+import io.millrace.storage.flush.Flusher;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.health.DamageReports;
+import io.millrace.storage.health.DirectoryFailure;
+import io.millrace.storage.health.DirectoryHealth;
+import io.millrace.storage.health.DirectoryState;
+import io.millrace.storage.health.DirectoryWork;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.health.LogDirectoryException;
+import io.millrace.storage.log.LogDirectoryOptions;
+import io.millrace.storage.log.LogHome;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.TruncatedRecords;
+import io.millrace.storage.repair.LogRepairs;
+import io.millrace.storage.repair.OtherReplicas;
+import io.millrace.storage.repair.ScrubOptions;
+import io.millrace.storage.repair.Scrubber;
+import io.millrace.storage.segment.Deletions;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A directory of partition logs, which belongs to one node. It opens, finds and deletes logs.
+///
+/// It owns the lock file, the background job ([Housekeeping]) and what its logs share ([LogHome]).
+/// Safe for use by many tasks.
+public final class LogDirectory implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
+
+  private final Disk disk;
+  private final Path path;
+  private final MetaProperties meta;
+  private final Disk.Lock directoryLock;
+  private final LogHome home;
+  private final Checkpoints checkpoints;
+  private final Housekeeping housekeeping;
+  private final Compactor compactor;
+  private final Scrubber scrubber;
+  private final LogRepairs repairs;
+  private final LogLoader loader;
+  private final FutureLogs futures;
+  private final DirectoryStamp stamp;
+  private final DirectoryWatch watch;
+  private final Map<TopicPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
+
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// Logs that are being opened.
+  @GuardedBy("lock")
+  private final Set<TopicPartition> opening = new HashSet<>();
+
+  @GuardedBy("lock")
+  private boolean isClosed;
+
+  private volatile long cleanShutdownEpoch = CleanShutdown.NONE;
+  private volatile long closingEpoch = CleanShutdown.NONE;
+
+  /// The host as the logs see it, and the layer of its disk that counts calls.
+  private record Disks(Host host, WatchedDisk watched) {
+    static Disks of(Host node, OpenFiles openFiles) {
+      WatchedDisk watched = new WatchedDisk(node.disk());
+      return new Disks(node.with(new CachingDisk(watched, openFiles)), watched);
+    }
+  }
+
+  private LogDirectory(
+      Disks disks,
+      Path path,
+      LogDirectoryOptions options,
+      DirectoryPreparation preparation,
+      Disk.Lock directoryLock,
+      Optional<DirectoryCheckpoint.Content> checkpoint,
+      LogLoader.KnownOffsets knownOffsets,
+      DirectoryStamp stamp) {
+    Host host = disks.host();
+    this.disk = host.disk();
+    this.path = path;
+    this.meta = preparation.meta();
+    this.directoryLock = directoryLock;
+    this.stamp = stamp;
+    DirectoryFailure failure = new DirectoryFailure(path, host.tasks());
+    DurableNames names = new DurableNames(disk, path);
+    this.checkpoints = new Checkpoints(disk, path, failure, checkpoint, this::addOpenLogs);
+    this.home =
+        new LogHome(
+            host,
+            new DirectoryHealth(
+                path,
+                failure,
+                new DiskReserve(disk, path, options.space().reserveBytes()),
+                new DamageReports(host.clock())),
+            names,
+            new Deletions(host),
+            new Flusher(host, names, failure, journal(options)),
+            checkpoints,
+            options.budgets(),
+            new TruncatedRecords(host, path));
+    this.watch =
+        new DirectoryWatch(home, path, disks.watched(), stamp, options.limits().stallTimeout());
+    this.loader =
+        new LogLoader(home, path, options.maxProducersPerPartition(), knownOffsets, preparation);
+    this.futures = new FutureLogs(home, path, loader);
+    this.housekeeping = new Housekeeping(home, path, preparation, options, this::logs, this::log);
+    this.compactor = new Compactor(home, this::logs);
+    this.scrubber = new Scrubber(home, path, this::logs);
+    this.repairs = new LogRepairs(home, this::log);
+  }
+
+  /// Locks the directory, reads `meta.properties` or formats a directory that is new, and starts
+  /// the flusher and the background job. No log is opened yet.
+  ///
+  /// Throws [LogDirectoryException], with a message for the operator, if the directory cannot be
+  /// used.
+  public static LogDirectory open(Host host, Path path, LogDirectoryOptions options)
+      throws IOException {
+    return open(host, path, options, true);
+  }
+
+  /// Does the same.
+  ///
+  /// @param needsRoom whether a full disk is a reason not to open it. If not, no log can be opened
+  ///   until there is room for what a start has to write
+  public static LogDirectory open(
+      Host node, Path path, LogDirectoryOptions given, boolean needsRoom) throws IOException {
+    LogDirectoryOptions options = given.withBudgets();
+    Disks disks = Disks.of(node, options.budgets().openFiles());
+    Host host = disks.host();
+    Disk disk = host.disk();
+    Disk.Lock held = DirectoryLock.take(disk, path);
+    try {
+      MetaProperties meta = MetaProperties.readOrMake(disk, host.entropy(), path, options);
+      Optional<DirectoryCheckpoint.Content> checkpoint = readCheckpoint(disk, path);
+      DirectoryPreparation preparation = new DirectoryPreparation(host, path, meta, checkpoint);
+      prepare(preparation, path, needsRoom);
+      LogLoader.KnownOffsets offsets =
+          checkpoint.isPresent()
+              ? LogLoader.KnownOffsets.NONE
+              : LogLoader.KnownOffsets.read(disk, path);
+      DirectoryStamp stamp = DirectoryStamp.read(disk, path);
+      LogDirectory directory =
+          new LogDirectory(disks, path, options, preparation, held, checkpoint, offsets, stamp);
+      directory.begin();
+      return directory;
+    } catch (IOException | RuntimeException e) {
+      held.close();
+      throw e;
+    }
+  }
+
+  private static void prepare(DirectoryPreparation preparation, Path path, boolean needsRoom)
+      throws IOException {
+    try {
+      preparation.finish();
+    } catch (DiskFullException e) {
+      if (needsRoom) {
+        throw e;
+      }
+      LOG.error("{} is not used until there is room on its disk: {}", path, e.getMessage());
+    }
+  }
+
+  private Optional<Journal> journal(LogDirectoryOptions options) {
+    int fileBytes = options.space().journalBytes() / Journal.FILES;
+    return fileBytes == 0
+        ? Optional.empty()
+        : Optional.of(new Journal(disk, path, fileBytes, checkpoints::generation));
+  }
+
+  private static Optional<DirectoryCheckpoint.Content> readCheckpoint(Disk disk, Path path)
+      throws IOException {
+    Optional<DirectoryCheckpoint.Content> content = DirectoryCheckpoint.read(disk, path);
+    if (content.isEmpty() && disk.exists(path.resolve(DirectoryCheckpoint.FILE))) {
+      LOG.warn(
+          "{} is damaged and is not used: all logs in it are read in full",
+          path.resolve(DirectoryCheckpoint.FILE));
+    }
+    return content;
+  }
+
+  private void begin() throws IOException {
+    checkpoints.begin();
+    cleanShutdownEpoch = CleanShutdown.take(disk, path);
+    closingEpoch = cleanShutdownEpoch;
+    // The last process may have been killed before it made its changes durable.
+    disk.forceDirectory(path);
+    boolean holdsPartitions = false;
+    for (String name : disk.list(path)) {
+      holdsPartitions = holdsPartitions || LogNames.partition(name).isPresent();
+      if (name.endsWith(LogNames.DELETED_DIRECTORY)) {
+        home.deletions().addDirectory(path.resolve(name), 0);
+      } else if (name.endsWith(LogNames.FUTURE_DIRECTORY)) {
+        futures.noteLeft(name);
+      } else if (name.endsWith(LogNames.STRAY_DIRECTORY)) {
+        loader.strays().note(name);
+      } else if (LogNames.departed(name, LogNames.TRUNCATED_DIRECTORY).isPresent()) {
+        home.truncated().noteLeft(name);
+      }
+    }
+    home.producers().addDirectory(() -> logs().stream().map(PartitionLog::producerHolder).toList());
+    housekeeping.start(holdsPartitions);
+  }
+
+  /// Whether there are partitions in a directory. The directory need not be open, nor exist.
+  public static boolean holdsPartitions(Disk disk, Path directory) throws IOException {
+    if (disk.exists(directory)) {
+      for (String name : disk.list(directory)) {
+        if (LogNames.partition(name).isPresent() && disk.isDirectory(directory.resolve(name))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  public int nodeId() {
+    return meta.nodeId();
+  }
+
+  public String clusterId() {
+    return meta.clusterId();
+  }
+
+  public Uuid directoryId() {
+    return meta.directoryId();
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /// The broker epoch under which the directory was closed in order the last time; -1 if it was
+  /// not. After an orderly close every replica in it is complete (KIP-966).
+  public long cleanShutdownEpoch() {
+    return cleanShutdownEpoch;
+  }
+
+  /// Sets the broker epoch under which [#close] closes the directory. Before that, it is the one of
+  /// the last time.
+  public void closeUnder(long brokerEpoch) {
+    closingEpoch = brokerEpoch;
+  }
+
+  /// The durable stamp of the directory ([DirectoryStamp]); -1 if it has none.
+  public long stamp() {
+    return stamp.get();
+  }
+
+  /// The last stamp that was seen in the metadata; -1 if none was.
+  public long recordedStamp() {
+    return stamp.recorded();
+  }
+
+  /// Deletes nothing for its age or size from now on, until the next start.
+  public void suspendRetention() {
+    housekeeping.suspendRetention();
+  }
+
+  /// Whether the directory can take records, as [DiskMonitor] found last.
+  public DirectoryState state() {
+    return home.health().state();
+  }
+
+  /// The disk for other files in this directory, so that a hang is noticed there too.
+  public Disk disk() {
+    return disk;
+  }
+
+  DirectoryWatch watch() {
+    return watch;
+  }
+
+  /// The directories with records that followers have cut off ([TruncatedRecords]).
+  public List<Path> truncatedRecords() {
+    return home.truncated().paths();
+  }
+
+  /// Adds the ids of topics that have a log here, until there are `limit` ids.
+  void addTopicIds(Set<Uuid> ids, int limit) throws IOException {
+    Set<String> seen = new HashSet<>();
+    for (String name : disk.list(path)) {
+      Optional<TopicPartition> partition = LogNames.partition(name);
+      if (ids.size() < limit
+          && partition.isPresent()
+          && seen.add(partition.get().topic())
+          && disk.isDirectory(path.resolve(name))) {
+        PartitionMetadata.read(disk, path.resolve(name)).ifPresent(ids::add);
+      }
+    }
+  }
+
+  /// Begins to compact the logs whose topics ask for it, or goes on with other options.
+  public void compactWith(CompactionOptions options) {
+    compactor.configure(options);
+  }
+
+  /// Begins to check the data in the background, or goes on with other options. Called by one task.
+  public void scrubWith(ScrubOptions options) {
+    scrubber.configure(options);
+  }
+
+  /// Begins to repair logs in use. To be called once.
+  public void repairFrom(OtherReplicas others) {
+    repairs.start(others);
+  }
+
+  public LogHome home() {
+    return home;
+  }
+
+  /// The logs that are being moved here, and those that were when the node ended.
+  FutureLogs futures() {
+    return futures;
+  }
+
+  /// The logs that are being moved here from other directories of the node.
+  public List<PartitionLog> futureLogs() {
+    return futures.open();
+  }
+
+  /// What was done in this directory in the background.
+  public DirectoryWork work() {
+    return home.flusher().work().plus(compactor.work()).plus(scrubber.work());
+  }
+
+  /// Whether a write or fsync has failed. Then nothing is written to the directory any more.
+  public boolean isFailed() {
+    return home.failure().hasHappened();
+  }
+
+  /// Calls `callback` when the directory fails, at once if it has failed.
+  public void onFailure(Runnable callback) {
+    home.failure().whenHappened(callback);
+  }
+
+  /// Opens the log of a partition, and recovers or creates it if need be. If there is a log with
+  /// another topic id, it is set aside first. [Uuid#ZERO] stands for any topic id.
+  public PartitionLog openLog(TopicPartition partition, Uuid topicId, LogConfig config)
+      throws IOException {
+    home.failure().throwIfHappened();
+    lock.lock();
+    try {
+      if (isClosed || logs.containsKey(partition) || !opening.add(partition)) {
+        throw new IllegalStateException(
+            "the log of " + partition + " is open, or its directory closed");
+      }
+    } finally {
+      lock.unlock();
+    }
+    PartitionLog log = null;
+    try {
+      log = loader.load(partition, topicId, config, checkpoints.state(partition));
+    } finally {
+      lock.lock();
+      try {
+        opening.remove(partition);
+        if (log != null) {
+          logs.put(partition, log);
+          checkpoints.noteOpened(partition);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+    loader.settle(partition);
+    home.producers().enforce(home.host().clock());
+    return log;
+  }
+
+  /// Turns a complete copy from another directory into the log of its partition, and opens it.
+  PartitionLog adopt(PartitionLog copy, LogConfig config) throws IOException {
+    try {
+      if (disk.exists(path.resolve(copy.partition().toString()))) {
+        loader.setAside(copy.partition(), "the log comes from another directory now");
+        checkpoints.noteGone(copy.partition());
+      }
+      checkpoints.forgetGone(copy.partition());
+      home.flusher().forget(path.resolve(copy.partition().toString()));
+      checkpoints.put(futures.complete(copy));
+    } catch (DiskFullException e) {
+      throw e; // the log stays where it was
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+    return openLog(copy.partition(), copy.topicId(), config);
+  }
+
+  /// Whether the log of a partition is here, open or not.
+  boolean has(TopicPartition partition) throws IOException {
+    return logs.containsKey(partition) || disk.exists(path.resolve(partition.toString()));
+  }
+
+  /// Whether the log of a partition with this topic id is here, open or not.
+  boolean has(TopicPartition partition, Uuid topicId) throws IOException {
+    if (!has(partition)) {
+      return false;
+    }
+    Optional<Uuid> known =
+        log(partition)
+            .map(PartitionLog::topicId)
+            .or(
+                () ->
+                    Optional.ofNullable(checkpoints.state(partition))
+                        .map(CheckpointedLog::topicId));
+    return known.isPresent()
+        ? known.get().equals(topicId)
+        : PartitionMetadata.read(disk, path.resolve(partition.toString()))
+            .filter(topicId::equals)
+            .isPresent();
+  }
+
+  /// The number of logs in the directory, as far as they are known.
+  int logCount() {
+    return logs.size() + checkpoints.countUnopened();
+  }
+
+  public Optional<PartitionLog> log(TopicPartition partition) {
+    return Optional.ofNullable(logs.get(partition));
+  }
+
+  /// All open logs, in the order of their partitions.
+  public List<PartitionLog> logs() {
+    return List.copyOf(logs.values());
+  }
+
+  /// Deletes a log. Its directory is renamed at once, and its files are removed in the background.
+  public void deleteLog(TopicPartition partition) throws IOException {
+    home.failure().throwIfHappened();
+    PartitionLog log = logs.remove(partition);
+    if (log != null) {
+      log.abandon();
+    }
+    if (disk.exists(path.resolve(partition.toString()))) {
+      try {
+        Path renamed = loader.rename(partition, LogNames.DELETED_DIRECTORY);
+        home.deletions()
+            .addDirectory(renamed, log == null ? 0 : log.config().retention().fileDeleteDelayMs());
+      } catch (DiskFullException e) {
+        // There is no room even for another name.
+        Deletions.remove(disk, path.resolve(partition.toString()));
+      }
+    }
+    home.truncated().remove(partition, home.deletions());
+    // After the renaming, which the next checkpoint makes durable: a directory that came back would
+    // be taken for that of the next log with this name.
+    checkpoints.noteGone(partition);
+  }
+
+  /// Renames the directories of partitions that `known` does not accept. So they are kept, but not
+  /// in the way.
+  public void setAsideStrays(Predicate<TopicPartition> known) throws IOException {
+    boolean hasStrays = false;
+    for (String name : disk.list(path)) {
+      Optional<TopicPartition> partition = LogNames.partition(name);
+      if (partition.isPresent()
+          && !known.test(partition.get())
+          && !logs.containsKey(partition.get())
+          && disk.isDirectory(path.resolve(name))) {
+        loader.setAside(partition.get(), "no topic owns it");
+        checkpoints.noteGone(partition.get());
+        hasStrays = true;
+      }
+    }
+    if (hasStrays) {
+      try {
+        disk.forceDirectory(path);
+      } catch (IOException e) {
+        throw home.failure().happen(e);
+      }
+    }
+  }
+
+  /// Writes a checkpoint of all logs; it is durable on return.
+  public void checkpoint() throws IOException {
+    checkpoints.write();
+  }
+
+  private void addOpenLogs(Checkpoints.Next next) throws IOException {
+    for (PartitionLog log : logs()) {
+      log.checkpoint().ifPresent(next::add);
+    }
+  }
+
+  /// Closes all logs in order: they are flushed, and a last checkpoint says so. Then the next start
+  /// need not read them. A directory that has failed is only unlocked. If its disk is full, the
+  /// logs are flushed, and the next start is like one after a crash.
+  @Override
+  public void close() throws IOException {
+    lock.lock();
+    try {
+      if (isClosed) {
+        return;
+      }
+      isClosed = true;
+    } finally {
+      lock.unlock();
+    }
+    try {
+      compactor.stop();
+      scrubber.stop();
+      repairs.stop();
+      housekeeping.stop();
+      home.flusher().stop();
+      closeLogs();
+    } finally {
+      directoryLock.close();
+    }
+  }
+
+  private void closeLogs() throws IOException {
+    Checkpoints.Next last = checkpoints.beginLast();
+    home.deletions().runAll(); // which makes room
+    boolean isComplete = true;
+    for (PartitionLog log : logs()) {
+      if (isFailed()) {
+        log.abandon();
+      } else {
+        isComplete &= isClosed(log, last);
+      }
+    }
+    if (!isFailed() && isComplete) {
+      try {
+        checkpoints.writeLast(last);
+        home.flusher().deleteJournal();
+        OffsetCheckpoint.writeAll(disk, path, logs());
+        CleanShutdown.note(disk, path, closingEpoch);
+      } catch (DiskFullException e) {
+        LOG.warn("{}; the next start may take longer", e.getMessage());
+      }
+    }
+  }
+
+  private static boolean isClosed(PartitionLog log, Checkpoints.Next last) throws IOException {
+    try {
+      last.add(log.close());
+      return true;
+    } catch (DiskFullException e) {
+      LOG.warn("{}; the next start may take longer", e.getMessage());
+      log.abandon();
+      return false;
+    }
+  }
+}

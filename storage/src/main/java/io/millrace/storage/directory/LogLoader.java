@@ -1,0 +1,309 @@
+package io.millrace.storage.directory;
+
+import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
+import io.millrace.host.Entropy;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.checkpoint.CompactedOffset;
+import io.millrace.storage.checkpoint.SwapMark;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.PartitionMetadata;
+import io.millrace.storage.log.LogHome;
+import io.millrace.storage.log.LogMarks;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.recovery.LogRecovery;
+import io.millrace.storage.recovery.RecoveryCase;
+import io.millrace.storage.recovery.RestoredSegments;
+import io.millrace.storage.recovery.SegmentTails;
+import io.millrace.storage.segment.Deletions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds or creates the directory of a partition, and opens the log in it.
+final class LogLoader {
+  private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
+
+  private final LogHome home;
+  private final Disk disk;
+  private final Path directory;
+  private final int maxProducers;
+  private final KnownOffsets knownOffsets;
+  private final DirectoryPreparation preparation;
+  private final Strays strays;
+
+  /// The logs that a crash has interrupted in a truncation or a swap. The last checkpoint does not
+  /// fit them, and a mark in their directories says so.
+  private final Set<TopicPartition> marked = ConcurrentHashMap.newKeySet();
+
+  LogLoader(
+      LogHome home,
+      Path directory,
+      int maxProducers,
+      KnownOffsets knownOffsets,
+      DirectoryPreparation preparation) {
+    this.home = home;
+    this.disk = home.host().disk();
+    this.directory = directory;
+    this.maxProducers = maxProducers;
+    this.knownOffsets = knownOffsets;
+    this.preparation = preparation;
+    this.strays = new Strays(disk, directory);
+  }
+
+  /// The offsets from Kafka's checkpoints, for a directory without a checkpoint of our own: where
+  /// each log starts, and an offset that it had reached.
+  record KnownOffsets(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> reached) {
+    static final KnownOffsets NONE = new KnownOffsets(Map.of(), Map.of());
+
+    static KnownOffsets read(Disk disk, Path directory) throws IOException {
+      Map<TopicPartition, Long> reached = new TreeMap<>();
+      for (String file : OffsetCheckpoint.ALL) {
+        Optional<Map<TopicPartition, Long>> offsets = OffsetCheckpoint.read(disk, directory, file);
+        if (offsets.isPresent()) {
+          offsets.get().forEach((log, end) -> reached.merge(log, end, Math::max));
+        }
+      }
+      return new KnownOffsets(
+          OffsetCheckpoint.read(disk, directory, OffsetCheckpoint.LOG_START_OFFSETS)
+              .orElse(Map.of()),
+          reached);
+    }
+  }
+
+  Strays strays() {
+    return strays;
+  }
+
+  private void prepare() throws IOException {
+    try {
+      preparation.finish();
+    } catch (DiskFullException e) {
+      throw e;
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+  }
+
+  /// Opens or creates a log. `known` is its state in the last checkpoint.
+  PartitionLog load(
+      TopicPartition partition, Uuid topicId, LogConfig config, @Nullable CheckpointedLog known)
+      throws IOException {
+    prepare();
+    Path path = directory.resolve(partition.toString());
+    CheckpointedLog state = known;
+    Uuid found = topicId;
+    boolean isThere = disk.exists(path);
+    if (state != null) {
+      found = state.topicId();
+    } else if (isThere) {
+      found = PartitionMetadata.read(disk, path).orElse(topicId);
+    }
+    if (!found.equals(topicId) && !topicId.isZero()) {
+      if (isThere) {
+        setAside(partition, "it belongs to topic id " + found + ", not " + topicId);
+        isThere = false;
+      }
+      home.checkpoints().noteReplaced(found);
+      found = topicId;
+      state = null;
+    }
+    Optional<Path> stray = strays.find(partition, found);
+    boolean hadRecords = state != null && state.offsets().end() > 0;
+    if (stray.isPresent() && !hadRecords && (!isThere || Strays.isUnused(disk, path))) {
+      state = bringBack(partition, stray.get(), isThere);
+      isThere = true;
+    } else if (stray.isPresent()) {
+      LOG.warn(
+          "{} has earlier records of {}, which has a log of its own by now",
+          stray.get(),
+          partition);
+    }
+    LogRecovery.Opened opened;
+    if (isThere) {
+      if (state == null) {
+        PartitionMetadata.write(disk, path, found);
+      }
+      opened = open(partition, path, config, state, true);
+    } else {
+      opened = create(partition, path, found, config, state);
+    }
+    long highWatermark = state == null || !isThere ? 0 : state.offsets().highWatermark();
+    return new PartitionLog(home, partition, found, path, config, opened, !isThere, highWatermark);
+  }
+
+  /// Puts a stray in the place of its partition, where there may be a log without records.
+  private @Nullable CheckpointedLog bringBack(TopicPartition partition, Path stray, boolean isThere)
+      throws IOException {
+    Path path = directory.resolve(partition.toString());
+    if (isThere) {
+      home.deletions().addDirectory(rename(partition, LogNames.DELETED_DIRECTORY), 0);
+    }
+    home.checkpoints().noteGone(partition);
+    home.checkpoints().forgetGone(partition);
+    home.flusher().forget(path);
+    return strays.bringBack(stray, path);
+  }
+
+  /// Makes the directory of a log. If there is no room for it, nothing is left of it, so that the
+  /// next attempt starts from scratch.
+  private LogRecovery.Opened create(
+      TopicPartition partition,
+      Path path,
+      Uuid topicId,
+      LogConfig config,
+      @Nullable CheckpointedLog state)
+      throws IOException {
+    home.checkpoints().forgetGone(partition);
+    home.flusher().forget(path);
+    try {
+      disk.createDirectories(path);
+      home.names().noteMade();
+      PartitionMetadata.write(disk, path, topicId);
+      return open(partition, path, config, state, false);
+    } catch (DiskFullException e) {
+      removeIfThere(path);
+      throw e;
+    }
+  }
+
+  private void removeIfThere(Path path) throws IOException {
+    if (disk.exists(path)) {
+      Deletions.remove(disk, path);
+    }
+  }
+
+  /// Creates the empty copy of a log from another directory, under a temporary name. If there is no
+  /// room for it, nothing is left of it: the next start would take it for a move to go on with.
+  PartitionLog createFuture(TopicPartition partition, Uuid topicId, LogConfig config)
+      throws IOException {
+    prepare();
+    Path path = departing(partition, LogNames.FUTURE_DIRECTORY);
+    try {
+      disk.createDirectories(path);
+      home.names().noteMade();
+      PartitionMetadata.write(disk, path, topicId);
+      LogRecovery.Opened opened = open(partition, path, config, null, false);
+      return new PartitionLog(home, partition, topicId, path, config, opened, true, 0);
+    } catch (DiskFullException e) {
+      removeIfThere(path);
+      throw e;
+    }
+  }
+
+  private LogRecovery.Opened open(
+      TopicPartition partition,
+      Path path,
+      LogConfig config,
+      @Nullable CheckpointedLog state,
+      boolean isThere)
+      throws IOException {
+    long nowMs = home.host().clock().wallMs();
+    if (!isThere && state == null) {
+      return LogRecovery.create(disk, path, maxProducers, nowMs);
+    }
+    long startOffset =
+        state == null ? knownOffsets.starts().getOrDefault(partition, 0L) : state.offsets().start();
+    boolean wasSwapping = SwapMark.isIn(disk, path);
+    CheckpointedLog known = wasSwapping ? SwapMark.finish(disk, path, state) : state;
+    if (isThere) {
+      RestoredSegments.takeIn(disk, path);
+    }
+    boolean wasBeingCut = disk.exists(path.resolve(LogNames.BEING_CUT));
+    if (wasBeingCut || wasSwapping) {
+      marked.add(partition);
+    }
+    // The state of a log that was being truncated is older than the truncation. So all of the log
+    // is read.
+    CheckpointedLog trusted = wasBeingCut ? null : known;
+    LogRecovery.Opened opened =
+        new LogRecovery(
+                disk,
+                path,
+                config,
+                new LogRecovery.Known(
+                    trusted,
+                    startOffset,
+                    knownOffsets.reached().getOrDefault(partition, 0L),
+                    trusted == null
+                        ? SegmentTails.State.UNFORCED
+                        : preparation.tails().take(trusted)),
+                maxProducers,
+                nowMs)
+            .open();
+    if (!opened.findings().cases().contains(RecoveryCase.CLEAN)) {
+      CompactedOffset.forgetBeyond(disk, path, opened.endOffset());
+    }
+    if (opened.findings().cases().contains(RecoveryCase.LEFTOVERS_REMOVED)) {
+      removeDeleted(path, config);
+    }
+    report(partition, opened);
+    return opened;
+  }
+
+  /// To be called when a log that was loaded is part of the directory. If its directory has a mark,
+  /// this writes a checkpoint that fits, and removes the mark.
+  void settle(TopicPartition partition) throws IOException {
+    if (marked.remove(partition)) {
+      LogMarks.settle(home, directory.resolve(partition.toString()));
+    }
+  }
+
+  private void removeDeleted(Path path, LogConfig config) throws IOException {
+    for (String name : disk.list(path)) {
+      if (name.endsWith(LogNames.DELETED)) {
+        home.deletions().addFile(path.resolve(name), config.retention().fileDeleteDelayMs());
+      }
+    }
+  }
+
+  private static void report(TopicPartition partition, LogRecovery.Opened opened) {
+    String text = RecoveryCase.textOf(opened.findings().cases());
+    if (!text.isEmpty()) {
+      List<String> setAside = opened.findings().setAside();
+      LOG.warn(
+          "the log of {} {}; it now has offsets {} to {}{}",
+          partition,
+          text,
+          opened.logStartOffset(),
+          opened.endOffset(),
+          setAside.isEmpty() ? "" : "; set aside: " + setAside);
+    }
+  }
+
+  /// Renames the directory of a partition that does not belong there, so that it is kept.
+  void setAside(TopicPartition partition, String why) throws IOException {
+    Path renamed = rename(partition, LogNames.STRAY_DIRECTORY);
+    strays.add(renamed, home.checkpoints().state(partition));
+    LOG.warn("{} was set aside as {}: {}", partition, renamed.getFileName(), why);
+  }
+
+  /// Gives the directory of a partition a unique name with this suffix.
+  Path rename(TopicPartition partition, String suffix) throws IOException {
+    return rename(directory.resolve(partition.toString()), partition, suffix);
+  }
+
+  /// Gives a directory of a partition that has another name a unique name with this suffix.
+  Path rename(Path path, TopicPartition partition, String suffix) throws IOException {
+    Path renamed = departing(partition, suffix);
+    disk.rename(path, renamed);
+    return renamed;
+  }
+
+  private Path departing(TopicPartition partition, String suffix) {
+    Entropy entropy = home.host().entropy();
+    return directory.resolve(
+        LogNames.departing(partition, entropy.nextLong(), entropy.nextLong(), suffix));
+  }
+}

@@ -1,0 +1,144 @@
+package io.millrace.storage.directory;
+
+import io.millrace.host.DiskFullException;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.log.OffsetOutOfRangeException;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.AppendOrigin;
+import io.millrace.storage.segment.LogSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Moves the log of a replica to another directory of the node (KIP-113), while it is in use.
+///
+/// The copy is written batch by batch, like the log of a follower, so it makes its own indexes,
+/// leader epochs and producer states. Once it has caught up, the role of the replica rests,
+/// [#finish] copies the rest, and the copy takes the place of the log. Until then the old log
+/// counts, and afterwards the new one. So after a crash there is always one complete log under the
+/// name of the partition. An old log beside it is set aside at the next start.
+///
+/// Used by one task at a time.
+public final class LogMove {
+  private static final Logger LOG = LoggerFactory.getLogger(LogMove.class);
+
+  private static final int PIECE_BYTES = 1 << 20;
+
+  private final PartitionLog source;
+  private final LogDirectory from;
+  private final LogDirectory target;
+  private final PartitionLog copy;
+
+  /// The number of truncations of the source when the copy began.
+  private int truncations;
+
+  private boolean hasCaughtUp;
+
+  private LogMove(PartitionLog source, LogDirectory from, LogDirectory target, PartitionLog copy) {
+    this.source = source;
+    this.from = from;
+    this.target = target;
+    this.copy = copy;
+    this.truncations = source.truncations();
+  }
+
+  /// Begins to move a log from directory `from` to `target`, with an empty copy.
+  public static LogMove begin(PartitionLog source, LogDirectory from, LogDirectory target)
+      throws IOException {
+    return new LogMove(source, from, target, target.futures().create(source));
+  }
+
+  /// The log that is moved.
+  public PartitionLog source() {
+    return source;
+  }
+
+  /// The directory that the log is in until [#finish].
+  public LogDirectory from() {
+    return from;
+  }
+
+  /// Whether the copy had everything once, and lacks at most what came since.
+  public boolean hasCaughtUp() {
+    return hasCaughtUp && source.truncations() == truncations;
+  }
+
+  /// Copies some batches, about `maxBytes`. Returns their size: 0 if nothing is missing.
+  public int copy(int maxBytes) throws IOException {
+    while (true) {
+      try {
+        return copyNext(maxBytes);
+      } catch (OffsetOutOfRangeException e) {
+        // Retention or a truncation was quicker. The next attempt takes that into account.
+      }
+    }
+  }
+
+  private int copyNext(int maxBytes) throws IOException {
+    int cut = source.truncations();
+    if (cut != truncations) {
+      // The source had records that its leader does not have. That is rare, so it is not worth
+      // finding out which of them were copied.
+      copy.truncateFullyAndStartAt(source.logStartOffset());
+      truncations = cut;
+      hasCaughtUp = false;
+    }
+    if (copy.logEndOffset() < source.logStartOffset()) {
+      copy.truncateFullyAndStartAt(source.logStartOffset());
+      hasCaughtUp = false;
+    }
+    ByteBuffer batches = read(maxBytes);
+    // If the source was truncated during the read, the batches may not be the leader's. They are
+    // copied again.
+    if (batches.hasRemaining() && source.truncations() == truncations) {
+      target.home().reserve().admit(DiskReserve.Use.COPIED);
+      copy.append(batches, 0, AppendOrigin.REPLICATION);
+    }
+    copy.followLogStartOffset(source.logStartOffset());
+    hasCaughtUp |= batches.limit() == 0;
+    return batches.limit();
+  }
+
+  private ByteBuffer read(int maxBytes) throws IOException {
+    long end = source.logEndOffset();
+    if (copy.logEndOffset() >= end) {
+      return ByteBuffer.allocate(0);
+    }
+    try (LogSlice slice = source.read(copy.logEndOffset(), maxBytes, end, true)) {
+      ByteBuffer batches = ByteBuffer.allocate(slice.sizeInBytes());
+      if (batches.hasRemaining()) {
+        slice.file().read(batches, slice.position());
+      }
+      return batches.flip();
+    }
+  }
+
+  /// Replaces the log by its copy, and deletes the old log. Nobody may append to the log or
+  /// truncate it meanwhile. Returns the new log, open.
+  public PartitionLog finish() throws IOException {
+    while (copy(PIECE_BYTES) > 0) {
+      // Little is missing: only what came after the copy had caught up.
+    }
+    PartitionLog moved = target.adopt(copy, source.config());
+    moved.inheritUndecided(copy);
+    try {
+      from.deleteLog(source.partition());
+    } catch (IOException e) {
+      // The next start sets aside what is left of the old log.
+      LOG.warn("Cannot delete {}, which was moved to {}", source, moved, e);
+    }
+    try {
+      // Without a checkpoint, a start after a crash has to read all of the log.
+      target.checkpoint();
+    } catch (DiskFullException e) {
+      LOG.debug("no room for the checkpoint after the move of {}", moved, e);
+    }
+    return moved;
+  }
+
+  /// Gives up the move. The log stays where it is.
+  public void cancel() throws IOException {
+    target.futures().discard(source.partition());
+  }
+}

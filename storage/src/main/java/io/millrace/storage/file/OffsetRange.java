@@ -1,0 +1,13 @@
+package io.millrace.storage.file;
+
+/// The offsets from `from` up to `to`, which is not among them.
+public record OffsetRange(long from, long to) {
+  public boolean isEmpty() {
+    return from >= to;
+  }
+
+  @Override
+  public String toString() {
+    return to - from == 1 ? Long.toString(from) : from + "-" + (to - 1);
+  }
+}

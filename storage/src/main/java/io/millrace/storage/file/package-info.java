@@ -1,0 +1,5 @@
+/// File names, small files, open file descriptors and the settings of a log.
+@NullMarked
+package io.millrace.storage.file;
+
+import org.jspecify.annotations.NullMarked;

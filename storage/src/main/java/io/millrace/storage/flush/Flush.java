@@ -1,0 +1,4 @@
+package io.millrace.storage.flush;
+
+/// A flush of a log that was begun.
+public record Flush(FlushedLog log, Unflushed unflushed) {}

@@ -1,0 +1,15 @@
+package io.millrace.storage.flush;
+
+/// The time between two truncations of a log. The result of a flush from an earlier term says
+/// nothing about the log.
+public final class FlushTerm {
+  private volatile boolean isOver;
+
+  public void end() {
+    isOver = true;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+}

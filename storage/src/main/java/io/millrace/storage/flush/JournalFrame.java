@@ -1,0 +1,165 @@
+package io.millrace.storage.flush;
+
+import io.millrace.host.Disk;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// One write to a [Journal]: a header and entries.
+///
+/// Format: magic "MRJL", CRC32C of all that follows, size of the entries in bytes, sequence number
+/// of the frame, generation of the last [DirectoryCheckpoint]; then the entries. An entry is the
+/// name of the log's directory (with its length in two bytes), the base offset of the segment, a
+/// position in its file, the number of bytes, and the bytes. With [#FORGOTTEN] for the number,
+/// there are no bytes, and all earlier entries are void that speak of segments of the log below the
+/// base offset.
+public final class JournalFrame {
+  static final int HEADER_BYTES = 4 + 4 + 4 + 8 + 8;
+  private static final int MAGIC = 0x4d524a4c;
+  private static final int CHECKED_FROM = 8;
+  private static final int FORGOTTEN = -1;
+
+  private final ByteBuffer buffer;
+
+  /// A frame of at most `capacity` bytes.
+  JournalFrame(int capacity) {
+    this.buffer = ByteBuffer.allocateDirect(capacity);
+  }
+
+  void clear() {
+    buffer.clear().position(HEADER_BYTES);
+  }
+
+  /// Adds what is to become durable of a log. Returns false if there is no room, or if the log was
+  /// cut or closed meanwhile.
+  boolean put(Unflushed end) {
+    int start = buffer.position();
+    int size = end.sizeInBytes();
+    byte[] name = name(end.directory());
+    if (end.term().isOver()
+        || end.end().segment().isReplaced()
+        || entryBytes(name) + size > buffer.remaining()) {
+      return false;
+    }
+    Segment segment = end.end().segment();
+    int position = end.begin().position();
+    putEntry(name, segment.baseOffset(), position, size);
+    if (end.tail().remaining() == size) {
+      buffer.put(end.tail().duplicate());
+      return true;
+    }
+    if (read(segment, position, size)) {
+      return true;
+    }
+    buffer.position(start);
+    return false;
+  }
+
+  private boolean read(Segment segment, int position, int size) {
+    int end = buffer.position() + size;
+    buffer.limit(end);
+    try {
+      Disk.File file = segment.file().acquire();
+      try {
+        file.read(buffer, position);
+      } finally {
+        segment.file().release();
+      }
+      return buffer.position() == end;
+    } catch (IOException e) {
+      return false; // whoever forces the segment meets the same, and knows what it means
+    } finally {
+      buffer.limit(buffer.capacity());
+    }
+  }
+
+  /// Adds that all earlier entries are void which speak of segments of a log that begin below
+  /// `end`.
+  void putForgotten(Path directory, long end) {
+    putEntry(name(directory), end, 0, FORGOTTEN);
+  }
+
+  private void putEntry(byte[] name, long baseOffset, int position, int size) {
+    buffer.putShort((short) name.length).put(name);
+    buffer.putLong(baseOffset).putInt(position).putInt(size);
+  }
+
+  private static int entryBytes(byte[] name) {
+    return 2 + name.length + 8 + 4 + 4;
+  }
+
+  private static byte[] name(Path directory) {
+    return String.valueOf(directory.getFileName()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /// The whole frame, to be written.
+  ByteBuffer finish(long sequence, long checkpointGeneration) {
+    int end = buffer.position();
+    buffer
+        .putInt(0, MAGIC)
+        .putInt(8, end - HEADER_BYTES)
+        .putLong(12, sequence)
+        .putLong(20, checkpointGeneration);
+    buffer.putInt(4, checksum(buffer, end));
+    return buffer.flip();
+  }
+
+  private static int checksum(ByteBuffer frame, int end) {
+    CRC32C crc = new CRC32C();
+    crc.update(frame.slice(CHECKED_FROM, end - CHECKED_FROM));
+    return (int) crc.getValue();
+  }
+
+  /// A frame that was read, between position and limit of `entries`.
+  public record Stored(long sequence, long checkpointGeneration, ByteBuffer entries) {
+    public int sizeInBytes() {
+      return HEADER_BYTES + entries.limit() - entries.position();
+    }
+
+    /// The next entry; null after the last.
+    public @Nullable Entry next() {
+      if (!entries.hasRemaining()) {
+        return null;
+      }
+      byte[] name = new byte[entries.getShort()];
+      entries.get(name);
+      long baseOffset = entries.getLong();
+      int position = entries.getInt();
+      int size = entries.getInt();
+      ByteBuffer bytes = entries.slice(entries.position(), Math.max(0, size));
+      entries.position(entries.position() + bytes.limit());
+      return new Entry(
+          new String(name, StandardCharsets.UTF_8), baseOffset, position, bytes, size == FORGOTTEN);
+    }
+  }
+
+  /// @param log the name of the log's directory
+  /// @param isVoid whether it makes the earlier entries of segments below `baseOffset` void, and is
+  ///   nothing else
+  public record Entry(
+      String log, long baseOffset, int position, ByteBuffer bytes, boolean isVoid) {}
+
+  /// Reads the frame at `position`; null if there is no valid one.
+  public static @Nullable Stored read(Disk.File file, long position) throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+    file.read(header, position);
+    if (header.hasRemaining() || header.getInt(0) != MAGIC) {
+      return null;
+    }
+    int size = header.getInt(8);
+    if (size < 0 || size > file.size() - position - HEADER_BYTES) {
+      return null;
+    }
+    ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + size);
+    file.read(frame, position);
+    if (frame.hasRemaining() || frame.getInt(4) != checksum(frame, frame.capacity())) {
+      return null;
+    }
+    return new Stored(frame.getLong(12), frame.getLong(20), frame.position(HEADER_BYTES));
+  }
+}

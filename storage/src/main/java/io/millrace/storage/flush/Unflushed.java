@@ -1,0 +1,43 @@
+package io.millrace.storage.flush;
+
+import io.millrace.storage.checkpoint.FlushPoint;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.TailCopy;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+
+/// The pending work of a flush, which puts a log on stable storage up to one moment.
+///
+/// @param directory the directory of the log, with the names of its files
+/// @param isDirectoryNew whether the name of the directory is not durable yet
+/// @param hasNewFiles whether the name of a file in it is not durable yet
+/// @param segments the segments with bytes that are not durable, ascending. All but the last are
+///   sealed
+/// @param begin the point up to which the log was durable
+/// @param end the end of the log at that moment, which is in the last segment
+/// @param tail the last bytes before `end`, as far as [TailCopy] has them
+/// @param term the term in which the flush began
+public record Unflushed(
+    Path directory,
+    boolean isDirectoryNew,
+    boolean hasNewFiles,
+    List<Segment> segments,
+    FlushPoint begin,
+    FlushPoint end,
+    ByteBuffer tail,
+    FlushTerm term) {
+
+  /// Whether all of it is bytes at the end of one segment, and no more than `mostBytes`.
+  boolean isSmall(int mostBytes) {
+    return !isDirectoryNew
+        && !hasNewFiles
+        && begin.segment() == end.segment()
+        && sizeInBytes() <= mostBytes;
+  }
+
+  /// The bytes in the last segment.
+  int sizeInBytes() {
+    return end.position() - begin.position();
+  }
+}

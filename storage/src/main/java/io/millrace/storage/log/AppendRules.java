@@ -1,0 +1,106 @@
+package io.millrace.storage.log;
+
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.BatchValidator;
+import io.millrace.protocol.record.Compression;
+import io.millrace.protocol.record.DecompressionLimit;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.Recompression;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.protocol.record.TimestampType;
+import io.millrace.storage.file.LogConfig;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// The requirements of a log's configuration for producers' batches. Everything that a batch alone
+/// tells (checksum, records, compression, timestamps) is checked here, before the lock of the log
+/// is taken.
+///
+/// @param maxStoredBytes the size of the largest batch that fits into a segment (`segment.bytes`)
+record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStoredBytes) {
+  /// The most that clients can put into a batch before they compress it. It limits the time for
+  /// checking a batch to about a second.
+  private static final long MAX_DECOMPRESSED_BATCH_BYTES = Integer.MAX_VALUE;
+
+  static AppendRules of(LogConfig config) {
+    Compression target = target(config.batches().compressionType());
+    int level =
+        target == null || config.batches().compressionLevel() != Integer.MIN_VALUE
+            ? config.batches().compressionLevel()
+            : target.defaultLevel();
+    return new AppendRules(
+        new BatchValidator.Rules(
+            config.batches().maxBytes(),
+            config.timestamps().isLogAppendTime()
+                ? TimestampType.LOG_APPEND_TIME
+                : TimestampType.CREATE_TIME,
+            config.timestamps().beforeMaxMs(),
+            config.timestamps().afterMaxMs(),
+            config.retention().isCompacting(),
+            new DecompressionLimit(
+                MAX_DECOMPRESSED_BATCH_BYTES, config.batches().maxDecompressedRecordBytes()),
+            target),
+        level,
+        config.segments().bytes());
+  }
+
+  private static @Nullable Compression target(String configured) {
+    return switch (configured) {
+      case "producer" -> null;
+      case "uncompressed", "none" -> Compression.NONE;
+      case "gzip" -> Compression.GZIP;
+      case "snappy" -> Compression.SNAPPY;
+      case "lz4" -> Compression.LZ4;
+      case "zstd" -> Compression.ZSTD;
+      default ->
+          throw new IllegalArgumentException("compression.type '" + configured + "' is unknown");
+    };
+  }
+
+  /// Checks the batch of a client. Returns the batch to store: in the same bytes, unless the log
+  /// wants another compression.
+  BatchCursor accept(ByteBuffer entry, long nowMs) {
+    BatchCursor batch = BatchValidator.single(entry);
+    BatchValidator.validate(batch, rules, nowMs);
+    Compression target = rules.targetCompression();
+    if (target != null && rules.requiresRecompression(batch)) {
+      ByteBuffer copy =
+          Recompression.recompress(
+              batch, target, compressionLevel, rules.decompressionLimit(), rules.maxMessageBytes());
+      batch.wrap(copy).next();
+    }
+    if (rules.timestampType() == TimestampType.LOG_APPEND_TIME) {
+      batch.setLogAppendTime(nowMs);
+    }
+    if (batch.sizeInBytes() > maxStoredBytes) {
+      throw new InvalidBatchException(
+          ErrorCode.RECORD_LIST_TOO_LARGE,
+          "the batch has "
+              + batch.sizeInBytes()
+              + " bytes and fits no segment; segment.bytes is "
+              + maxStoredBytes);
+    }
+    return batch;
+  }
+
+  /// Checks batches of a coordinator or a leader. There has to be at least one, and each has to be
+  /// whole and have the right checksum.
+  static BatchCursor acceptTrusted(ByteBuffer batches) {
+    BatchCursor batch = RecordBatches.over(batches);
+    while (batch.next()) {
+      BatchValidator.validateIntegrity(batch);
+    }
+    if (batch.position() != batches.limit() || !batches.hasRemaining()) {
+      throw new InvalidBatchException(
+          ErrorCode.CORRUPT_MESSAGE,
+          "the bytes to append are not whole batches: "
+              + batch.status()
+              + " after "
+              + (batch.position() - batches.position())
+              + " of "
+              + batches.remaining());
+    }
+    return batch;
+  }
+}

@@ -1,0 +1,158 @@
+package io.millrace.storage.log;
+
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.DecompressionLimit;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.protocol.record.RecordCursor;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.SegmentScanner;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Reads a log for consumers, without the batches that have no record for them.
+///
+/// Compaction leaves headers without records, for producer state and leader epochs. Followers need
+/// them, but several clients cannot get past them: KafkaJS asks for the same offset for ever,
+/// kafka-python 2.0 fails if a response has no record, and kafka-go if two such batches follow each
+/// other. So a response has a record wherever one follows, and no batch without one.
+public final class ConsumerReads {
+  /// How much is read at a time to get past batches without records.
+  private static final int SKIP_BYTES = 64 << 10;
+
+  /// The most file ranges in a slice. Each takes a system call to send.
+  private static final int MAX_RANGES = 1_000;
+
+  /// The result of a read. The receiver closes the slice.
+  ///
+  /// @param hasRecords false if the slice is empty, or if no record follows and the slice has only
+  ///   the last batch, which tells a consumer where the log ends
+  public record Read(LogSlice slice, boolean hasRecords) {}
+
+  private static final Read NOTHING = new Read(LogSlice.none(), false);
+
+  private ConsumerReads() {}
+
+  /// Reads as [PartitionLog#read] does, from the first batch with a record at or after `offset`.
+  public static Read read(
+      PartitionLog log, long offset, int maxBytes, long bound, boolean atLeastOneBatch)
+      throws IOException {
+    long from = offset;
+    while (true) {
+      LogSlice slice = log.read(from, maxBytes, bound, atLeastOneBatch);
+      if (!slice.isSparse()) {
+        return new Read(slice, slice.sizeInBytes() > 0);
+      }
+      try (slice) {
+        Batches batches = new Batches(slice, from);
+        if (!batches.ranges.isEmpty()) {
+          return new Read(slice.narrowTo(batches.ranges, batches.hasMore()), true);
+        }
+        if (!slice.isCut()) {
+          return new Read(slice.narrowTo(List.of(batches.last), false), false);
+        }
+        from = skip(log, batches, bound);
+      }
+      if (from >= bound) {
+        return NOTHING;
+      }
+    }
+  }
+
+  /// Returns the base offset of the first batch with records behind `passed`, or that of the last
+  /// batch if none has records.
+  private static long skip(PartitionLog log, Batches passed, long bound) throws IOException {
+    long from = passed.nextOffset;
+    while (from < bound) {
+      try (LogSlice slice = log.read(from, SKIP_BYTES, bound, true)) {
+        if (!slice.isSparse()) {
+          return slice.sizeInBytes() > 0 ? from : bound;
+        }
+        Batches batches = new Batches(slice, from);
+        if (!batches.ranges.isEmpty()) {
+          return batches.firstOffset;
+        }
+        if (!slice.isCut()) {
+          return batches.lastBaseOffset;
+        }
+        from = batches.nextOffset;
+      }
+    }
+    return bound;
+  }
+
+  /// The batches of a slice that have a record at or after an offset.
+  private static final class Batches {
+    private final LogSlice slice;
+    private final long offset;
+    private final List<LogSlice.Range> ranges = new ArrayList<>();
+
+    /// The base offset of the first of these batches.
+    private long firstOffset;
+
+    /// The last batch that was looked at, with or without records.
+    private LogSlice.Range last = new LogSlice.Range(0, 0);
+
+    private long lastBaseOffset;
+    private long nextOffset;
+    private boolean isFull;
+
+    Batches(LogSlice slice, long offset) throws IOException {
+      this.slice = slice;
+      this.offset = offset;
+      int start = (int) slice.position();
+      int end = start + slice.sizeInBytes();
+      int stop = new SegmentScanner(slice.file(), end).scan(start, end, 0, false, this::add);
+      if (stop == start) {
+        throw new IOException("the batch with offset " + offset + " cannot be read a second time");
+      }
+    }
+
+    private boolean hasMore() {
+      return isFull || slice.isCut();
+    }
+
+    private boolean add(ByteBuffer window, int at, int position, int size) throws IOException {
+      last = new LogSlice.Range(position, size);
+      lastBaseOffset = BatchHeader.baseOffset(window, at);
+      nextOffset = BatchHeader.lastOffset(window, at) + 1;
+      if (LogReader.mayLackRecords(window, at, offset)
+          && (BatchHeader.recordCount(window, at) == 0 || !hasRecord(last))) {
+        isFull = ranges.size() == MAX_RANGES;
+        return !isFull;
+      }
+      if (ranges.isEmpty()) {
+        firstOffset = lastBaseOffset;
+        ranges.add(last);
+      } else if (ranges.getLast().position() + ranges.getLast().sizeInBytes() == position) {
+        LogSlice.Range before = ranges.removeLast();
+        ranges.add(new LogSlice.Range(before.position(), before.sizeInBytes() + size));
+      } else {
+        ranges.add(last);
+      }
+      return true;
+    }
+
+    private boolean hasRecord(LogSlice.Range range) throws IOException {
+      ByteBuffer bytes = ByteBuffer.allocate(range.sizeInBytes());
+      slice.file().read(bytes, range.position());
+      BatchCursor batch = RecordBatches.over(bytes.flip());
+      if (!batch.next()) {
+        return true;
+      }
+      try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {
+        while (records.next()) {
+          if (records.offset() >= offset) {
+            return true;
+          }
+        }
+        return false;
+      } catch (InvalidBatchException e) {
+        return true; // The consumer reports it. To skip it would hide the damage.
+      }
+    }
+  }
+}

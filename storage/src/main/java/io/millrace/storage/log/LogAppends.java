@@ -1,0 +1,141 @@
+package io.millrace.storage.log;
+
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.protocol.record.TimestampType;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.producer.ProducerRules;
+import io.millrace.storage.producer.ProducerState;
+import io.millrace.storage.producer.VerificationGuard;
+import io.millrace.storage.segment.EndMarker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/// Appends batches that [AppendRules] has accepted. Checks what depends on the leader epoch and on
+/// the last batch of the producer, assigns the offsets, and writes the batches.
+final class LogAppends {
+  private LogAppends() {}
+
+  /// Appends the batch of a client.
+  static AppendResult ofClient(
+      LogState state, BatchCursor batch, int leaderEpoch, VerificationGuard guard, long nowMs)
+      throws IOException {
+    state.leadership().check(leaderEpoch);
+    boolean isLogAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
+    if (batch.hasProducerId()) {
+      int slot = ProducerRules.checkClient(state.producers(), batch, guard, state.leadership());
+      if (slot != ProducerRules.NEW) {
+        return duplicate(state, batch.producerId(), slot, isLogAppendTime);
+      }
+    }
+    state.reserve().admit(DiskReserve.Use.PRODUCED);
+    long offset = state.endOffset();
+    batch.setBaseOffset(offset);
+    batch.setPartitionLeaderEpoch(leaderEpoch);
+    return write(state, batch.buffer(), offset, isLogAppendTime ? nowMs : -1, nowMs);
+  }
+
+  private static AppendResult duplicate(
+      LogState state, long producerId, int slot, boolean isLogAppendTime) {
+    ProducerState producer = state.producers().get(producerId);
+    if (producer == null) {
+      throw new IllegalStateException("producer " + producerId + " has no state");
+    }
+    if (slot == ProducerRules.BEFORE_WINDOW) {
+      long before = producer.firstOffsetAt(producer.slot(0)) - 1;
+      return new AppendResult(AppendResult.FORGOTTEN, before, -1, state.startOffset(), true);
+    }
+    return new AppendResult(
+        producer.firstOffsetAt(slot),
+        producer.lastOffsetAt(slot),
+        isLogAppendTime ? producer.timestampAt(slot) : -1,
+        state.startOffset(),
+        true);
+  }
+
+  /// Appends the batches of a coordinator of this node.
+  static AppendResult ofCoordinator(
+      LogState state, BatchCursor batch, int leaderEpoch, VerificationGuard guard, long nowMs)
+      throws IOException {
+    state.leadership().check(leaderEpoch);
+    state.reserve().admit(DiskReserve.Use.ESSENTIAL);
+    ByteBuffer batches = batch.buffer();
+    long offset = state.endOffset();
+    long nextOffset = offset;
+    for (batch.wrap(batches); batch.next(); nextOffset = batch.nextOffset()) {
+      if (batch.hasProducerId() && !batch.isControl()) {
+        ProducerRules.checkCoordinator(state.producers(), batch, guard);
+      }
+      batch.setBaseOffset(nextOffset);
+      batch.setPartitionLeaderEpoch(leaderEpoch);
+    }
+    return write(state, batches, offset, -1, nowMs);
+  }
+
+  /// Appends batches from a leader, which already have offsets.
+  static AppendResult ofLeader(LogState state, BatchCursor batch, long nowMs) throws IOException {
+    ByteBuffer batches = batch.buffer();
+    long nextOffset = state.endOffset();
+    for (batch.wrap(batches); batch.next(); nextOffset = batch.nextOffset()) {
+      if (batch.baseOffset() < nextOffset) {
+        throw new InvalidBatchException(
+            ErrorCode.OFFSET_OUT_OF_RANGE,
+            "the leader sent offset "
+                + batch.baseOffset()
+                + " where "
+                + nextOffset
+                + " or a later one is next in "
+                + state);
+      }
+    }
+    state.noteReplicated();
+    return write(state, batches, BatchHeader.baseOffset(batches, batches.position()), -1, nowMs);
+  }
+
+  /// Appends the marker that ends a transaction, unless the same one is the last of its producer.
+  static AppendResult ofMarker(
+      LogState state, EndMarker marker, short transactionVersion, int leaderEpoch, long nowMs)
+      throws IOException {
+    state.leadership().check(leaderEpoch);
+    long offset = state.endOffset();
+    if (ProducerRules.checkMarker(state.producers(), marker, transactionVersion)) {
+      // The marker is not written, but the verification of the producer ends all the same.
+      state.producers().verifications().end(marker.producerId());
+      state.requestFlushIfDue(); // the caller waits for the whole log
+      return new AppendResult(offset - 1, offset - 1, -1, state.startOffset(), true);
+    }
+    state.reserve().admit(DiskReserve.Use.ESSENTIAL);
+    ByteBuffer bytes = marker.toBatch(nowMs);
+    BatchCursor batch = RecordBatches.over(bytes);
+    batch.next();
+    batch.setBaseOffset(offset);
+    batch.setPartitionLeaderEpoch(leaderEpoch);
+    AppendResult result = write(state, bytes, offset, -1, nowMs);
+    state.requestFlushIfDue();
+    return result;
+  }
+
+  /// Appends a batch without records that takes all offsets below `nextOffset`. Compaction leaves
+  /// such batches too, so clients go on behind it. Does nothing if the log has already reached
+  /// `nextOffset`.
+  static void skipTo(LogState state, long nextOffset, int leaderEpoch, long nowMs)
+      throws IOException {
+    long end = state.endOffset();
+    if (nextOffset > end) {
+      long first = Math.max(end, nextOffset - Integer.MAX_VALUE);
+      state.append(BatchHeader.empty(first, nextOffset - 1, leaderEpoch), nowMs);
+      state.requestFlushIfDue();
+    }
+  }
+
+  private static AppendResult write(
+      LogState state, ByteBuffer batches, long firstOffset, long logAppendTimeMs, long nowMs)
+      throws IOException {
+    state.append(batches, nowMs);
+    return new AppendResult(
+        firstOffset, state.endOffset() - 1, logAppendTimeMs, state.startOffset(), false);
+  }
+}

@@ -1,0 +1,67 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Disk;
+import io.millrace.storage.checkpoint.DamageMark;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.recovery.LogRecovery;
+import io.millrace.storage.recovery.RecoveryCase;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+
+/// The damage found in a log, when it was opened or later. If acknowledged records are missing, a
+/// [DamageMark] in its directory says so until the loss is dealt with.
+public final class LogDamage {
+  private final LogView log;
+  private final Disk disk;
+  private final Path path;
+  private final Set<RecoveryCase> cases;
+  private volatile DamageMark mark;
+  private volatile boolean isOpen;
+
+  LogDamage(LogView log, Disk disk, Path path, LogRecovery.Findings found) {
+    this.log = log;
+    this.disk = disk;
+    this.path = path;
+    this.cases = Set.copyOf(found.cases());
+    this.mark = found.damage();
+    this.isOpen = cases.stream().anyMatch(RecoveryCase::isDamage);
+  }
+
+  /// The states in which the log was found.
+  public Set<RecoveryCase> cases() {
+    return cases;
+  }
+
+  /// Whether acknowledged records may be missing and nobody has dealt with that.
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  /// Whether the first records of the log are missing.
+  public boolean isAtBeginning() {
+    return isOpen && cases.contains(RecoveryCase.BEGINNING_MISSING);
+  }
+
+  /// The first missing offset; the log end offset if only the end is missing. A follower truncates
+  /// its log there, to fetch the missing records again.
+  public long lostFrom() {
+    return Math.min(mark.lostFrom(), log.endOffset());
+  }
+
+  /// Notes, durably, that records from `lostFrom` on were found damaged while the log is in use.
+  public void found(long lostFrom) throws IOException {
+    DamageMark marked = mark.with(new DamageMark(lostFrom, 0));
+    marked.write(disk, path);
+    mark = marked;
+    isOpen = true;
+  }
+
+  /// Removes the mark, because nobody counts on this replica for the missing records any more.
+  public void accept() throws IOException {
+    disk.delete(path.resolve(LogNames.BEGINNING_LOST));
+    disk.delete(path.resolve(LogNames.DAMAGED));
+    mark = DamageMark.NONE;
+    isOpen = false;
+  }
+}

@@ -1,0 +1,193 @@
+package io.millrace.storage.log;
+
+import io.millrace.storage.file.OpenFiles;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.producer.ProducerBudget;
+import io.millrace.storage.segment.SegmentBudget;
+import java.time.Duration;
+import java.util.Optional;
+
+/// How a log directory is opened and maintained.
+///
+/// @param clusterId the cluster id of the directory. If empty, a new directory gets a random one,
+///   and an existing one keeps its own
+/// @param checkpointInterval limits the part of each log that is scanned after a crash
+/// @param retentionCheckInterval `log.retention.check.interval.ms`
+/// @param producerExpiration `producer.id.expiration.ms`
+/// @param producerCheckInterval `producer.id.expiration.check.interval.ms`
+/// @param limits the bounds on memory, descriptors and the time of a call of the disk
+/// @param space what the directory takes of its disk, and what it leaves free
+public record LogDirectoryOptions(
+    int nodeId,
+    Optional<String> clusterId,
+    Duration checkpointInterval,
+    Duration retentionCheckInterval,
+    Duration producerExpiration,
+    Duration producerCheckInterval,
+    Limits limits,
+    Space space) {
+
+  /// The disk space that a directory takes for its journal, and the reserve that it leaves free.
+  ///
+  /// @param journalBytes `log.journal.bytes`: the size of the [Journal], 0 for none
+  /// @param reserveBytes `disk.reserve.bytes`: the size of the [DiskReserve]; empty for a share of
+  ///   the disk
+  public record Space(int journalBytes, Optional<Long> reserveBytes) {}
+
+  /// The bounds on what a directory holds and on how long it waits.
+  ///
+  /// @param producersPerPartition how many idempotent producers a partition remembers. Beyond that
+  ///   it forgets the one that has been silent longest
+  /// @param budgets empty for budgets of a usual size, which are made when a directory is opened
+  /// @param stallTimeout `disk.stall.timeout.ms`
+  public record Limits(
+      int producersPerPartition, Optional<Budgets> budgets, Duration stallTimeout) {}
+
+  /// What all directories of a node share.
+  public record Budgets(ProducerBudget producers, SegmentBudget segments, OpenFiles openFiles) {}
+
+  /// The defaults for a node.
+  public static LogDirectoryOptions of(int nodeId, Optional<String> clusterId) {
+    return new LogDirectoryOptions(
+        nodeId,
+        clusterId,
+        Duration.ofSeconds(5),
+        Duration.ofMinutes(5),
+        Duration.ofDays(1),
+        Duration.ofMinutes(10),
+        new Limits(10_000, Optional.empty(), Duration.ofSeconds(5)),
+        new Space(16 << 20, Optional.empty()));
+  }
+
+  public LogDirectoryOptions withClusterId(String value) {
+    return new LogDirectoryOptions(
+        nodeId,
+        Optional.of(value),
+        checkpointInterval,
+        retentionCheckInterval,
+        producerExpiration,
+        producerCheckInterval,
+        limits,
+        space);
+  }
+
+  public LogDirectoryOptions withCheckpointInterval(Duration value) {
+    return new LogDirectoryOptions(
+        nodeId,
+        clusterId,
+        value,
+        retentionCheckInterval,
+        producerExpiration,
+        producerCheckInterval,
+        limits,
+        space);
+  }
+
+  public LogDirectoryOptions withRetentionCheckInterval(Duration value) {
+    return new LogDirectoryOptions(
+        nodeId,
+        clusterId,
+        checkpointInterval,
+        value,
+        producerExpiration,
+        producerCheckInterval,
+        limits,
+        space);
+  }
+
+  public LogDirectoryOptions withProducerExpiration(Duration value) {
+    return new LogDirectoryOptions(
+        nodeId,
+        clusterId,
+        checkpointInterval,
+        retentionCheckInterval,
+        value,
+        producerCheckInterval,
+        limits,
+        space);
+  }
+
+  public LogDirectoryOptions withProducerCheckInterval(Duration value) {
+    return new LogDirectoryOptions(
+        nodeId,
+        clusterId,
+        checkpointInterval,
+        retentionCheckInterval,
+        producerExpiration,
+        value,
+        limits,
+        space);
+  }
+
+  public LogDirectoryOptions withMaxProducersPerPartition(int value) {
+    return withLimits(new Limits(value, limits.budgets(), limits.stallTimeout()));
+  }
+
+  /// Sets the budgets that all directories of the node share.
+  public LogDirectoryOptions withBudgets(
+      ProducerBudget producers, SegmentBudget segments, OpenFiles openFiles) {
+    return withLimits(
+        new Limits(
+            limits.producersPerPartition(),
+            Optional.of(new Budgets(producers, segments, openFiles)),
+            limits.stallTimeout()));
+  }
+
+  /// These options, with budgets of a usual size if they have none.
+  public LogDirectoryOptions withBudgets() {
+    return limits.budgets().isPresent()
+        ? this
+        : withBudgets(
+            new ProducerBudget(64 << 20), new SegmentBudget(64 << 20), new OpenFiles(() -> 1024));
+  }
+
+  /// Only after [#withBudgets()].
+  public Budgets budgets() {
+    return limits.budgets().orElseThrow();
+  }
+
+  public LogDirectoryOptions withStallTimeout(Duration value) {
+    return withLimits(new Limits(limits.producersPerPartition(), limits.budgets(), value));
+  }
+
+  /// The most producers of one partition. No single log may exceed the budget of the node, which is
+  /// enforced only between logs that are loaded.
+  public int maxProducersPerPartition() {
+    int budget =
+        limits.budgets().map(shared -> shared.producers().maxEntries()).orElse(Integer.MAX_VALUE);
+    return Math.min(limits.producersPerPartition(), budget);
+  }
+
+  private LogDirectoryOptions withLimits(Limits value) {
+    return new LogDirectoryOptions(
+        nodeId,
+        clusterId,
+        checkpointInterval,
+        retentionCheckInterval,
+        producerExpiration,
+        producerCheckInterval,
+        value,
+        space);
+  }
+
+  public LogDirectoryOptions withJournalBytes(int value) {
+    return withSpace(new Space(value, space.reserveBytes()));
+  }
+
+  public LogDirectoryOptions withReserveBytes(Optional<Long> value) {
+    return withSpace(new Space(space.journalBytes(), value));
+  }
+
+  private LogDirectoryOptions withSpace(Space value) {
+    return new LogDirectoryOptions(
+        nodeId,
+        clusterId,
+        checkpointInterval,
+        retentionCheckInterval,
+        producerExpiration,
+        producerCheckInterval,
+        limits,
+        value);
+  }
+}

@@ -1,0 +1,54 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Host;
+import io.millrace.storage.checkpoint.Checkpoints;
+import io.millrace.storage.file.DurableNames;
+import io.millrace.storage.flush.Flusher;
+import io.millrace.storage.health.DamageReports;
+import io.millrace.storage.health.DirectoryFailure;
+import io.millrace.storage.health.DirectoryHealth;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.producer.ProducerBudget;
+import io.millrace.storage.segment.Deletions;
+import io.millrace.storage.segment.SegmentBudget;
+
+/// The services of a directory that a log uses. All logs of the directory share it.
+///
+/// @param names makes the names of the logs' directories durable
+/// @param deletions removes renamed files after a while
+/// @param flusher makes appended records durable
+/// @param checkpoints say after a restart how far each log is durable
+/// @param budgets bound the state of all logs of the node
+/// @param truncated keeps what followers cut off
+public record LogHome(
+    Host host,
+    DirectoryHealth health,
+    DurableNames names,
+    Deletions deletions,
+    Flusher flusher,
+    Checkpoints checkpoints,
+    LogDirectoryOptions.Budgets budgets,
+    TruncatedRecords truncated) {
+  public ProducerBudget producers() {
+    return budgets.producers();
+  }
+
+  public SegmentBudget segments() {
+    return budgets.segments();
+  }
+
+  /// A failed write or fsync of one log takes all logs offline.
+  public DirectoryFailure failure() {
+    return health.failure();
+  }
+
+  /// Refuses records while the disk has little room.
+  public DiskReserve reserve() {
+    return health.reserve();
+  }
+
+  /// What could not be read as it was written.
+  public DamageReports damages() {
+    return health.damages();
+  }
+}

@@ -1,0 +1,54 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
+import io.millrace.storage.checkpoint.SwapMark;
+import io.millrace.storage.file.LogNames;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The marks of a log that has changed in a way that the last checkpoint contradicts: it was
+/// truncated ([LogNames#BEING_CUT]), or segments were replaced ([SwapMark]). They stay until a
+/// checkpoint knows the change.
+public final class LogMarks {
+  private static final Logger LOG = LoggerFactory.getLogger(LogMarks.class);
+
+  private LogMarks() {}
+
+  /// Writes a checkpoint, and removes the marks of the log in `path`. Without room for a
+  /// checkpoint, a mark stays that has the next start read all of the log.
+  public static void settle(LogHome home, Path path) throws IOException {
+    Disk disk = home.host().disk();
+    try {
+      home.checkpoints().write();
+    } catch (DiskFullException e) {
+      LOG.debug("no room for a checkpoint with {}, whose mark stays", path, e);
+      if (SwapMark.isIn(disk, path)) {
+        SwapMark.distrustCheckpoint(disk, path);
+      }
+      home.checkpoints().noteMark(path);
+      return;
+    }
+    disk.delete(path.resolve(LogNames.BEING_CUT));
+    if (SwapMark.isIn(disk, path)) {
+      SwapMark.remove(disk, path);
+    }
+    home.checkpoints().forgetMark(path);
+  }
+
+  /// Tries again to remove a mark that stayed, if the log has one.
+  public static void settleLate(PartitionLog log) throws IOException {
+    if (log.home().checkpoints().hasMark(log.path())) {
+      ReentrantLock reshaping = log.reshaping().lock();
+      reshaping.lock();
+      try {
+        settle(log.home(), log.path());
+      } finally {
+        reshaping.unlock();
+      }
+    }
+  }
+}

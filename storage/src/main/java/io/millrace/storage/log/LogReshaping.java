@@ -1,0 +1,199 @@
+package io.millrace.storage.log;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.DiskFullException;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.storage.checkpoint.CompactedOffset;
+import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Changes which segments a log has: deletes old ones, begins new ones, and truncates the log. One
+/// task does that at a time.
+public final class LogReshaping {
+  private static final Logger LOG = LoggerFactory.getLogger(LogReshaping.class);
+
+  private static final long UNKNOWN = -1;
+
+  private final LogHome home;
+  private final TopicPartition partition;
+  private final Path path;
+  private final GuardedState guarded;
+  private final LookUps lookUps;
+
+  /// Taken before all other locks.
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// See [CompactedOffset]; [#UNKNOWN] until somebody has asked.
+  @GuardedBy("lock")
+  private long compactedTo = UNKNOWN;
+
+  /// Counts how often the log may have got records below that offset that are not compacted.
+  @GuardedBy("lock")
+  private int revision;
+
+  LogReshaping(
+      LogHome home, TopicPartition partition, Path path, GuardedState guarded, LookUps lookUps) {
+    this.home = home;
+    this.partition = partition;
+    this.path = path;
+    this.guarded = guarded;
+    this.lookUps = lookUps;
+  }
+
+  /// Held by whoever replaces segments of the log, as a [SegmentSwap] does.
+  ReentrantLock lock() {
+    return lock;
+  }
+
+  /// Deletes the segments that have outlived their retention. Returns how many.
+  public int deleteExpired(long nowMs) throws IOException {
+    lock.lock();
+    try {
+      int count = guarded.ifOpen(state -> LogRetention.run(state, home, nowMs)).orElse(0);
+      if (count > 0) {
+        home.checkpoints().noteChanged();
+      }
+      return count;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Deletes the first segment before its time, if that is `first` and its topic allows it.
+  public boolean deleteEarly(Segment first) throws IOException {
+    lock.lock();
+    try {
+      boolean isDeleted =
+          guarded.ifOpen(state -> LogRetention.deleteEarly(state, home, first)).orElse(false);
+      if (isDeleted) {
+        home.checkpoints().noteChanged();
+      }
+      return isDeleted;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Begins another segment, so that compaction may have the present one.
+  public void roll(long nowMs) throws IOException {
+    guarded.write(
+        state -> {
+          LogRetention.roll(state, home, nowMs);
+          return state;
+        });
+  }
+
+  /// The offset up to which the log is compacted.
+  public long compactedTo() {
+    lock.lock();
+    try {
+      if (compactedTo == UNKNOWN) {
+        compactedTo = CompactedOffset.read(home.host().disk(), path);
+      }
+      return compactedTo;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// To be asked before a compaction, for [#noteCompacted].
+  public int revision() {
+    lock.lock();
+    try {
+      return revision;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Notes that the log is compacted up to `offset`. Does nothing if it was closed, or if it was
+  /// truncated or got records from another replica since it had the revision `compacted`.
+  public void noteCompacted(long offset, int compacted) throws IOException {
+    lock.lock();
+    try {
+      if (revision != compacted) {
+        return;
+      }
+      // Under the lock of the log, its directory is not that of another log yet.
+      boolean isNoted =
+          guarded
+              .ifOpen(
+                  state -> {
+                    write(offset);
+                    return true;
+                  })
+              .orElse(false);
+      compactedTo = isNoted ? offset : compactedTo;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Has all of the log count as new. To be called before records of another replica take the place
+  /// of damaged ones: that replica may have old values that were compacted away here. Durable with
+  /// the next change of names.
+  public void forgetCompacted() throws IOException {
+    lock.lock();
+    try {
+      revision++;
+      compactedTo = 0;
+      CompactedOffset.forget(home.host().disk(), path);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void write(long offset) throws IOException {
+    try {
+      CompactedOffset.write(home.host().disk(), path, offset);
+    } catch (DiskFullException e) {
+      LOG.debug("no room to keep how far {} is compacted: the next start reads more", path, e);
+    }
+  }
+
+  /// See [PartitionLog#keepAside].
+  Optional<Path> keepAside(long offset) throws IOException {
+    lock.lock();
+    try {
+      LogSegments segments = guarded.write(LogState::segments);
+      int index = offset <= segments.first().baseOffset() ? 0 : segments.indexOf(offset);
+      Segment first = segments.get(index);
+      int position = offset <= first.baseOffset() ? 0 : lookUps.positionOf(first, offset);
+      return home.truncated()
+          .keep(partition, offset, segments.subList(index, segments.count()), position);
+    } catch (DamagedBatchException e) {
+      home.damages().add(partition, e.segmentOffset());
+      throw e;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Removes the batch that holds `offset` and all after it, durably. With `isReset` it removes all
+  /// batches, and the log then starts and ends at `offset`.
+  void truncate(long offset, boolean isReset) throws IOException {
+    lock.lock();
+    try {
+      // 0 may mean that the file cannot be read. Its offset may be above the cut, so it goes.
+      boolean staysCompacted = !isReset && compactedTo() > 0 && compactedTo() <= offset;
+      compactedTo = staysCompacted ? compactedTo : 0;
+      revision++;
+      var cut = new LogTruncation.Cut(offset, isReset, staysCompacted);
+      guarded.write(state -> LogTruncation.run(home, path, state, cut, lookUps)).end();
+    } catch (DamagedBatchException e) {
+      home.damages().add(partition, e.segmentOffset());
+      throw e;
+    } finally {
+      lock.unlock();
+    }
+    LostOffsets.cutAt(home.host().disk(), path, offset);
+  }
+}

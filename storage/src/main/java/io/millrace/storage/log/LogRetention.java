@@ -1,0 +1,156 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.DiskFullException;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.Segment;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes the oldest segments of a log, by `retention.ms`, `retention.bytes` and the log start
+/// offset. Segments with records that are not committed stay. Also begins another segment when the
+/// active one is old, so that the records of a log without traffic do not stay forever.
+public final class LogRetention {
+  private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
+
+  /// The least age of a segment that is rolled because its records were old when they came. A copy
+  /// of old data would else be compacted over and over.
+  private static final long LEAST_MS_TO_ROLL = 60_000;
+
+  private LogRetention() {}
+
+  /// Deletes the segments that have outlived their retention. Returns how many. The active one
+  /// stays if there is no room for another.
+  static int run(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
+    rollIfOld(state, home, nowMs);
+    LogConfig.Retention config = state.config().retention();
+    LogSegments segments = state.segments();
+    int count = deletable(segments, config, state.startOffset(), state.committedOffset(), nowMs);
+    try {
+      if (count == segments.count() && !isRolled(state, nowMs)) {
+        count--;
+      }
+      if (count > 0) {
+        home.deletions().addSegments(state.replace(0, count), config.fileDeleteDelayMs());
+      }
+      return count;
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+  }
+
+  private static boolean isRolled(LogState state, long nowMs) throws IOException {
+    try {
+      state.roll(state.endOffset(), nowMs);
+      return true;
+    } catch (DiskFullException e) {
+      return false;
+    }
+  }
+
+  /// Whether the first segment may be deleted before its time.
+  public static boolean mayGoEarly(LogView log) {
+    LogConfig.Retention config = log.config().retention();
+    LogSegments segments = log.segments();
+    return config.isEarly()
+        && config.isDeleting()
+        && segments.count() > 1
+        && segments.get(1).baseOffset() <= log.committedOffset();
+  }
+
+  /// Deletes `first` before its time, and gives its space back at once. Returns false if it is no
+  /// longer the first segment, or may not be deleted.
+  static boolean deleteEarly(LogState state, LogHome home, Segment first)
+      throws LogDirectoryFailedException {
+    if (state.segments().first() != first || !mayGoEarly(state)) {
+      return false;
+    }
+    try {
+      home.deletions().addSegments(state.replace(0, 1), 0);
+      return true;
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+  }
+
+  /// Appends do this too, by the timestamps of the records. Without appends, the time counts that
+  /// the segment has been there: records may have been old when they came.
+  private static void rollIfOld(LogState state, LogHome home, long nowMs)
+      throws LogDirectoryFailedException {
+    Segment active = state.segments().active();
+    boolean isOld = nowMs - active.createdMs() > state.config().segments().ms();
+    if (isOld || isLagging(active, state.config(), nowMs)) {
+      roll(state, home, nowMs);
+    }
+  }
+
+  /// Whether the active segment has to be sealed to keep `max.compaction.lag.ms`. That happens
+  /// early enough for its last record to wait out `min.compaction.lag.ms`, as far as the two leave
+  /// room.
+  public static boolean isLagging(Segment active, LogConfig config, long nowMs) {
+    if (!config.retention().isCompacting() || active.sizeInBytes() == 0) {
+      return false;
+    }
+    long maxLagMs = config.compaction().maxLagMs();
+    long ms = Math.max(maxLagMs - config.compaction().minLagMs(), maxLagMs / 10);
+    return nowMs - active.oldestMs() > ms
+        && nowMs - active.createdMs() > Math.min(ms, LEAST_MS_TO_ROLL);
+  }
+
+  /// Begins another segment if the active one has records and there is room.
+  static void roll(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
+    try {
+      if (state.segments().active().sizeInBytes() > 0
+          && home.segments().allowsEarlyRoll(state.segments().count())
+          && !isRolled(state, nowMs)) {
+        LOG.debug("no room for another segment of {}", state);
+      }
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+  }
+
+  /// How many segments to delete, from the first one on. If the active segment is among them, the
+  /// log has to be rolled first.
+  static int deletable(
+      LogSegments segments,
+      LogConfig.Retention config,
+      long logStartOffset,
+      long bound,
+      long nowMs) {
+    int count = 0;
+    long excess = excessBytes(segments, config);
+    while (count < segments.count()) {
+      Segment segment = segments.get(count);
+      boolean isActive = count == segments.count() - 1;
+      long end =
+          isActive ? segment.nextOffset(segment.end()) : segments.get(count + 1).baseOffset();
+      int size = segment.sizeInBytes();
+      if (end > bound || (isActive && size == 0)) {
+        break;
+      }
+      boolean isOutOfRange = !isActive && end <= logStartOffset;
+      if (!isOutOfRange && !isExpired(segment, config, nowMs) && !(excess >= size && excess >= 0)) {
+        break;
+      }
+      excess -= size;
+      count++;
+    }
+    return count;
+  }
+
+  /// By how much the log is larger than `retention.bytes`; negative if it is not.
+  private static long excessBytes(LogSegments segments, LogConfig.Retention config) {
+    return config.isDeleting() && config.bytes() >= 0
+        ? segments.sizeInBytes() - config.bytes()
+        : -1;
+  }
+
+  private static boolean isExpired(Segment segment, LogConfig.Retention config, long nowMs) {
+    return config.isDeleting()
+        && config.ms() >= 0
+        && nowMs - segment.retentionTimestamp() > config.ms();
+  }
+}

@@ -1,0 +1,432 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.BrokenStateError;
+import io.millrace.host.BrokenStateError.Change;
+import io.millrace.host.DiskFullException;
+import io.millrace.host.Host;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.checkpoint.FlushPoint;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.Durability;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.SmallFile;
+import io.millrace.storage.flush.LogFlush;
+import io.millrace.storage.health.DirectoryFailure;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.health.LogDirectoryFullException;
+import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.producer.LogLeadership;
+import io.millrace.storage.producer.ProducerReplay;
+import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.producer.UndecidedTransactions;
+import io.millrace.storage.recovery.LogRecovery;
+import io.millrace.storage.segment.EndedTransaction;
+import io.millrace.storage.segment.LeaderEpochs;
+import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentBudget;
+import io.millrace.storage.segment.SegmentState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The segments of a log, and everything that follows from their records: offsets, leader epochs,
+/// producers, transactions, and how far the log is on stable storage. Each method keeps these
+/// consistent with the segments.
+///
+/// This is plain sequential code, which [GuardedState] runs under the lock of the log. Only what
+/// [LogView] offers may be read without the lock.
+public final class LogState implements LogView {
+  private final Host host;
+  private final DirectoryFailure failure;
+  private final DiskReserve reserve;
+  private final SegmentBudget segmentBudget;
+  private final Path path;
+  private final ProducerStates producers;
+  private final UndecidedTransactions undecided;
+  private final ProducerSnapshots snapshots;
+  private final LogFlush flush;
+  private final LogLeadership leadership;
+  private final long checkpointedHighWatermark;
+
+  private volatile LogConfig config;
+  private volatile LogSegments segments;
+  private volatile LeaderEpochs epochs;
+  private volatile long startOffset;
+  private volatile long endOffset;
+
+  /// Offsets below this one may have been given to records that are lost.
+  private volatile long nextOffsetAfterLoss;
+
+  /// Returns the high watermark of the replica; null while there is no replica.
+  private volatile @Nullable LongSupplier highWatermark;
+
+  /// Subtracted from `segment.ms`, so that not all logs of a topic roll at once.
+  private long rollJitterMs;
+
+  private boolean haveEpochsChanged;
+
+  LogState(
+      LogHome home,
+      Path path,
+      LogConfig config,
+      LogRecovery.Opened opened,
+      long checkpointedHighWatermark,
+      LogFlush flush,
+      LogLeadership leadership) {
+    this.host = home.host();
+    this.failure = home.failure();
+    this.reserve = home.reserve();
+    this.segmentBudget = home.segments();
+    this.path = path;
+    this.config = config;
+    this.rollJitterMs = jitter(config);
+    this.segments = LogSegments.of(opened.segments());
+    this.epochs = opened.epochs();
+    this.producers = opened.producers();
+    producers.chargeTo(home.producers()::noteAdded);
+    this.undecided = new UndecidedTransactions(producers);
+    this.snapshots = new ProducerSnapshots(host.disk(), path, opened.snapshotOffset());
+    this.startOffset = opened.logStartOffset();
+    this.endOffset = opened.endOffset();
+    this.nextOffsetAfterLoss = opened.findings().damage().nextOffset();
+    this.checkpointedHighWatermark = checkpointedHighWatermark;
+    this.flush = flush;
+    this.leadership = leadership;
+  }
+
+  // --- What readers see
+
+  @Override
+  public LogConfig config() {
+    return config;
+  }
+
+  @Override
+  public LogSegments segments() {
+    return segments;
+  }
+
+  @Override
+  public LeaderEpochs epochs() {
+    return epochs;
+  }
+
+  @Override
+  public long startOffset() {
+    return startOffset;
+  }
+
+  @Override
+  public long endOffset() {
+    return endOffset;
+  }
+
+  @Override
+  public FlushPoint flushPoint() {
+    return flush.point();
+  }
+
+  @Override
+  public long committedOffset() {
+    LongSupplier known = highWatermark;
+    if (known != null) {
+      return known.getAsLong();
+    }
+    return config.flushing().durability() == Durability.FSYNC ? flush.point().offset() : endOffset;
+  }
+
+  @Override
+  public long knownHighWatermark() {
+    LongSupplier known = highWatermark;
+    return known == null
+        ? Math.max(checkpointedHighWatermark, nextOffsetAfterLoss)
+        : known.getAsLong();
+  }
+
+  @Override
+  public long firstUndecidedOffset() {
+    return undecided.firstOffset();
+  }
+
+  @Override
+  public int producerEntries() {
+    return producers.entries();
+  }
+
+  // --- What changes it
+
+  /// Takes effect with the next append, flush and retention run.
+  void configure(LogConfig newConfig) {
+    config = newConfig;
+    rollJitterMs = jitter(newConfig);
+    flush.requestIfDue(newConfig, endOffset);
+  }
+
+  private long jitter(LogConfig newConfig) {
+    long range = Math.min(newConfig.segments().jitterMs(), newConfig.segments().ms());
+    return range <= 0 ? 0 : Math.floorMod(host.entropy().nextLong(), range);
+  }
+
+  void setHighWatermark(LongSupplier replica) {
+    highWatermark = replica;
+  }
+
+  /// Appends whole batches, whose offsets follow those of the log. Throws a
+  /// [LogDirectoryFullException] if there is no room; then the log is as before. If the append
+  /// fails half way for another reason, either the directory has failed, or the process has to end
+  /// because going on would endanger data. The caller sees to [#requestFlushIfDue].
+  void append(ByteBuffer batches, long nowMs)
+      throws LogDirectoryFailedException, LogDirectoryFullException {
+    int bytes = batches.remaining();
+    try {
+      write(batches, nowMs);
+      reserve.noteAppended(bytes);
+    } catch (DiskFullException e) {
+      throw reserve.refuse(e);
+    } catch (IOException e) {
+      throw failure.happen(e);
+    } catch (RuntimeException | Error e) {
+      throw new BrokenStateError(Change.PARTITION_APPEND, path.toString(), e);
+    }
+  }
+
+  private void write(ByteBuffer batches, long nowMs) throws IOException {
+    int begin = batches.position();
+    int end = batches.limit();
+    long lastOffset = -1;
+    long maxTimestamp = -1;
+    for (int at = begin; at < end; at += (int) BatchHeader.sizeInBytes(batches, at)) {
+      lastOffset = BatchHeader.lastOffset(batches, at);
+      maxTimestamp = Math.max(maxTimestamp, BatchHeader.maxTimestamp(batches, at));
+    }
+    if (segments
+        .active()
+        .mustRoll(
+            segmentBudget.limit(config.segments(), segments.count()),
+            rollJitterMs,
+            end - begin,
+            lastOffset,
+            maxTimestamp,
+            nowMs)) {
+      // After compaction, a leader's batches may have a gap before them. Unless it is too large for
+      // an index, it belongs to the new segment, so that no offset is missing between the two.
+      boolean isGapSmall = lastOffset - endOffset <= Integer.MAX_VALUE;
+      roll(isGapSmall ? endOffset : BatchHeader.baseOffset(batches, begin), nowMs);
+    }
+    Segment active = segments.active();
+    active.write(batches, host.clock().nanos());
+    // What follows needs no room on the disk, so the append is whole from here on.
+    flush.noteWritten(config, batches);
+    for (int at = begin; at < end; at += (int) BatchHeader.sizeInBytes(batches, at)) {
+      add(active, batches, at, nowMs);
+    }
+    endOffset = lastOffset + 1;
+  }
+
+  /// Queues the log for the flusher if its configuration wants a flush of what was appended.
+  void requestFlushIfDue() {
+    try {
+      flush.requestIfDue(config, endOffset);
+    } catch (RuntimeException | Error e) {
+      throw new BrokenStateError(Change.FLUSH, path.toString(), e);
+    }
+  }
+
+  /// Updates the state for a batch that was written to the file.
+  private void add(Segment active, ByteBuffer batches, int at, long nowMs) throws IOException {
+    active.add(
+        (int) BatchHeader.sizeInBytes(batches, at),
+        BatchHeader.lastOffset(batches, at),
+        BatchHeader.maxTimestamp(batches, at),
+        config.segments().indexIntervalBytes());
+    int epoch = BatchHeader.leaderEpoch(batches, at);
+    if (epoch > epochs.latestEpoch()) {
+      setEpochs(epochs.with(epoch, BatchHeader.baseOffset(batches, at)));
+    }
+    EndedTransaction ended = producers.add(batches, at, nowMs);
+    if (ended == null) {
+      undecided.noteAppended();
+      return;
+    }
+    if (ended.isAborted()) {
+      active.transactionIndex().append(ended);
+    }
+    undecided.noteEnded(ended, committedOffset());
+  }
+
+  /// Seals the active segment and creates the next one at `baseOffset`. If there is no room for
+  /// that, the segment stays active, and this can be tried again.
+  void roll(long baseOffset, long nowMs) throws IOException {
+    Segment sealed = segments.active();
+    sealed.seal();
+    snapshots.write(producers, endOffset, sealed);
+    int count = segments.count();
+    Segment next = Segment.create(host.disk(), path, baseOffset, nowMs);
+    segments = segments.replace(count, count, next);
+    segmentBudget.noteSealed();
+    flush.request();
+  }
+
+  /// Begins a leader epoch at the end of the log, even before it has a record. So replicas with
+  /// records of an earlier epoch find out where their logs diverge (KIP-101).
+  void beginEpoch(int epoch) {
+    if (epoch > epochs.latestEpoch()) {
+      setEpochs(epochs.with(epoch, endOffset));
+    }
+  }
+
+  void forgetEpochsFrom(long offset) {
+    setEpochs(epochs.upTo(offset));
+  }
+
+  private void setEpochs(LeaderEpochs changed) {
+    epochs = changed;
+    haveEpochsChanged = true;
+  }
+
+  /// Hides the records below `offset` from readers; their segments stay. Does nothing if the log
+  /// already starts there or later. Returns the start offset before the call.
+  long raiseStart(long offset) {
+    long before = startOffset;
+    if (offset > before) {
+      startAt(offset);
+    }
+    return before;
+  }
+
+  private void startAt(long offset) {
+    startOffset = offset;
+    setEpochs(epochs.from(offset));
+  }
+
+  /// Replaces the segments from index `from` up to `to` by others, or by none, and returns the
+  /// replaced ones. Readers that use them go on with them. If the log started before its first
+  /// segment, it now starts there.
+  List<Segment> replace(int from, int to, Segment... others) {
+    List<Segment> replaced = segments.subList(from, to);
+    segments = segments.replace(from, to, others);
+    raiseStart(segments.first().baseOffset());
+    return replaced;
+  }
+
+  /// Ends the log with `last`, which is the first part of the active segment and replaces it.
+  void endWith(Segment last, LogFiles snapshotFiles) throws IOException {
+    replace(segments.count() - 1, segments.count(), last);
+    long end = last.nextOffset(last.end());
+    epochs = epochs.upTo(end);
+    restore(Math.min(startOffset, end), end, snapshotFiles);
+  }
+
+  /// Replaces all segments by a new, empty one. The log starts and ends there.
+  void restartWith(Segment empty, LogFiles snapshotFiles) throws IOException {
+    replace(0, segments.count(), empty);
+    epochs = LeaderEpochs.NONE;
+    restore(empty.baseOffset(), empty.baseOffset(), snapshotFiles);
+  }
+
+  /// Brings the rest of the state in line with a log that was truncated, durably, at `end`.
+  private void restore(long start, long end, LogFiles snapshotFiles) throws IOException {
+    endOffset = end;
+    flush.noteTruncated(segments.active());
+    snapshots.noteTruncated(end);
+    producers.clear();
+    new ProducerReplay(host.disk(), path, segments.toList(), host.clock().wallMs(), producers)
+        .load(snapshotFiles, end)
+        .run((segment, transaction) -> {});
+    undecided.noteTruncated(end);
+    startAt(start);
+  }
+
+  /// Rebuilds either the transaction indexes or the other indexes, from the segment that holds
+  /// `offset` on.
+  void rebuildIndexes(long offset, boolean ofTransactions) throws IOException {
+    IndexRebuild rebuild = new IndexRebuild(host.disk(), path, segments);
+    if (ofTransactions) {
+      rebuild.transactionsFrom(offset, host.clock().wallMs());
+    } else {
+      rebuild.offsetsFrom(offset, config.segments().indexIntervalBytes());
+    }
+  }
+
+  /// The lowest offset that a new record may get.
+  long nextOffsetAfterLoss() {
+    return nextOffsetAfterLoss;
+  }
+
+  /// Notes that a leader assigns the offsets. So the offsets of records that were lost here no
+  /// longer matter.
+  void noteReplicated() {
+    nextOffsetAfterLoss = 0;
+  }
+
+  // --- Parts of it, under the same lock
+
+  public ProducerStates producers() {
+    return producers;
+  }
+
+  DiskReserve reserve() {
+    return reserve;
+  }
+
+  UndecidedTransactions undecided() {
+    return undecided;
+  }
+
+  LogFlush flush() {
+    return flush;
+  }
+
+  LogLeadership leadership() {
+    return leadership;
+  }
+
+  // --- What a checkpoint keeps
+
+  /// The state for a checkpoint, after writing the files that it refers to. A log that is being
+  /// closed also writes a snapshot of its producers, so that it can be opened without being read.
+  CheckpointedLog checkpoint(TopicPartition partition, Uuid topicId, boolean isClosing)
+      throws IOException {
+    Segment active = segments.active();
+    active.writeIndexes();
+    if (isClosing || snapshots.isDue(active)) {
+      snapshots.write(producers, endOffset, active);
+    }
+    if (haveEpochsChanged) {
+      Path file = path.resolve(LogNames.LEADER_EPOCHS);
+      SmallFile.replaceLazily(host.disk(), file, epochs.toText());
+      haveEpochsChanged = false;
+    }
+    FlushPoint point = flush.point();
+    List<SegmentState> durable = new ArrayList<>();
+    for (Segment segment : segments) {
+      if (segment.baseOffset() < point.segment().baseOffset()) {
+        durable.add(segment.state());
+      }
+    }
+    durable.add(point.state());
+    return new CheckpointedLog(
+        partition,
+        topicId,
+        isClosing && point.offset() == endOffset,
+        new CheckpointedLog.Offsets(startOffset, point.offset(), knownHighWatermark()),
+        !producers.isEmpty(),
+        snapshots.lastOffset(),
+        durable,
+        epochs);
+  }
+
+  @Override
+  public String toString() {
+    return path.toString();
+  }
+}

@@ -1,0 +1,261 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
+import io.millrace.storage.checkpoint.CompactedOffset;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.health.LogDirectoryFullException;
+import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.producer.ProducerReplay;
+import io.millrace.storage.segment.CorruptIndexException;
+import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.LinkedSegments;
+import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentScanner;
+import io.millrace.storage.segment.SegmentState;
+import io.millrace.storage.segment.TransactionIndex;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Truncates a log at an offset, or resets it. A follower does that when its log differs from its
+/// leader's. One object does it once.
+///
+/// Until the next checkpoint, the last one says that more is on stable storage than there is, which
+/// would look like damage after a crash. So the truncation makes a mark before it changes anything,
+/// and removes the mark once there is a checkpoint. Recovery reads all of a log that has the mark.
+final class LogTruncation {
+  private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
+
+  /// What has to be free beside a copy, for indexes and a checkpoint.
+  private static final long LEAST_FREE_BYTES = 8 << 20;
+
+  private final LogHome home;
+  private final Disk disk;
+  private final Path path;
+  private final LogState state;
+
+  /// Whether the log has changed. Whatever may find no room on the disk comes before that.
+  private boolean hasBegun;
+
+  /// A planned truncation or reset.
+  ///
+  /// @param offset what holds it and all after it is removed
+  /// @param isReset whether everything is removed; the log then starts and ends at `offset`
+  /// @param staysCompacted whether the [CompactedOffset] still holds afterwards
+  record Cut(long offset, boolean isReset, boolean staysCompacted) {}
+
+  private LogTruncation(LogHome home, Path path, LogState state) {
+    this.home = home;
+    this.disk = home.host().disk();
+    this.path = path;
+    this.state = state;
+  }
+
+  /// Removes the batch that holds the offset and all after it. If the log begins there, everything
+  /// is removed, as for a reset. The caller then releases the lock and calls [#end]. Throws a
+  /// [LogDirectoryFullException] if there is no room for that, and a [DamagedBatchException] if
+  /// what would be left has to be repaired first; then the log is as before.
+  static LogTruncation run(LogHome home, Path path, LogState state, Cut cut, LookUps lookUps)
+      throws LogDirectoryFailedException, LogDirectoryFullException, DamagedBatchException {
+    LogTruncation truncation = new LogTruncation(home, path, state);
+    try {
+      truncation.mark(cut.staysCompacted());
+      if (cut.isReset() || cut.offset() <= state.segments().first().baseOffset()) {
+        truncation.resetTo(cut.offset());
+      } else {
+        truncation.cutAt(cut.offset(), lookUps);
+      }
+      home.flusher().forget(path);
+      return truncation;
+    } catch (DiskFullException e) {
+      if (truncation.hasBegun) {
+        throw home.failure().happen(e);
+      }
+      throw home.reserve().refuse(e);
+    } catch (DamagedBatchException e) {
+      if (truncation.hasBegun) {
+        throw home.failure().happen(e);
+      }
+      throw e;
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+  }
+
+  private void mark(boolean staysCompacted) throws IOException {
+    disk.open(path.resolve(LogNames.BEING_CUT), Disk.OpenMode.CREATE_IF_MISSING).close();
+    if (!staysCompacted) {
+      CompactedOffset.forget(disk, path);
+    }
+    disk.forceDirectory(path);
+  }
+
+  /// Writes the checkpoint that goes with the truncation. It takes the locks of all logs to ask for
+  /// their states.
+  void end() throws IOException {
+    LogMarks.settle(home, path);
+  }
+
+  private void cutAt(long offset, LookUps lookUps) throws IOException {
+    LogSegments segments = state.segments();
+    int index = segments.indexOf(offset);
+    // The flushed point will be the end of the log.
+    state.flush().forceSealed(segments.subList(0, index));
+    Segment last = segments.get(index);
+    int position = lookUps.positionOf(last, offset);
+    // At position 0, nothing stays of the segment.
+    ensureProducersReadable(position > 0 ? ensureReadable(last, position) : last.baseOffset());
+    TransactionIndex transactions = checkedTransactionIndex(last);
+    transactions.file().writePending();
+    requireRoomToCopy(last, position);
+    hasBegun = true;
+    deleteLater(state.replace(index + 1, segments.count()));
+    if (index + 1 < segments.count()) {
+      // If these segments came back after a crash, the end before them would look lost.
+      disk.forceDirectory(path);
+    }
+    transactions.truncateTo(offset);
+    Segment cut = cut(last, position, transactions.file().count());
+    state.endWith(cut, removeSnapshotsAbove(cut.nextOffset(cut.end())));
+    last.file().retire();
+  }
+
+  /// A segment whose file belongs to another directory too is cut by copying what stays.
+  private void requireRoomToCopy(Segment segment, int size) throws IOException {
+    if (LinkedSegments.contains(disk, path, segment.baseOffset())
+        && disk.space(path).usableBytes() < size + LEAST_FREE_BYTES) {
+      throw new DiskFullException("no room to copy the start of " + segment);
+    }
+  }
+
+  /// The end of the log will be where its batches end, one leading to the next. One with a damaged
+  /// header would end it too early, and so would the first one that goes. Returns that end.
+  private static long ensureReadable(Segment segment, int size) throws IOException {
+    Disk.File file = segment.file().acquire();
+    try {
+      SegmentScanner headers = new SegmentScanner(file, size);
+      int end =
+          headers.scan(0, size, segment.baseOffset(), false, (window, at, position, bytes) -> true);
+      boolean[] isWhole = {size == segment.sizeInBytes()};
+      if (end == size && !isWhole[0]) {
+        new SegmentScanner(file, segment.sizeInBytes())
+            .scan(
+                size,
+                segment.sizeInBytes(),
+                headers.expectedOffset(),
+                true,
+                (window, at, position, bytes) -> {
+                  isWhole[0] = true;
+                  return false;
+                });
+      }
+      if (end != size || !isWhole[0]) {
+        throw new DamagedBatchException(segment, end);
+      }
+      return headers.expectedOffset();
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  /// The producers are collected again after the cut, when it is too late to wait for a repair.
+  private void ensureProducersReadable(long end) throws IOException {
+    new ProducerReplay(
+            disk,
+            path,
+            state.segments().toList(),
+            home.host().clock().wallMs(),
+            state.producers().emptyCopy())
+        .load(LogFiles.listed(disk, path), end)
+        .runUpTo(end, (segment, transaction) -> {});
+  }
+
+  private TransactionIndex checkedTransactionIndex(Segment segment) throws IOException {
+    try {
+      segment.transactionIndex().check(segment.baseOffset(), segment.nextOffset(segment.end()));
+    } catch (CorruptIndexException | NoSuchFileException e) {
+      LOG.warn("{}: {}; rebuilding the index", path, e.getMessage());
+      state.rebuildIndexes(segment.baseOffset(), true);
+    }
+    return segment.transactionIndex();
+  }
+
+  /// The first `size` bytes of a segment, with new indexes.
+  private Segment cut(Segment segment, int size, int abortedTransactions) throws IOException {
+    segment.truncateFile(size);
+    SegmentState empty =
+        SegmentState.unread(segment.baseOffset(), segment.state().createdMs(), abortedTransactions);
+    Segment cut = Segment.existing(disk, path, empty, segment.baseOffset());
+    cut.offsetIndex().file().delete();
+    cut.timeIndex().file().delete();
+    Disk.File file = cut.file().acquire();
+    try {
+      int interval = state.config().segments().indexIntervalBytes();
+      new SegmentScanner(file, size)
+          .scan(
+              0,
+              size,
+              segment.baseOffset(),
+              false,
+              (window, at, position, bytes) -> {
+                cut.add(
+                    bytes,
+                    BatchHeader.lastOffset(window, at),
+                    BatchHeader.maxTimestamp(window, at),
+                    interval);
+                return true;
+              });
+      file.force();
+    } finally {
+      cut.file().release();
+    }
+    return cut;
+  }
+
+  private void resetTo(long offset) throws IOException {
+    // The new segment may need the name of an old file.
+    List<Segment> old = state.segments().toList();
+    hasBegun = true;
+    deleteLater(old);
+    Segment empty = create(offset, old);
+    // The snapshots describe the producers and transactions of the removed records.
+    state.restartWith(empty, removeSnapshotsAbove(-1));
+  }
+
+  /// Creates the new segment. If there is no room for it, the old ones make some at once.
+  private Segment create(long offset, List<Segment> old) throws IOException {
+    long nowMs = home.host().clock().wallMs();
+    try {
+      return Segment.create(disk, path, offset, nowMs);
+    } catch (DiskFullException e) {
+      for (Segment segment : old) {
+        segment.deleteFiles();
+      }
+      return Segment.create(disk, path, offset, nowMs);
+    }
+  }
+
+  /// The last segment goes first, so that a crash leaves no gap.
+  private void deleteLater(List<Segment> segments) throws IOException {
+    home.deletions()
+        .addSegments(segments.reversed(), state.config().retention().fileDeleteDelayMs());
+  }
+
+  /// Removes the producer snapshots above `endOffset`, and makes all changes of names durable
+  /// before the next checkpoint counts on them. A snapshot that came back after a crash would be
+  /// taken for one of later records.
+  private LogFiles removeSnapshotsAbove(long endOffset) throws IOException {
+    LogFiles files = LogFiles.listed(disk, path);
+    files.removeSnapshotsAbove(endOffset);
+    disk.forceDirectory(path);
+    home.names().force();
+    return files;
+  }
+}

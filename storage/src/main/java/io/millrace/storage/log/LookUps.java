@@ -1,0 +1,167 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Clock;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.CorruptIndexException;
+import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.TimestampAndOffset;
+import io.millrace.storage.segment.TransactionIndex;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The reading side of a log. Checks the requested offset, looks it up, and has an index rebuilt
+/// that turns out to be wrong. Only the rebuilding takes the lock of the log.
+final class LookUps {
+  private static final Logger LOG = LoggerFactory.getLogger(LookUps.class);
+
+  private static final List<AbortedTransaction> NONE_ABORTED = List.of();
+
+  /// Rebuilds either the transaction indexes or the other indexes, from the segment that holds
+  /// `offset` on. Throws an exception if the log is closed.
+  interface Rebuild {
+    void from(long offset, boolean ofTransactions) throws IOException;
+  }
+
+  private final Path path;
+  private final LogView log;
+  private final LogReader reader;
+  private final TimeLookup times;
+  private final Rebuild rebuild;
+  private volatile String reportedDamage = "";
+
+  LookUps(Path path, LogView log, Clock clock, Rebuild rebuild) {
+    this.path = path;
+    this.log = log;
+    this.reader = new LogReader(log, clock);
+    this.times = new TimeLookup(log, reader);
+    this.rebuild = rebuild;
+  }
+
+  /// See [PartitionLog#read].
+  LogSlice read(long offset, int maxBytes, long upperBoundOffset, boolean atLeastOneBatch)
+      throws IOException {
+    try {
+      return run(
+          offset,
+          false,
+          () -> {
+            long end = log.endOffset();
+            checkRange(offset, log.startOffset(), end);
+            long bound = Math.min(upperBoundOffset, end);
+            return offset < bound
+                ? reader.read(offset, bound, maxBytes, atLeastOneBatch)
+                : LogSlice.none();
+          });
+    } catch (DamagedBatchException e) {
+      report(offset, e);
+      throw e;
+    }
+  }
+
+  /// Logs a damaged place only once, because clients ask for it again and again.
+  private void report(long offset, DamagedBatchException damage) {
+    String found = String.valueOf(damage.getMessage());
+    if (!found.equals(reportedDamage)) {
+      reportedDamage = found;
+      LOG.error(
+          "{}: {} is damaged, and is not sent to anybody who asks for offset {}. Look at the disk",
+          path,
+          found,
+          offset);
+    }
+  }
+
+  /// The first record below `upperBoundOffset` with this timestamp or a later one.
+  Optional<TimestampAndOffset> first(long timestamp, long upperBoundOffset) throws IOException {
+    return run(
+        log.startOffset(),
+        false,
+        () -> times.first(timestamp, log.startOffset(), upperBoundOffset));
+  }
+
+  /// The first record that has the largest timestamp.
+  Optional<TimestampAndOffset> max() throws IOException {
+    return run(log.startOffset(), false, times::max);
+  }
+
+  /// See [PartitionLog#abortedTransactions].
+  List<AbortedTransaction> aborted(long fetchOffset, long upperBound) throws IOException {
+    return run(fetchOffset, true, () -> collectAborted(fetchOffset, upperBound));
+  }
+
+  private List<AbortedTransaction> collectAborted(long fetchOffset, long upperBound)
+      throws IOException {
+    LogSegments segments = log.segments();
+    // Without the index of a deleted segment, aborted records of it would count as committed.
+    checkRange(fetchOffset, segments.first().baseOffset(), Long.MAX_VALUE);
+    List<AbortedTransaction> found = NONE_ABORTED;
+    for (int i = segments.indexOf(fetchOffset); i < segments.count(); i++) {
+      TransactionIndex index = segments.get(i).transactionIndex();
+      if (index.file().count() > 0) {
+        found = found.isEmpty() ? new ArrayList<>() : found;
+        if (index.collect(fetchOffset, upperBound, found)) {
+          break;
+        }
+      }
+    }
+    return found;
+  }
+
+  /// The position in a segment of the batch that holds `offset`, or of the first one after it.
+  int positionOf(Segment segment, long offset) throws IOException {
+    return run(offset, false, () -> reader.positionOf(segment, offset, null));
+  }
+
+  private void checkRange(long offset, long start, long end) {
+    if (offset < start || offset > end) {
+      throw new OffsetOutOfRangeException(
+          "offset "
+              + offset
+              + " of "
+              + path.getFileName()
+              + " is outside of "
+              + start
+              + " to "
+              + log.endOffset());
+    }
+  }
+
+  private interface LookUp<T> {
+    T run() throws IOException;
+  }
+
+  /// Runs a look-up. If a file is gone because segments were deleted or replaced meanwhile, runs it
+  /// again. If an index turns out to be wrong or missing, has the indexes rebuilt first.
+  private <T> T run(long offset, boolean ofTransactions, LookUp<T> lookUp) throws IOException {
+    boolean isRebuilt = false;
+    while (true) {
+      LogSegments segments = log.segments();
+      try {
+        return lookUp.run();
+      } catch (CorruptIndexException e) {
+        if (isRebuilt) {
+          throw e;
+        }
+        LOG.warn("{}: {}; rebuilding the indexes from there on", path, e.getMessage());
+      } catch (NoSuchFileException e) {
+        if (log.segments() != segments) {
+          continue;
+        }
+        if (isRebuilt) {
+          throw e;
+        }
+      }
+      rebuild.from(offset, ofTransactions);
+      isRebuilt = true;
+    }
+  }
+}

@@ -1,0 +1,595 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Clock;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.checkpoint.Checkpoints;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.flush.FlushedLog;
+import io.millrace.storage.flush.LogFlush;
+import io.millrace.storage.flush.Unflushed;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.health.LogDirectoryFullException;
+import io.millrace.storage.health.LogDirectoryHangsException;
+import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.producer.AppendOrigin;
+import io.millrace.storage.producer.LogLeadership;
+import io.millrace.storage.producer.ProducerBudget;
+import io.millrace.storage.producer.ProducerRules;
+import io.millrace.storage.producer.ProducerState;
+import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.producer.UndecidedTransactions;
+import io.millrace.storage.producer.VerificationGuard;
+import io.millrace.storage.recovery.LogRecovery;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndMarker;
+import io.millrace.storage.segment.EndedTransaction;
+import io.millrace.storage.segment.EpochEndOffset;
+import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.TimestampAndOffset;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The log of one partition: an append-only sequence of record batches with ascending offsets.
+///
+/// A batch is first checked by itself, without the lock of the log ([AppendRules]). Under the lock,
+/// operations read and change the state of the log ([GuardedState]). Listeners are called and
+/// checkpoints are written after that. Reads take no lock: they use what [LogView] offers.
+public final class PartitionLog {
+  private final LogHome home;
+  private final Clock clock;
+  private final TopicPartition partition;
+  private final Uuid topicId;
+  private final Path path;
+  private final long checkpointedHighWatermark;
+  public final GuardedState guarded;
+
+  /// The part of the state that may be read without the lock.
+  private final LogView view;
+
+  private final FlushedLog flushed = new Flushed();
+  private final LookUps lookUps;
+  private final LogReshaping reshaping;
+  private final LogDamage damage;
+  private volatile AppendRules rules;
+  private volatile @Nullable Runnable flushListener;
+
+  public PartitionLog(
+      LogHome home,
+      TopicPartition partition,
+      Uuid topicId,
+      Path path,
+      LogConfig config,
+      LogRecovery.Opened opened,
+      boolean isNew,
+      long checkpointedHighWatermark) {
+    this.home = home;
+    this.clock = home.host().clock();
+    this.partition = partition;
+    this.topicId = topicId;
+    this.path = path;
+    this.checkpointedHighWatermark =
+        Math.clamp(checkpointedHighWatermark, opened.logStartOffset(), opened.endOffset());
+    this.rules = AppendRules.of(config);
+    Segment active = opened.segments().getLast();
+    LogState state =
+        new LogState(
+            home,
+            path,
+            config,
+            opened,
+            this.checkpointedHighWatermark,
+            new LogFlush(home.host().clock(), home.flusher(), flushed, path, isNew, active),
+            new LogLeadership(partition, clock));
+    this.guarded = new GuardedState(path, home.failure(), state);
+    this.view = state;
+    this.damage = new LogDamage(view, home.host().disk(), path, opened.findings());
+    this.lookUps = new LookUps(path, view, clock, guarded::rebuildIndexes);
+    this.reshaping = new LogReshaping(home, partition, path, guarded, lookUps);
+  }
+
+  public TopicPartition partition() {
+    return partition;
+  }
+
+  public Uuid topicId() {
+    return topicId;
+  }
+
+  /// The directory with the files of the log.
+  public Path path() {
+    return path;
+  }
+
+  /// Whether both logs are in the same log directory.
+  public boolean sharesDirectoryWith(PartitionLog other) {
+    return home.flusher() == other.home.flusher();
+  }
+
+  public LogHome home() {
+    return home;
+  }
+
+  /// The checkpoints of the log's directory, which also keep the log start offset.
+  public Checkpoints checkpoints() {
+    return home.checkpoints();
+  }
+
+  public LogView view() {
+    return view;
+  }
+
+  public LogReshaping reshaping() {
+    return reshaping;
+  }
+
+  public LogConfig config() {
+    return view.config();
+  }
+
+  /// Changes the configuration. It takes effect with the next append, flush and retention run.
+  public void updateConfig(LogConfig newConfig) {
+    rules = AppendRules.of(newConfig);
+    guarded.change(state -> state.configure(newConfig));
+  }
+
+  /// What was wrong with the log when it was opened.
+  public LogDamage damage() {
+    return damage;
+  }
+
+  // --- Offsets
+
+  /// The offset of the first record that may be read.
+  public long logStartOffset() {
+    return view.startOffset();
+  }
+
+  /// The offset that the next record gets.
+  public long logEndOffset() {
+    return view.endOffset();
+  }
+
+  /// All records below this offset are on stable storage.
+  public long flushedOffset() {
+    return view.flushPoint().offset();
+  }
+
+  /// The high watermark of this replica in the last checkpoint before the log was opened, or the
+  /// closest offset that the log has. If it is unknown, the log start offset.
+  public long checkpointedHighWatermark() {
+    return checkpointedHighWatermark;
+  }
+
+  /// The first offset of a transaction that is open or whose end is not committed yet;
+  /// `Long.MAX_VALUE` if there is none. The last stable offset is the lower one of this and the
+  /// high watermark, which has to be read first.
+  public long firstUnstableOffset() {
+    long first = view.firstUndecidedOffset();
+    return first == UndecidedTransactions.NONE ? first : Math.max(first, view.startOffset());
+  }
+
+  /// The latest leader epoch; -1 if none is known.
+  public int latestEpoch() {
+    return view.epochs().latestEpoch();
+  }
+
+  /// The leader epoch of the record at `offset`; -1 if none is known.
+  public int epochAt(long offset) {
+    return view.epochs().epochAt(offset);
+  }
+
+  /// The largest epoch at or below `leaderEpoch`, and where it ends (KIP-101, KIP-279).
+  public EpochEndOffset endOffsetForEpoch(int leaderEpoch) {
+    return view.epochs().endOffset(leaderEpoch, view.endOffset());
+  }
+
+  /// The size of all segments.
+  public long sizeInBytes() {
+    return view.segments().sizeInBytes();
+  }
+
+  // --- Appending
+
+  /// Whether the disk has enough room for what a follower copies from its leader.
+  ///
+  /// @param areEssential whether groups or transactions need it
+  public boolean admitsCopies(boolean areEssential) {
+    return home.reserve().admits(areEssential ? DiskReserve.Use.ESSENTIAL : DiskReserve.Use.COPIED);
+  }
+
+  /// Begins to lead in `leaderEpoch`, and refuses appends of earlier epochs from now on. Returns
+  /// the log end offset, at which the epoch begins. If records were lost, an empty batch takes the
+  /// offsets that they may have had, so that no other record gets them.
+  ///
+  /// @param isTakenOver whether another node may have led before, and may still owe clients answers
+  public long beginLeading(int leaderEpoch, boolean isTakenOver) throws IOException {
+    return guarded.write(
+        state -> {
+          state.leadership().begin(leaderEpoch, isTakenOver);
+          state.beginEpoch(leaderEpoch);
+          long start = state.endOffset();
+          LogAppends.skipTo(state, state.nextOffsetAfterLoss(), leaderEpoch, clock.wallMs());
+          return start;
+        });
+  }
+
+  /// Refuses appends of `leaderEpoch` and earlier epochs from now on. Those that have begun are
+  /// done on return.
+  public void endLeading(int leaderEpoch) {
+    guarded.change(state -> state.leadership().end(leaderEpoch));
+  }
+
+  /// Appends the batches between position and limit of `batches`, without moving these. Changes the
+  /// bytes in place: offsets, leader epoch, and what the topic's timestamp type asks for.
+  /// `leaderEpoch` is that of the partition. It is ignored for [AppendOrigin#REPLICATION], where
+  /// the batches already have their epochs.
+  ///
+  /// Throws [InvalidBatchException] for batches that may not be appended; then nothing was. Throws
+  /// [LogDirectoryFullException] if there is too little room, and the same append may succeed
+  /// later, as after a [LogDirectoryHangsException]. Throws [LogDirectoryFailedException] if the
+  /// directory has failed, perhaps by this very write.
+  public AppendResult append(ByteBuffer batches, int leaderEpoch, AppendOrigin origin)
+      throws IOException {
+    return append(batches, leaderEpoch, origin, VerificationGuard.NONE);
+  }
+
+  /// Appends batches with proof that their transaction was verified. A batch of a producer needs it
+  /// to open a transaction; a coordinator of this node may do without.
+  public AppendResult append(
+      ByteBuffer batches, int leaderEpoch, AppendOrigin origin, VerificationGuard guard)
+      throws IOException {
+    return append(batches, leaderEpoch, origin, guard, null);
+  }
+
+  /// Appends batches, and leaves their flush to `flushes` unless that is null.
+  public AppendResult append(
+      ByteBuffer batches,
+      int leaderEpoch,
+      AppendOrigin origin,
+      VerificationGuard guard,
+      @Nullable DeferredFlushes flushes)
+      throws IOException {
+    if (origin == AppendOrigin.CLIENT) {
+      home.health().throwIfHanging();
+    }
+    home.producers().enforce(clock);
+    long nowMs = clock.wallMs();
+    BatchCursor batch =
+        origin == AppendOrigin.CLIENT
+            ? rules.accept(batches, nowMs)
+            : AppendRules.acceptTrusted(batches);
+    if (origin == AppendOrigin.REPLICATION) {
+      beginAt(BatchHeader.baseOffset(batches, batches.position()));
+    }
+    boolean isFlushDeferred = flushes != null && flushes.defer(this);
+    return guarded.append(batch, leaderEpoch, origin, guard, nowMs, isFlushDeferred);
+  }
+
+  /// Lets an empty log begin with the first batch that a leader sends. This batch may begin below
+  /// the requested offset, because the leader's log may start in the middle of it.
+  private void beginAt(long firstOffset) throws IOException {
+    long end = view.endOffset();
+    if (firstOffset < end && view.startOffset() == end) {
+      truncateFullyAndStartAt(firstOffset);
+    }
+  }
+
+  /// Appends the marker that ends a producer's transaction. If the same marker was written before
+  /// and nothing has followed it, it is not written again. Then the result says `duplicate`, and
+  /// its offset is the last of the log. With `transactionVersion` 2 a marker has a higher epoch
+  /// than the data before it (KIP-890); with 0 and 1 it may have the same.
+  ///
+  /// Throws [InvalidBatchException] with `INVALID_PRODUCER_EPOCH` if the producer's epoch is too
+  /// old, and with `TRANSACTION_COORDINATOR_FENCED` if the coordinator's is.
+  public AppendResult appendMarker(
+      long producerId,
+      short producerEpoch,
+      int coordinatorEpoch,
+      boolean isCommit,
+      short transactionVersion,
+      int leaderEpoch)
+      throws IOException {
+    EndMarker marker = new EndMarker(producerId, producerEpoch, coordinatorEpoch, isCommit);
+    return guarded.write(
+        state ->
+            LogAppends.ofMarker(state, marker, transactionVersion, leaderEpoch, clock.wallMs()));
+  }
+
+  /// Whether [#appendMarker] would find the marker in the log and not write it again. Throws what
+  /// that throws if the marker may not be written. For coordinators, which append theirs as
+  /// records.
+  public boolean hasMarker(
+      long producerId,
+      short producerEpoch,
+      int coordinatorEpoch,
+      boolean isCommit,
+      short transactionVersion) {
+    EndMarker marker = new EndMarker(producerId, producerEpoch, coordinatorEpoch, isCommit);
+    return guarded.ask(
+        state -> ProducerRules.checkMarker(state.producers(), marker, transactionVersion));
+  }
+
+  // --- Producers and transactions
+
+  /// Whether a transactional batch of this producer would open a transaction here. Before that, the
+  /// transaction coordinator has to verify that the transaction is under way (KIP-890).
+  public boolean needsVerification(long producerId, short producerEpoch) {
+    return guarded.ask(state -> !state.producers().isInTransaction(producerId, producerEpoch));
+  }
+
+  /// Begins to verify a transaction. Until it is open, all batches of the producer get the same
+  /// guard, and the one with the lowest sequence has to be appended first.
+  public VerificationGuard beginVerification(
+      long producerId, short producerEpoch, int baseSequence) {
+    home.producers().enforce(clock);
+    long nowMs = clock.wallMs();
+    return guarded.ask(
+        state -> state.producers().verify(producerId, producerEpoch, baseSequence, nowMs));
+  }
+
+  /// Whether a batch may still open a transaction under `guard`. That ends when a marker or a newer
+  /// epoch of the producer is written.
+  public boolean isVerified(VerificationGuard guard, long producerId, short producerEpoch) {
+    return guarded.ask(state -> state.producers().isVerified(producerId, producerEpoch, guard));
+  }
+
+  /// The producers in the log.
+  public List<ActiveProducer> activeProducers() {
+    return guarded.ask(state -> state.producers().active());
+  }
+
+  /// Whether the log knows what the producer appended last.
+  public boolean hasProducer(long producerId) {
+    return guarded.ask(state -> state.producers().get(producerId) != null);
+  }
+
+  /// See [ProducerBudget]. Takes no lock.
+  public ProducerBudget.Holder producerHolder() {
+    return new ProducerBudget.Holder() {
+      @Override
+      public int entries() {
+        return view.producerEntries();
+      }
+
+      @Override
+      public void tryChange(Consumer<ProducerStates> change) {
+        guarded.tryChange(state -> change.accept(state.producers()));
+      }
+    };
+  }
+
+  /// Forgets producers that were silent for `expirationMs`. Returns how many.
+  public int expireProducers(long nowMs, long expirationMs) {
+    return guarded.ask(state -> state.producers().expire(nowMs, expirationMs));
+  }
+
+  /// Sets the source of the high watermark. Retention keeps the segments with records at or above
+  /// it. `replica` is called under the lock of the log, so it must not take a lock.
+  public void setHighWatermark(LongSupplier replica) {
+    guarded.change(state -> state.setHighWatermark(replica));
+  }
+
+  /// Tells the log that everything below `highWatermark` is committed. Takes the lock only while
+  /// there are transactions to decide.
+  public void noteCommitted(long highWatermark) {
+    home.checkpoints().noteChanged();
+    if (view.firstUndecidedOffset() != UndecidedTransactions.NONE) {
+      guarded.change(state -> state.undecided().noteCommitted(highWatermark));
+    }
+  }
+
+  /// Takes over the ended transactions whose markers are not committed, from a log with the same
+  /// records.
+  public void inheritUndecided(PartitionLog other) {
+
+    List<EndedTransaction> ended = other.guarded.ask(state -> state.undecided().ended());
+    guarded.change(state -> state.undecided().inherit(ended));
+  }
+
+  // --- Reading
+
+  /// Reads whole batches from the one that holds `offset` on, at most `maxBytes` of them and none
+  /// at or beyond `upperBoundOffset`. With `atLeastOneBatch` the first one is returned even if it
+  /// is larger. A slice comes from one segment, so there may be more to read. It is empty if there
+  /// is nothing between `offset` and the bound.
+  ///
+  /// Throws [OffsetOutOfRangeException] if `offset` is not between the log start offset and the log
+  /// end offset.
+  public LogSlice read(long offset, int maxBytes, long upperBoundOffset, boolean atLeastOneBatch)
+      throws IOException {
+    try {
+      return lookUps.read(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
+    } catch (IOException e) {
+      if (!isOffline()) {
+        home.damages().add(partition, offset);
+      }
+      throw e;
+    }
+  }
+
+  /// The first record below `upperBoundOffset` whose timestamp is at or after `timestamp`.
+  public Optional<TimestampAndOffset> offsetForTimestamp(long timestamp, long upperBoundOffset)
+      throws IOException {
+    return lookUps.first(timestamp, upperBoundOffset);
+  }
+
+  /// The first record that has the largest timestamp in the log.
+  public Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException {
+    return lookUps.max();
+  }
+
+  /// The aborted transactions that may have records from `fetchOffset` up to `upperBound`, in the
+  /// order of their markers.
+  public List<AbortedTransaction> abortedTransactions(long fetchOffset, long upperBound)
+      throws IOException {
+    return lookUps.aborted(fetchOffset, upperBound);
+  }
+
+  // --- Deleting
+
+  /// Deletes the records below `offset`. Readers no longer see them, and retention removes their
+  /// files. Returns the log start offset, which is durable then. It is above `offset` if it was
+  /// before.
+  ///
+  /// Throws [OffsetOutOfRangeException] if `offset` is beyond the log end offset.
+  public long advanceLogStartOffset(long offset) throws IOException {
+    long start =
+        guarded.write(
+            state -> {
+              if (offset > state.endOffset()) {
+                throw new OffsetOutOfRangeException(
+                    "offset " + offset + " is beyond the end of " + partition);
+              }
+              if (state.raiseStart(offset) < offset) {
+                home.checkpoints().noteChanged();
+              }
+              return state.startOffset();
+            });
+    // Even if the log began there before: whoever deleted the records may still be writing this.
+    home.checkpoints().writeIfChanged();
+    return start;
+  }
+
+  /// Raises the log start offset of a follower whose leader has deleted records. It need not be
+  /// durable here. An offset beyond the end of the log is ignored.
+  public void followLogStartOffset(long offset) throws IOException {
+    guarded.write(state -> offset <= state.endOffset() ? state.raiseStart(offset) : offset);
+    home.checkpoints().noteChanged();
+  }
+
+  /// Removes the batch that holds `offset` and all after it, durably. A follower does that when its
+  /// log differs from its leader's.
+  public void truncateTo(long offset) throws IOException {
+    if (offset < view.endOffset()) {
+      reshaping.truncate(offset, false);
+    } else {
+      // Epochs that began at the end of the log have no record here, and the leader may not know
+      // them.
+      guarded.change(state -> state.forgetEpochsFrom(offset));
+    }
+  }
+
+  /// Copies the records from `offset` on to a file beside the log, durably, before a truncation
+  /// removes them ([TruncatedRecords]). Returns the file; empty if there are no such records.
+  public Optional<Path> keepAside(long offset) throws IOException {
+    return reshaping.keepAside(offset);
+  }
+
+  /// Removes all records, durably. The log then starts and ends at `offset`.
+  public void truncateFullyAndStartAt(long offset) throws IOException {
+    reshaping.truncate(offset, true);
+  }
+
+  /// How often the log was truncated. Waits for a truncation that is under way. So if two answers
+  /// are equal, no truncation has affected what was read between them.
+  public int truncations() {
+    return guarded.ask(state -> state.flush().truncations());
+  }
+
+  // --- Durability
+
+  /// Sets the listener that is called each time [#flushedOffset] has advanced, on the task that has
+  /// flushed the log.
+  public void setFlushListener(Runnable listener) {
+    flushListener = listener;
+  }
+
+  /// Forces the segments of the log, on the calling task.
+  public void flush() throws IOException {
+    home.flusher().flush(flushed);
+  }
+
+  /// Queues the log for a flush if `flush.ms` have passed since an append.
+  public void flushIfOld() {
+    guarded.change(state -> state.flush().requestIfOld(state.config()));
+  }
+
+  /// The log as the flusher sees it.
+  private final class Flushed implements FlushedLog {
+    @Override
+    public Optional<Unflushed> beginFlush(boolean inSegments) throws IOException {
+      home.failure().throwIfHappened();
+      return guarded.ask(state -> state.flush().begin(state.segments(), inSegments));
+    }
+
+    @Override
+    public void endFlush(Unflushed durable, boolean inSegments) {
+      if (guarded.ask(state -> state.flush().end(durable, inSegments))) {
+        home.checkpoints().noteChanged();
+        Runnable listener = flushListener;
+        if (listener != null) {
+          listener.run();
+        }
+      }
+    }
+
+    @Override
+    public boolean abandonFlush(Unflushed unflushed) {
+      return guarded.ask(state -> state.flush().abandon(unflushed, state.segments()));
+    }
+  }
+
+  /// The state for a checkpoint; empty if the log was closed meanwhile, and perhaps deleted.
+  public Optional<CheckpointedLog> checkpoint() throws IOException {
+    return guarded.ifOpen(state -> state.checkpoint(partition, topicId, false));
+  }
+
+  /// Whether nothing can be written any more, because the log is closed or its directory has
+  /// failed.
+  public boolean isOffline() {
+    return guarded.isClosed() || home.failure().hasHappened();
+  }
+
+  /// Whether the disk of the log's directory hangs.
+  public boolean hangs() {
+    return home.health().state().hangs();
+  }
+
+  /// Closes the log in order, so that all of it is durable. Returns the state from which to open
+  /// it.
+  public CheckpointedLog close() throws IOException {
+    guarded.close();
+    flush();
+    CheckpointedLog last = guarded.ask(state -> state.checkpoint(partition, topicId, true));
+    abandon();
+    return last;
+  }
+
+  /// Closes the log without flushing it, because its files are not needed any more or cannot be
+  /// written.
+  public void abandon() {
+    guarded.close();
+    guarded.change(state -> state.flush().finish());
+    retireFiles();
+  }
+
+  /// Closes the files as soon as nobody reads them any more.
+  private void retireFiles() {
+    for (Segment segment : view.segments()) {
+      segment.file().retire();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return path.toString();
+  }
+
+  /// Visits the state of every producer, under the lock of the log.
+  public void forEachProducer(Consumer<ProducerState> visitor) {
+    guarded.change(state -> state.producers().all().forEach(visitor));
+  }
+}

@@ -1,0 +1,80 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Disk;
+import io.millrace.storage.producer.ProducerSnapshot;
+import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the producer snapshots of a log in use ([ProducerSnapshot]), and deletes old ones. A part
+/// of [LogState].
+final class ProducerSnapshots {
+  /// A snapshot is due when so much was appended since the last one. That limits what is read after
+  /// a crash to collect the producers.
+  private static final int BYTES_PER_SNAPSHOT = 64 << 20;
+
+  private static final int KEPT = 3;
+
+  private final Disk disk;
+  private final Path directory;
+
+  /// The offset of the last snapshot; -1 if there is none.
+  private long lastOffset;
+
+  /// The active segment at the last snapshot, which was then `position` bytes long.
+  private @Nullable Segment segment;
+
+  private int position;
+
+  /// The offsets of the snapshots that this process has written. Created with the first.
+  private @Nullable ArrayDeque<Long> written;
+
+  ProducerSnapshots(Disk disk, Path directory, long lastOffset) {
+    this.disk = disk;
+    this.directory = directory;
+    this.lastOffset = lastOffset;
+  }
+
+  long lastOffset() {
+    return lastOffset;
+  }
+
+  /// Whether enough was appended since the last snapshot.
+  boolean isDue(Segment active) {
+    return active.sizeInBytes() - (segment == active ? position : 0) >= BYTES_PER_SNAPSHOT;
+  }
+
+  /// Writes a snapshot as of the end of the log. It need not be durable: if a crash destroys it,
+  /// its checksum tells, and more batch headers are read instead.
+  void write(ProducerStates producers, long endOffset, Segment active) throws IOException {
+    if (producers.isEmpty() || lastOffset == endOffset) {
+      return;
+    }
+    ProducerSnapshot.write(disk, directory, endOffset, ProducerSnapshot.encode(producers));
+    ArrayDeque<Long> kept = written;
+    if (kept == null) {
+      kept = written = new ArrayDeque<>(KEPT + 1);
+      if (lastOffset >= 0) {
+        kept.add(lastOffset);
+      }
+    }
+    kept.add(endOffset);
+    if (kept.size() > KEPT) {
+      disk.delete(ProducerSnapshot.path(directory, kept.removeFirst()));
+    }
+    lastOffset = endOffset;
+    segment = active;
+    position = active.sizeInBytes();
+  }
+
+  /// Notes that the log was truncated at `endOffset`, and that later snapshots were removed.
+  void noteTruncated(long endOffset) {
+    if (lastOffset > endOffset) {
+      lastOffset = -1;
+      segment = null;
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Disk;
+import io.millrace.host.Host;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.segment.Deletions;
+import io.millrace.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// Keeps the records that a follower cuts off because its leader lacks them. As a rule they were
+/// never acknowledged: the previous leader died before they were replicated. But a follower cannot
+/// tell that from a leader that has lost records unnoticed, so it destroys nothing.
+///
+/// Each cut gets a directory `<topic>-<partition>.<time and a random number>-truncated` with one
+/// segment file, which `millrace log dump` and Kafka's tools read. It is removed with its
+/// partition, after the retention time of its topic, or after [#MAX_AGE].
+public final class TruncatedRecords {
+  static final Duration MAX_AGE = Duration.ofDays(30);
+
+  private static final int COPY_BYTES = 256 << 10;
+
+  private final Host host;
+  private final Disk disk;
+  private final Path directory;
+  private final Set<String> names = new ConcurrentSkipListSet<>();
+
+  public TruncatedRecords(Host host, Path directory) {
+    this.host = host;
+    this.disk = host.disk();
+    this.directory = directory;
+  }
+
+  /// Notes a directory that was here at the start.
+  public void noteLeft(String name) {
+    names.add(name);
+  }
+
+  /// The directories with kept records.
+  public List<Path> paths() {
+    return names.stream().map(directory::resolve).toList();
+  }
+
+  /// Copies segments, the first one from `position` on. Returns the new file; empty if there are no
+  /// bytes. Nothing is left after a failure.
+  Optional<Path> keep(TopicPartition partition, long offset, List<Segment> segments, int position)
+      throws IOException {
+    if (segments.stream().mapToLong(Segment::sizeInBytes).sum() <= position) {
+      return Optional.empty();
+    }
+    String name =
+        LogNames.departing(
+            partition,
+            host.clock().wallMs(),
+            host.entropy().nextLong(),
+            LogNames.TRUNCATED_DIRECTORY);
+    Path kept = directory.resolve(name);
+    Path file = kept.resolve(LogNames.file(offset, LogNames.LOG));
+    disk.createDirectories(kept);
+    try (Disk.File target = disk.open(file, Disk.OpenMode.CREATE_NEW)) {
+      long size = 0;
+      for (Segment segment : segments) {
+        size += copy(segment, segment == segments.getFirst() ? position : 0, target, size);
+      }
+      target.force();
+      disk.forceDirectory(kept);
+      disk.forceDirectory(directory);
+    } catch (IOException e) {
+      Deletions.remove(disk, kept);
+      throw e;
+    }
+    names.add(name);
+    return Optional.of(file);
+  }
+
+  private static int copy(Segment segment, int from, Disk.File target, long at) throws IOException {
+    int bytes = segment.sizeInBytes() - from;
+    ByteBuffer buffer = ByteBuffer.allocate(Math.min(COPY_BYTES, bytes));
+    Disk.File source = segment.file().acquire();
+    try {
+      int copied = 0;
+      while (copied < bytes) {
+        buffer.clear().limit(Math.min(buffer.capacity(), bytes - copied));
+        int count = source.read(buffer, from + copied);
+        if (count <= 0) {
+          break; // the file is damaged, and has no more
+        }
+        target.write(buffer.flip(), at + copied);
+        copied += count;
+      }
+      return copied;
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  /// Removes what was kept of a partition that is deleted.
+  public void remove(TopicPartition partition, Deletions deletions) {
+    removeIf(
+        name -> LogNames.isDeparting(name, partition, LogNames.TRUNCATED_DIRECTORY), deletions);
+  }
+
+  /// Removes what is older than the retention time of its log, or than [#MAX_AGE].
+  public void expire(
+      long nowMs, Function<TopicPartition, Optional<LogConfig>> configs, Deletions deletions) {
+    removeIf(
+        name -> {
+          long limitMs =
+              LogNames.departed(name, LogNames.TRUNCATED_DIRECTORY)
+                  .flatMap(configs)
+                  .map(LogConfig::retention)
+                  .filter(retention -> retention.isDeleting() && retention.ms() >= 0)
+                  .map(retention -> Math.min(retention.ms(), MAX_AGE.toMillis()))
+                  .orElse(MAX_AGE.toMillis());
+          return nowMs - LogNames.firstUnique(name, LogNames.TRUNCATED_DIRECTORY) > limitMs;
+        },
+        deletions);
+  }
+
+  private void removeIf(Predicate<String> isDue, Deletions deletions) {
+    for (String name : List.copyOf(names)) {
+      if (isDue.test(name) && names.remove(name)) {
+        deletions.addDirectory(directory.resolve(name), 0);
+      }
+    }
+  }
+}

@@ -1,0 +1,6 @@
+/// The log of one partition ([io.millrace.storage.log.PartitionLog]): appends, reads, retention and
+/// truncation.
+@NullMarked
+package io.millrace.storage.log;
+
+import org.jspecify.annotations.NullMarked;

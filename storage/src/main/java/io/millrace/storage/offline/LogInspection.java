@@ -1,0 +1,278 @@
+package io.millrace.storage.offline;
+
+import io.millrace.host.Disk;
+import io.millrace.host.Host;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.directory.DirectoryLock;
+import io.millrace.storage.directory.KafkaDirectory;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.directory.MetaProperties;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.flush.JournalFrame;
+import io.millrace.storage.health.LogDirectoryException;
+import io.millrace.storage.log.LogDirectoryOptions;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.LogFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Looks into the log directory of a stopped broker, Millrace's or Apache Kafka's, and changes
+/// nothing there.
+///
+/// It opens the directory and its logs with the very code of a start, on a [TrialDisk]. So it finds
+/// what a start finds, and can say what that does. A start reads only what may have suffered from a
+/// crash; the inspection also checks every batch.
+public final class LogInspection implements Closeable {
+  /// The lock file of a log directory. A running broker holds it.
+  public static final String LOCK_FILE = DirectoryLock.LOCK_FILE;
+
+  private static final Duration NEVER = Duration.ofDays(10_000);
+
+  /// With so few index entries that those of a large log do not fill the memory.
+  private static final LogConfig CONFIG =
+      new LogConfig(
+          new LogConfig.Segments(
+              Integer.MAX_VALUE, Long.MAX_VALUE, 0, Integer.MAX_VALUE, Integer.MAX_VALUE),
+          LogConfig.DEFAULTS.retention(),
+          LogConfig.DEFAULTS.compaction(),
+          LogConfig.DEFAULTS.flushing(),
+          LogConfig.DEFAULTS.batches(),
+          LogConfig.DEFAULTS.timestamps());
+
+  private final TrialDisk disk;
+  private final Host trial;
+  private final Path path;
+  private final State state;
+  private final LogDirectory directory;
+
+  /// A log directory as a whole.
+  ///
+  /// @param isKafkas whether Apache Kafka has written it, so that no broker of Millrace starts
+  ///   there
+  /// @param nodeId the id of its node; -1 if it is unknown
+  /// @param clusterId the id of its cluster; empty if it is unknown
+  /// @param wasClosed whether all of its logs were closed in order
+  /// @param hasJournal whether a journal has records that are to be written to the segments again.
+  ///   Everything else that the inspection says is meant with them
+  /// @param problems what else is wrong with it, in sentences for the operator
+  public record State(
+      boolean isKafkas,
+      int nodeId,
+      String clusterId,
+      boolean wasClosed,
+      boolean hasJournal,
+      List<String> problems) {}
+
+  /// Receives the batches of a log.
+  public interface Reader {
+    /// Receives a valid batch, which may be read until this returns.
+    void batch(String file, BatchCursor batch) throws IOException;
+
+    /// Receives the offsets between two batches that cannot be read: from `fromOffset` on, and
+    /// below `toOffset`, which is -1 if nothing follows.
+    void unreadable(String file, long position, long fromOffset, long toOffset) throws IOException;
+  }
+
+  private LogInspection(TrialDisk disk, Host trial, Path path, State state, int nodeId)
+      throws IOException {
+    this.disk = disk;
+    this.trial = trial;
+    this.path = path;
+    this.state = state;
+    this.directory =
+        LogDirectory.open(
+            trial,
+            path,
+            LogDirectoryOptions.of(nodeId, Optional.empty())
+                .withCheckpointInterval(NEVER)
+                .withRetentionCheckInterval(NEVER)
+                .withProducerExpiration(NEVER)
+                .withProducerCheckInterval(NEVER)
+                .withJournalBytes(0)
+                .withReserveBytes(Optional.of(0L)));
+  }
+
+  /// Opens a log directory that no broker uses. `isWhole` says whether it should have what belongs
+  /// to a log directory, and is not just the place of a copied partition.
+  public static LogInspection open(Host host, Path path, boolean isWhole) throws IOException {
+    TrialDisk disk = new TrialDisk(host.disk());
+    Host trial = host.with(disk);
+    boolean isKafkas = KafkaDirectory.isKafkas(disk, path);
+    List<String> problems = new ArrayList<>();
+    Optional<MetaProperties> meta = Optional.empty();
+    try {
+      meta = MetaProperties.read(disk, path);
+      if (isWhole && meta.isEmpty()) {
+        problems.add(
+            path.resolve(MetaProperties.FILE) + " is missing: no broker starts without it");
+      }
+    } catch (LogDirectoryException e) {
+      // Versions of Kafka before 3.7 left out the directory id, and do without it.
+      if (!isKafkas) {
+        problems.add(String.valueOf(e.getMessage()));
+      }
+    }
+    MetaProperties identity = meta.orElse(new MetaProperties(-1, "", Uuid.ZERO));
+    new MetaProperties(identity.nodeId(), "trial", Uuid.ZERO).write(disk, path);
+    Optional<DirectoryCheckpoint.Content> checkpoint = DirectoryCheckpoint.read(disk, path);
+    if (checkpoint.isEmpty() && disk.exists(path.resolve(DirectoryCheckpoint.FILE))) {
+      problems.add(
+          path.resolve(DirectoryCheckpoint.FILE)
+              + " is damaged: the next start reads all logs in full");
+    }
+    State state =
+        new State(
+            isKafkas,
+            identity.nodeId(),
+            identity.clusterId(),
+            checkpoint
+                .filter(content -> content.logs().stream().allMatch(CheckpointedLog::isExact))
+                .isPresent(),
+            hasJournal(disk, path),
+            List.copyOf(problems));
+    return new LogInspection(disk, trial, path, state, identity.nodeId());
+  }
+
+  private static boolean hasJournal(Disk disk, Path path) throws IOException {
+    for (int i = 0; i < Journal.FILES; i++) {
+      Path file = path.resolve(Journal.FILE + i);
+      if (disk.exists(file) && JournalFrame.read(disk.openReadOnly(file), 0) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The partition whose directory has this name; empty if it is not the name of one.
+  public static Optional<TopicPartition> partitionOf(String directoryName) {
+    return LogNames.partition(directoryName);
+  }
+
+  public State state() {
+    return state;
+  }
+
+  /// A host on whose disk the directory is open. What is changed there is kept in memory.
+  public Host trial() {
+    return trial;
+  }
+
+  /// The partitions that have a log here, or had one according to the last checkpoint.
+  public SortedSet<TopicPartition> partitions() throws IOException {
+    TreeSet<TopicPartition> found = new TreeSet<>();
+    List<String> names = disk.list(path);
+    for (String name : names) {
+      Optional<TopicPartition> partition = LogNames.partition(name);
+      if (partition.isPresent() && disk.isDirectory(path.resolve(name))) {
+        found.add(partition.get());
+      }
+    }
+    for (TopicPartition known : directory.home().checkpoints().unopened()) {
+      // The log of a deleted topic has another name until its files are gone.
+      if (names.stream().noneMatch(name -> name.startsWith(known + "."))) {
+        found.add(known);
+      }
+    }
+    return found;
+  }
+
+  /// Reads the whole log of a partition, and says what it holds and what is wrong with it. Called
+  /// once for each partition.
+  public LogReport examine(TopicPartition partition) throws IOException {
+    CheckpointedLog known = directory.home().checkpoints().state(partition);
+    LogFindings findings = LogFindings.in(disk, path.resolve(partition.toString()), known);
+    PartitionLog opened = directory.openLog(partition, Uuid.ZERO, CONFIG);
+    TreeMap<Integer, Long> epochs = new TreeMap<>();
+    opened
+        .view()
+        .epochs()
+        .entries()
+        .forEach(entry -> epochs.put(entry.epoch(), entry.startOffset()));
+    return new LogReport(
+        partition,
+        opened.topicId(),
+        opened.logStartOffset(),
+        opened.logEndOffset(),
+        findings.content(),
+        epochs,
+        opened.damage().cases(),
+        findings.defects(disk, opened, known));
+  }
+
+  /// Passes the batches of a partition with offsets from `from` up to `to` to a reader.
+  public void read(TopicPartition partition, long from, long to, Reader reader) throws IOException {
+    Path log = path.resolve(partition.toString());
+    List<Long> segments = LogFiles.listed(disk, log).segments();
+    LogScan.run(disk, log, Long.MAX_VALUE, new Range(segments, from, to, reader));
+  }
+
+  /// Passes on what is between two offsets.
+  private static final class Range implements LogScan.Visitor {
+    private final List<Long> segments;
+    private final long from;
+    private final long to;
+    private final Reader reader;
+    private String name = "";
+    private Disk.File file;
+
+    @SuppressWarnings("NullAway.Init") // a segment comes before its batches
+    Range(List<Long> segments, long from, long to, Reader reader) {
+      this.segments = segments;
+      this.from = from;
+      this.to = to;
+      this.reader = reader;
+    }
+
+    @Override
+    public boolean segment(long baseOffset, Disk.File opened) {
+      name = LogNames.file(baseOffset, LogNames.LOG);
+      file = opened;
+      int next = segments.indexOf(baseOffset) + 1;
+      return baseOffset < to && (next == segments.size() || segments.get(next) > from);
+    }
+
+    @Override
+    public void batch(ByteBuffer window, int at, int position, int size) throws IOException {
+      if (BatchHeader.baseOffset(window, at) < to && BatchHeader.lastOffset(window, at) >= from) {
+        ByteBuffer bytes = ByteBuffer.allocate(size);
+        file.read(bytes, position);
+        BatchCursor batch = RecordBatches.over(bytes.flip());
+        batch.next();
+        reader.batch(name, batch);
+      }
+    }
+
+    @Override
+    public void unreadable(LogScan.Unreadable bytes) throws IOException {
+      if (bytes.fromOffset() < to && (bytes.toOffset() < 0 || bytes.toOffset() > from)) {
+        reader.unreadable(name, bytes.position(), bytes.fromOffset(), bytes.toOffset());
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      directory.close();
+    } finally {
+      disk.close();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.millrace.storage.producer;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.InvalidBatchException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+
+/// The leader epoch in which this node leads the partition of a log. After a change of leadership,
+/// it also holds back batches that would overtake earlier ones of the same producer. Guarded by the
+/// lock of the log.
+public final class LogLeadership {
+  /// How long a client may wait for answers of the previous leader: twice the default of the Java
+  /// client. Only then does it send the unanswered batches again.
+  private static final Duration LATECOMERS = Duration.ofSeconds(60);
+
+  /// If more batches are held back, the oldest one is forgotten, and then held back once more.
+  private static final int MAX_HELD_BACK = 1000;
+
+  /// The first batch of a producer that this log does not know.
+  private record FirstBatch(long producerId, short producerEpoch, int baseSequence) {}
+
+  private final TopicPartition partition;
+  private final Clock clock;
+
+  /// Appends of earlier leader epochs are refused.
+  private int firstEpoch;
+
+  /// When the batches that the previous leader left unanswered have all been sent again; null if
+  /// there was no previous leader.
+  private @Nullable Deadline settledAt;
+
+  private final LinkedHashSet<FirstBatch> heldBack = new LinkedHashSet<>();
+
+  public LogLeadership(TopicPartition partition, Clock clock) {
+    this.partition = partition;
+    this.clock = clock;
+  }
+
+  public void begin(int leaderEpoch, boolean isTakenOver) {
+    firstEpoch = leaderEpoch;
+    settledAt = isTakenOver ? clock.deadlineIn(LATECOMERS) : null;
+    heldBack.clear();
+  }
+
+  public void end(int leaderEpoch) {
+    firstEpoch = Math.max(firstEpoch, leaderEpoch + 1);
+  }
+
+  /// Whether to refuse this batch, the first one of a producer that is unknown here. Earlier
+  /// batches may have been sent to the previous leader and still have to come.
+  ///
+  /// A batch is refused only once. Clients send it again only when all batches before it are
+  /// answered, so the second time it overtakes none.
+  boolean holdsBack(BatchCursor batch) {
+    if (settledAt == null) {
+      return false;
+    }
+    if (clock.isPast(settledAt)) {
+      settledAt = null;
+      heldBack.clear();
+      return false;
+    }
+    FirstBatch first =
+        new FirstBatch(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
+    if (heldBack.remove(first)) {
+      return false;
+    }
+    heldBack.add(first);
+    if (heldBack.size() > MAX_HELD_BACK) {
+      heldBack.removeFirst();
+    }
+    return true;
+  }
+
+  public void check(int leaderEpoch) {
+    if (leaderEpoch < firstEpoch) {
+      throw new InvalidBatchException(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          "leader epoch " + leaderEpoch + " of " + partition + " has ended");
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package io.millrace.storage.producer;
+
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.segment.EndMarker;
+import java.util.Arrays;
+
+/// The state of one idempotent producer in a log: its epoch, its transaction, and its last batches.
+/// The batches serve to recognise duplicates. Guarded by the lock of the log.
+public final class ProducerState {
+  /// The number of batches that are remembered: as many as an idempotent producer has in flight
+  /// (KIP-98).
+  public static final int WINDOW = 5;
+
+  static final short NO_EPOCH = RecordBatches.NO_PRODUCER_EPOCH;
+  static final int NO_SEQUENCE = RecordBatches.NO_SEQUENCE;
+  private static final int BATCH_ELEMENTS = 3;
+
+  private final long producerId;
+  private short epoch;
+  private int coordinatorEpoch = -1;
+  private long currentTransactionFirstOffset = -1;
+
+  /// The maximum timestamp of the last batch.
+  private long lastTimestamp = -1;
+
+  /// When this node last appended for the producer, or loaded its state. The expiry of producers
+  /// uses this, because clients choose the timestamps of records.
+  private long lastSeenMs;
+
+  /// The window is a ring of `count` batches, with the youngest at `youngest`. A batch takes three
+  /// elements: last offset, timestamp, and last sequence with offset delta. The ring begins with
+  /// room for one batch, which is all that a short-lived producer may ever write.
+  private long[] window = new long[BATCH_ELEMENTS];
+
+  private int count;
+  private int youngest = -1;
+
+  /// Whether the log has had every sequence of this epoch from 0 to the last one.
+  private boolean isGapless;
+
+  ProducerState(long producerId, short epoch) {
+    this.producerId = producerId;
+    this.epoch = epoch;
+  }
+
+  public long producerId() {
+    return producerId;
+  }
+
+  public short epoch() {
+    return epoch;
+  }
+
+  int coordinatorEpoch() {
+    return coordinatorEpoch;
+  }
+
+  /// The first offset of the open transaction, -1 if there is none.
+  long currentTransactionFirstOffset() {
+    return currentTransactionFirstOffset;
+  }
+
+  boolean isInTransaction() {
+    return currentTransactionFirstOffset >= 0;
+  }
+
+  void beginTransaction(long firstOffset) {
+    currentTransactionFirstOffset = firstOffset;
+  }
+
+  /// Ends the transaction. If the marker has a new epoch, sequences start at 0 again (KIP-890).
+  void endTransaction(EndMarker marker, long timestamp) {
+    moveTo(marker.producerEpoch());
+    coordinatorEpoch = marker.coordinatorEpoch();
+    currentTransactionFirstOffset = -1;
+    lastTimestamp = timestamp;
+  }
+
+  void restoreTransaction(int epochOfCoordinator, long firstOffset) {
+    coordinatorEpoch = epochOfCoordinator;
+    currentTransactionFirstOffset = firstOffset;
+  }
+
+  long lastTimestamp() {
+    return lastTimestamp;
+  }
+
+  void setLastTimestamp(long timestamp) {
+    lastTimestamp = timestamp;
+  }
+
+  long lastSeenMs() {
+    return lastSeenMs;
+  }
+
+  void seenAt(long nowMs) {
+    lastSeenMs = nowMs;
+  }
+
+  public int batchCount() {
+    return count;
+  }
+
+  /// The last sequence. -1 if no batch is known, or the last one had no sequence, as those of
+  /// coordinators.
+  int lastSequence() {
+    return count == 0 ? NO_SEQUENCE : lastSequenceAt(youngest);
+  }
+
+  /// The last offset, -1 if no batch is known.
+  long lastOffset() {
+    return count == 0 ? -1 : lastOffsetAt(youngest);
+  }
+
+  /// The slot of a remembered batch, for the accessors below. Index 0 is the oldest batch.
+  public int slot(int index) {
+    return (youngest - (count - 1 - index) + WINDOW) % WINDOW;
+  }
+
+  public int lastSequenceAt(int slot) {
+    return (int) (window[slot * BATCH_ELEMENTS + 2] >> 32);
+  }
+
+  public long lastOffsetAt(int slot) {
+    return window[slot * BATCH_ELEMENTS];
+  }
+
+  int offsetDeltaAt(int slot) {
+    return (int) window[slot * BATCH_ELEMENTS + 2];
+  }
+
+  public long timestampAt(int slot) {
+    return window[slot * BATCH_ELEMENTS + 1];
+  }
+
+  public long firstOffsetAt(int slot) {
+    return lastOffsetAt(slot) - offsetDeltaAt(slot);
+  }
+
+  /// The slot of the batch with this epoch and exactly these sequences, -1 if it is not remembered.
+  int findDuplicate(short batchEpoch, int baseSequence, int lastSequence) {
+    if (batchEpoch != epoch) {
+      return -1;
+    }
+    for (int i = 0; i < count; i++) {
+      int slot = slot(i);
+      if (lastSequenceAt(slot) == lastSequence
+          && RecordBatches.incrementSequence(baseSequence, offsetDeltaAt(slot)) == lastSequence) {
+        return slot;
+      }
+    }
+    return -1;
+  }
+
+  /// Whether a batch with these sequences was certainly appended before those that are remembered.
+  /// After a change of leadership, a client sends new batches to the new leader while the old one
+  /// still owes it answers. What it sends again after that may be any number of batches behind.
+  boolean isBeforeWindow(short batchEpoch, int baseSequence, int lastSequence) {
+    if (batchEpoch != epoch || !isGapless || count == 0) {
+      return false;
+    }
+    int oldest = slot(0);
+    int first = lastSequenceAt(oldest) - offsetDeltaAt(oldest);
+    // Sequences beyond the point where they start at 0 again do not count: they may be new.
+    return baseSequence <= lastSequence && lastSequence < first;
+  }
+
+  boolean isGapless() {
+    return isGapless;
+  }
+
+  void restoreGapless(boolean value) {
+    isGapless = value;
+  }
+
+  /// Whether a batch with this epoch and `baseSequence` follows the last one. As in Kafka, a
+  /// producer whose epoch is unknown may go on with any sequence.
+  boolean isNext(short batchEpoch, int baseSequence) {
+    if (epoch == NO_EPOCH) {
+      return true;
+    }
+    if (batchEpoch != epoch) {
+      return baseSequence == 0;
+    }
+    int last = lastSequence();
+    return baseSequence == (last == NO_SEQUENCE ? 0 : RecordBatches.incrementSequence(last, 1));
+  }
+
+  /// Takes in a batch. A new epoch starts with an empty window.
+  void add(short batchEpoch, int lastSequence, long lastOffset, int offsetDelta, long timestamp) {
+    moveTo(batchEpoch);
+    if (count == 0) {
+      isGapless = lastSequence == offsetDelta;
+    }
+    youngest = (youngest + 1) % WINDOW;
+    count = Math.min(count + 1, WINDOW);
+    int at = youngest * BATCH_ELEMENTS;
+    if (at >= window.length) {
+      window = Arrays.copyOf(window, WINDOW * BATCH_ELEMENTS);
+    }
+    window[at] = lastOffset;
+    window[at + 1] = timestamp;
+    window[at + 2] = (long) lastSequence << 32 | Integer.toUnsignedLong(offsetDelta);
+    lastTimestamp = timestamp;
+  }
+
+  private void moveTo(short newEpoch) {
+    if (newEpoch != epoch) {
+      epoch = newEpoch;
+      count = 0;
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.millrace.storage.recovery;
+
+import io.millrace.host.Disk;
+import io.millrace.host.Host;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.flush.JournalFrame;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Replays the [Journal] into the segments, after a crash and before a log is opened. The segments
+/// then hold every acknowledged record again. If the disk is full, the same is done again later.
+public final class JournalReplay {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
+
+  /// The most segments that are open at the same time.
+  private static final int MOST_OPEN = 256;
+
+  private final Host host;
+  private final Disk disk;
+  private final Path directory;
+
+  /// Says that all entries up to a frame are void which speak of segments below `end`.
+  private record Cut(long sequence, long end) {}
+
+  /// The cuts of each log, by the name of its directory.
+  private final Map<String, List<Cut>> cuts = new TreeMap<>();
+
+  /// The generation of the checkpoint before the last frame.
+  private long lastGeneration;
+
+  private final LinkedHashMap<Path, Disk.File> open = new LinkedHashMap<>(16, 0.75f, true);
+  private final Set<Path> written = new LinkedHashSet<>();
+  private final TreeSet<Path> missing = new TreeSet<>();
+
+  private JournalReplay(Host host, Path directory) {
+    this.host = host;
+    this.disk = host.disk();
+    this.directory = directory;
+  }
+
+  /// Brings the segments of a log directory up to date, durably, and removes the journal. Returns
+  /// the segments that were written to.
+  ///
+  /// @param generationWithoutJournal of the last checkpoint: see [DirectoryCheckpoint.Content]
+  public static Set<Path> run(Host host, Path directory, long generationWithoutJournal)
+      throws IOException {
+    Disk disk = host.disk();
+    List<Part> parts = new ArrayList<>();
+    JournalReplay replay = new JournalReplay(host, directory);
+    try {
+      for (int i = 0; i < Journal.FILES; i++) {
+        Path path = directory.resolve(Journal.FILE + i);
+        if (disk.exists(path)) {
+          parts.add(Part.of(i, disk.openReadOnly(path)));
+        }
+      }
+      if (parts.isEmpty()) {
+        return Set.of();
+      }
+      parts.sort(Comparator.comparingLong(Part::firstSequence));
+      replay.replay(parts, generationWithoutJournal);
+    } finally {
+      for (Part part : parts) {
+        part.file().close();
+      }
+    }
+    Journal.delete(disk, directory, parts.getFirst().number());
+    return replay.written;
+  }
+
+  /// One of the files.
+  ///
+  /// @param firstSequence the sequence number of its first frame; `Long.MAX_VALUE` if it has none
+  private record Part(int number, Disk.File file, long firstSequence) {
+    static Part of(int number, Disk.File file) throws IOException {
+      JournalFrame.Stored first = JournalFrame.read(file, 0);
+      return new Part(number, file, first == null ? Long.MAX_VALUE : first.sequence());
+    }
+  }
+
+  private interface Visitor {
+    void frame(JournalFrame.Stored frame) throws IOException;
+  }
+
+  private void replay(List<Part> parts, long generationWithoutJournal) throws IOException {
+    forEach(parts, this::note);
+    // A version that knows no journal may have written a checkpoint after the last frame. It may
+    // have cut logs, too.
+    if (generationWithoutJournal > lastGeneration) {
+      LOG.warn(
+          "{}: the journal is not used: an earlier version has written to the logs after it",
+          directory);
+      return;
+    }
+    try {
+      forEach(parts, this::write);
+    } finally {
+      close(0);
+    }
+    SegmentTails.forceAll(host, written);
+  }
+
+  /// Visits the frames of all files in their order. After the last frame of a file there are frames
+  /// from when it was written before, which have lower sequence numbers.
+  private static void forEach(List<Part> parts, Visitor visitor) throws IOException {
+    for (Part part : parts) {
+      long position = 0;
+      long next = part.firstSequence();
+      JournalFrame.Stored frame = JournalFrame.read(part.file(), position);
+      while (frame != null && frame.sequence() == next) {
+        position += frame.sizeInBytes();
+        next++;
+        visitor.frame(frame);
+        frame = JournalFrame.read(part.file(), position);
+      }
+    }
+  }
+
+  private void note(JournalFrame.Stored frame) {
+    lastGeneration = frame.checkpointGeneration();
+    for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
+      if (entry.isVoid()) {
+        cuts.computeIfAbsent(entry.log(), _ -> new ArrayList<>())
+            .add(new Cut(frame.sequence(), entry.baseOffset()));
+      }
+    }
+  }
+
+  private void write(JournalFrame.Stored frame) throws IOException {
+    for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
+      if (!isVoid(entry, frame.sequence())) {
+        write(entry);
+      }
+    }
+  }
+
+  private boolean isVoid(JournalFrame.Entry entry, long sequence) {
+    return cuts.getOrDefault(entry.log(), List.of()).stream()
+        .anyMatch(cut -> sequence <= cut.sequence() && entry.baseOffset() < cut.end());
+  }
+
+  /// Writes the bytes of an entry to their segment. Nothing happens if the segment was deleted, or
+  /// ends before them: then the log was being cut.
+  private void write(JournalFrame.Entry entry) throws IOException {
+    Path path =
+        directory.resolve(entry.log()).resolve(LogNames.file(entry.baseOffset(), LogNames.LOG));
+    Disk.File segment = segment(path);
+    if (segment != null && entry.position() <= segment.size()) {
+      segment.write(entry.bytes(), entry.position());
+      written.add(path);
+    }
+  }
+
+  private Disk.@Nullable File segment(Path path) throws IOException {
+    Disk.File known = open.get(path);
+    if (known != null || missing.contains(path)) {
+      return known;
+    }
+    close(MOST_OPEN - 1);
+    try {
+      Disk.File opened = disk.open(path, Disk.OpenMode.EXISTING);
+      open.put(path, opened);
+      return opened;
+    } catch (NoSuchFileException e) {
+      missing.add(path);
+      return null;
+    }
+  }
+
+  /// Closes the segments that were not used for longest, until `count` are open.
+  private void close(int count) throws IOException {
+    var files = open.values().iterator();
+    while (open.size() > count) {
+      files.next().close();
+      files.remove();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.millrace.storage.recovery;
+
+import io.millrace.host.Disk;
+import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.producer.ProducerReplay;
+import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentState;
+import io.millrace.storage.segment.TransactionIndex;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The producers and aborted transactions of a log that is being opened. They are collected from a
+/// snapshot and the batches after it, once the segments are there. Used by one task.
+final class RecoveredProducers {
+  private final Disk disk;
+  private final Path directory;
+  private final int maxProducers;
+  private final long nowMs;
+  private final RecoveryFindings findings;
+
+  /// The offset of the last snapshot before the last checkpoint; -1 if there was none.
+  private final long lastSnapshot;
+
+  /// Whether there is any producer.
+  private boolean areThere;
+
+  /// The offset from which on the transaction indexes are incomplete.
+  private long unindexedFrom;
+
+  /// The recovered states of the producers.
+  ///
+  /// @param snapshotOffset the offset of the snapshot that was used; -1 if none was
+  record Collected(ProducerStates states, long snapshotOffset) {}
+
+  /// @param state the log in the last checkpoint; null if it is not there
+  RecoveredProducers(
+      Disk disk,
+      Path directory,
+      @Nullable CheckpointedLog state,
+      int maxProducers,
+      long nowMs,
+      RecoveryFindings findings) {
+    this.disk = disk;
+    this.directory = directory;
+    this.maxProducers = maxProducers;
+    this.nowMs = nowMs;
+    this.findings = findings;
+    this.lastSnapshot = state == null ? -1 : state.snapshotOffset();
+    this.areThere = state != null && state.hasProducers();
+    this.unindexedFrom = state == null ? 0 : state.offsets().end();
+  }
+
+  /// Notes a batch after the checkpoint.
+  void noteBatch(boolean hasProducerId) {
+    areThere |= hasProducerId;
+  }
+
+  /// Notes that the transaction indexes lack something from `offset` on.
+  void noteUnindexed(long offset) {
+    unindexedFrom = Math.min(unindexedFrom, offset);
+  }
+
+  /// Replaces a wrong transaction index by an empty one, which [#collect] fills.
+  void checkIndex(Segment segment, SegmentState expected, boolean isLast) throws IOException {
+    if (!IndexCheck.isTransactionIndexUsable(disk, segment, expected, isLast)) {
+      findings.add(RecoveryCase.INDEX_REBUILT);
+      segment.transactionIndex().file().delete();
+      segment.replaceTransactionIndex(
+          new TransactionIndex(disk, directory, segment.baseOffset(), 0));
+      noteUnindexed(segment.baseOffset());
+      areThere = true;
+    }
+  }
+
+  /// Collects the producers as of `endOffset`, and completes the transaction indexes. If these are
+  /// incomplete from before the snapshot on, an older snapshot is used for them. Throws a
+  /// [DamagedBatchException] if a segment has to be salvaged first.
+  Collected collect(LogFiles files, List<Segment> segments, long endOffset) throws IOException {
+    ProducerStates states = new ProducerStates(maxProducers);
+    if (!areThere) {
+      return new Collected(states, -1);
+    }
+    ProducerReplay replay = replay(segments, states).load(files, endOffset);
+    findings.note(replay.snapshotOffset() < lastSnapshot, RecoveryCase.SNAPSHOT_REBUILT);
+    ProducerReplay.Sink indexes =
+        (segment, transaction) -> segment.transactionIndex().appendIfLater(transaction);
+    if (unindexedFrom < Math.min(endOffset, replay.snapshotOffset())) {
+      replay(segments, new ProducerStates(maxProducers)).load(files, unindexedFrom).run(indexes);
+    }
+    replay.run(indexes);
+    for (Segment segment : segments) {
+      segment.transactionIndex().file().writePending();
+    }
+    return new Collected(states, replay.snapshotOffset());
+  }
+
+  private ProducerReplay replay(List<Segment> segments, ProducerStates states) {
+    return new ProducerReplay(disk, directory, segments, nowMs, states);
+  }
+}

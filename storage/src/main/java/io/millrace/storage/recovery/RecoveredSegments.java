@@ -1,0 +1,408 @@
+package io.millrace.storage.recovery;
+
+import io.millrace.host.Disk;
+import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.segment.LinkedSegments;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentSalvage;
+import io.millrace.storage.segment.SegmentScanner;
+import io.millrace.storage.segment.SegmentState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The segments of a log that is being opened. Checks one after the other, cuts off a torn end, and
+/// sets aside what is damaged. Used by one task.
+final class RecoveredSegments {
+  /// No segment gets so many records.
+  private static final int MOST_IN_A_SEGMENT = Integer.MAX_VALUE / 2;
+
+  /// If deleted files are kept at least this long, a checkpoint knows of the deletion before they
+  /// are gone.
+  private static final long KEPT_MS = 30_000;
+
+  private final Disk disk;
+  private final Path directory;
+  private final LogConfig config;
+  private final @Nullable CheckpointedLog state;
+  private final LogRecovery.Known known;
+  private final long nowMs;
+  private final RecoveryFindings findings;
+  private final RecoveredEpochs epochs;
+  private final RecoveredProducers producers;
+  private final List<Segment> segments = new ArrayList<>();
+
+  /// The offset after all batches that were accepted so far.
+  private long endOffset;
+
+  private boolean mustForce;
+
+  RecoveredSegments(
+      Disk disk,
+      Path directory,
+      LogConfig config,
+      LogRecovery.Known known,
+      long nowMs,
+      RecoveryFindings findings,
+      RecoveredEpochs epochs,
+      RecoveredProducers producers) {
+    this.disk = disk;
+    this.directory = directory;
+    this.config = config;
+    this.state = known.state();
+    this.known = known;
+    this.nowMs = nowMs;
+    this.findings = findings;
+    this.epochs = epochs;
+    this.producers = producers;
+    this.mustForce = state == null;
+  }
+
+  List<Segment> all() {
+    return segments;
+  }
+
+  /// The offset after the last batch.
+  long endOffset() {
+    return endOffset;
+  }
+
+  /// Opens the segments of a log that was closed in order, without reading them.
+  void openClosed(CheckpointedLog exact) {
+    List<SegmentState> states = exact.segments();
+    endOffset = exact.offsets().end();
+    for (int i = 0; i < states.size(); i++) {
+      long next = i + 1 < states.size() ? states.get(i + 1).baseOffset() : endOffset;
+      segments.add(Segment.existing(disk, directory, states.get(i), next));
+    }
+  }
+
+  /// Opens the segments that are there, and notes those that are missing.
+  void open(LogFiles files) throws IOException {
+    TreeMap<Long, SegmentState> flushed = new TreeMap<>();
+    long flushedEnd = 0;
+    if (state != null) {
+      flushedEnd = state.offsets().end();
+      state.segments().forEach(segment -> flushed.put(segment.baseOffset(), segment));
+    }
+    // Retention deletes the first segments, and may have done so since the checkpoint.
+    long first = files.segments().getFirst();
+    if (flushed.headMap(first).values().stream().anyMatch(each -> isLost(files, each))) {
+      findings.addDamage(RecoveryCase.BEGINNING_MISSING, 0, 0);
+      findings.addLost(
+          List.of(new OffsetRange(Math.max(known.startOffset(), flushed.firstKey()), first)));
+    }
+    flushed.headMap(first).clear();
+    endOffset = first;
+    TreeSet<Long> bases = new TreeSet<>(files.segments());
+    bases.addAll(flushed.keySet());
+    for (long base : bases) {
+      SegmentState expected = flushed.get(base);
+      if (expected != null) {
+        Long next = flushed.higherKey(base);
+        openFlushed(files, expected, next == null ? flushedEnd : next, next == null);
+      } else if (files.has(base)) {
+        openUnflushed(files, base);
+      }
+    }
+    findings.noteEndLost(files.hadIndexOfMissing(bases.last(), Long.MAX_VALUE));
+    if (segments.isEmpty()) {
+      startAt(endOffset);
+    }
+  }
+
+  /// Opens a segment that is not in the checkpoint.
+  private void openUnflushed(LogFiles files, long base) throws IOException {
+    if (base < endOffset) {
+      salvage(files, base, RecoveryCase.DAMAGED_BEFORE_VALID);
+      return;
+    }
+    boolean isBehindGap = base > endOffset && !findings.isAfterLoss();
+    if (isBehindGap && base > known.reachedOffset() && !hasValid(files, base)) {
+      // The end of the segment before was lost, or the name of one between, but not this name. The
+      // log must not claim to have what is missing.
+      findings.add(RecoveryCase.TORN_TAIL);
+      mustForce = true;
+      files.remove(base);
+      return;
+    }
+    if (isBehindGap && !isOldGap(files, base)) {
+      findings.addDamage(RecoveryCase.SEGMENT_MISSING, endOffset, 0);
+      findings.beginLoss();
+    }
+    findings.endLoss(endOffset, base);
+    sealLast();
+    endOffset = base;
+    Segment segment = unread(base);
+    segments.add(segment);
+    scan(files, segment, 0, 0);
+  }
+
+  /// Whether a gap before a segment is known to have been there before the crash. Appends leave
+  /// none between two segments, unless it is too large for an index. But records may have been lost
+  /// earlier, and logs from Kafka have gaps. So do copies of compacted logs that an earlier version
+  /// made. Nothing tells these from a loss, so they are copied again from there on.
+  private boolean isOldGap(LogFiles files, long base) throws IOException {
+    if (state != null || files.hadIndexOfMissing(endOffset, base)) {
+      return false;
+    }
+    return base - endOffset > MOST_IN_A_SEGMENT
+        || LinkedSegments.contains(disk, directory, segments.getLast().baseOffset())
+        || LostOffsets.read(disk, directory).orElse(List.of()).stream()
+            .anyMatch(range -> range.from() <= endOffset && base <= range.to());
+  }
+
+  /// Whether a missing segment was lost rather than deleted. The files of deleted segments are kept
+  /// until a checkpoint knows of the deletion, unless the topic says that they go sooner.
+  private boolean isLost(LogFiles files, SegmentState missing) {
+    return missing.sizeInBytes() > 0
+        && config.retention().fileDeleteDelayMs() >= KEPT_MS
+        && !files.deleted().contains(missing.baseOffset());
+  }
+
+  /// Opens a segment that is in the checkpoint and ends before `next`.
+  private void openFlushed(LogFiles files, SegmentState expected, long next, boolean isLast)
+      throws IOException {
+    long base = expected.baseOffset();
+    if (!files.has(base)) {
+      if (expected.sizeInBytes() > 0 || !isLast) {
+        findings.addDamage(RecoveryCase.SEGMENT_MISSING, Math.min(base, endOffset), 0);
+        producers.noteUnindexed(base);
+      }
+      findings.beginLoss();
+      findings.noteEndLost(isLast);
+      return;
+    }
+    int size = files.segmentSize(base);
+    if (size < expected.sizeInBytes()) {
+      findings.noteEndLost(isLast);
+      salvage(
+          files, base, isLast ? RecoveryCase.DAMAGED_BELOW_FLUSHED : RecoveryCase.SEGMENT_MISSING);
+      return;
+    }
+    if (findings.isAfterLoss()) {
+      sealLast();
+    }
+    findings.endLoss(endOffset, base);
+    Segment segment = Segment.existing(disk, directory, expected, next);
+    segments.add(segment);
+    if (!isLast && size > expected.sizeInBytes()) {
+      findings.add(RecoveryCase.SEALED_SEGMENT_LONGER);
+      segment.truncateFile(expected.sizeInBytes());
+    }
+    if (!IndexCheck.isUsable(disk, segment, expected, isLast)) {
+      findings.add(RecoveryCase.INDEX_REBUILT);
+      int readable =
+          segment.rebuildIndexes(disk, directory, config.segments().indexIntervalBytes(), !isLast);
+      if (readable < expected.sizeInBytes()) {
+        salvage(files, base, RecoveryCase.DAMAGED_BELOW_FLUSHED);
+        return;
+      }
+    }
+    producers.checkIndex(segment, expected, isLast);
+    endOffset = next;
+    if (isLast) {
+      scan(files, segment, expected.sizeInBytes(), expected.sizeInBytes());
+    }
+  }
+
+  private Segment unread(long base) throws IOException {
+    Segment segment = Segment.existing(disk, directory, SegmentState.unread(base, nowMs, 0), base);
+    segment.offsetIndex().file().delete();
+    segment.timeIndex().file().delete();
+    segment.transactionIndex().file().delete();
+    return segment;
+  }
+
+  /// Reads a segment from position `from` on, and accepts the batches that are valid. An invalid
+  /// batch below `flushedSize` is damage, not a torn write.
+  private void scan(LogFiles files, Segment segment, int from, int flushedSize) throws IOException {
+    int size = files.segmentSize(segment.baseOffset());
+    if (size == from) {
+      return;
+    }
+    Disk.File file = segment.file().acquire();
+    int stop;
+    boolean isTorn;
+    boolean isZero;
+    try {
+      SegmentScanner scanner = new SegmentScanner(file, size);
+      stop = scanner.scan(from, size, endOffset, true, (w, at, p, n) -> accept(segment, w, at, n));
+      if (stop > from) {
+        findings.add(RecoveryCase.VALID_TAIL);
+        // The name of a segment is durable once any of its bytes are flushed.
+        boolean isDurable = flushedSize > 0 && known.tail() != SegmentTails.State.UNFORCED;
+        mustForce |= !isDurable || files.segments().getLast() != segment.baseOffset();
+      }
+      if (stop == size) {
+        return;
+      }
+      isTorn = stop >= flushedSize && !isFollowedByValid(files, segment, scanner, stop);
+      isZero = isTorn && scanner.isZeroFrom(stop);
+    } finally {
+      segment.file().release();
+    }
+    if (isTorn) {
+      cutOff(files, segment, stop, isZero);
+    } else {
+      salvage(files, segment.baseOffset(), RecoveryCase.DAMAGED_BEFORE_VALID);
+    }
+  }
+
+  private boolean accept(Segment segment, ByteBuffer window, int at, int size) throws IOException {
+    long lastOffset = BatchHeader.lastOffset(window, at);
+    epochs.add(BatchHeader.leaderEpoch(window, at), BatchHeader.baseOffset(window, at));
+    producers.noteBatch(BatchHeader.hasProducerId(window, at));
+    segment.add(
+        size,
+        lastOffset,
+        BatchHeader.maxTimestamp(window, at),
+        config.segments().indexIntervalBytes());
+    endOffset = lastOffset + 1;
+    return true;
+  }
+
+  private boolean isFollowedByValid(
+      LogFiles files, Segment segment, SegmentScanner scanner, int stop) throws IOException {
+    if (scanner.hasValidBatchFrom(stop + 1, endOffset)) {
+      return true;
+    }
+    for (long base : files.segments()) {
+      if (base > segment.baseOffset() && hasValid(files, base)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether a segment holds a valid batch that may follow the accepted ones.
+  private boolean hasValid(LogFiles files, long base) throws IOException {
+    int size = files.segmentSize(base);
+    if (size == 0) {
+      return false;
+    }
+    Path path = directory.resolve(LogNames.file(base, LogNames.LOG));
+    try (Disk.File file = disk.openReadOnly(path)) {
+      return new SegmentScanner(file, size).hasValidBatchFrom(0, Math.max(endOffset, base));
+    }
+  }
+
+  private void cutOff(LogFiles files, Segment segment, int position, boolean isZero)
+      throws IOException {
+    findings.add(isZero ? RecoveryCase.ZERO_TAIL : RecoveryCase.TORN_TAIL);
+    segment.truncateFile(position);
+    removeFrom(files, segment.baseOffset() + 1);
+    mustForce = true;
+  }
+
+  private static void removeFrom(LogFiles files, long first) throws IOException {
+    for (long base : List.copyOf(files.segments())) {
+      if (base >= first) {
+        files.remove(base);
+      }
+    }
+  }
+
+  /// Sets a damaged segment aside, and replaces it by its valid batches.
+  private void salvage(LogFiles files, long base, RecoveryCase why) throws IOException {
+    findings.endLoss(endOffset, base);
+    segments.removeIf(segment -> segment.baseOffset() == base);
+    Segment before = segments.isEmpty() ? null : segments.getLast();
+    endOffset = before == null ? base : Math.max(base, before.nextOffset(before.end()));
+    String name = LogNames.file(base, LogNames.LOG);
+    SegmentSalvage readable = SegmentSalvage.of(disk, directory.resolve(name), endOffset);
+    findings.addDamage(why, readable.lostFrom(), 0);
+    mustForce = true;
+    producers.noteUnindexed(base);
+    findings.beginLoss();
+    findings.addLost(readable.missing());
+    Path salvaged = directory.resolve(name + LogNames.SALVAGED);
+    if (!readable.isEmpty()) {
+      readable.copy(disk, directory.resolve(name), salvaged);
+      disk.forceDirectory(directory);
+    }
+    files.quarantine(base);
+    if (!readable.isEmpty()) {
+      disk.rename(salvaged, directory.resolve(name));
+      files.add(base);
+      Segment copy = unread(base);
+      segments.add(copy);
+      acceptAll(copy, files.segmentSize(base));
+    }
+    findings.widenDamage(endOffset);
+  }
+
+  /// Sets a segment aside that turns out to be damaged after later ones were opened.
+  void salvageAmong(LogFiles files, long base) throws IOException {
+    int index = segments.stream().map(Segment::baseOffset).toList().indexOf(base);
+    List<Segment> later = List.copyOf(segments.subList(index + 1, segments.size()));
+    segments.subList(index, segments.size()).clear();
+    long end = endOffset;
+    salvage(files, base, RecoveryCase.DAMAGED_BELOW_FLUSHED);
+    if (!later.isEmpty()) {
+      sealLast();
+      findings.endLoss(endOffset, later.getFirst().baseOffset());
+      endOffset = end;
+      segments.addAll(later);
+    } else if (segments.isEmpty()) {
+      startAt(endOffset);
+    }
+  }
+
+  private void sealLast() throws IOException {
+    if (!segments.isEmpty()) {
+      segments.getLast().seal();
+    }
+  }
+
+  private void acceptAll(Segment segment, int size) throws IOException {
+    Disk.File file = segment.file().acquire();
+    try {
+      new SegmentScanner(file, size)
+          .scan(0, size, endOffset, false, (w, at, p, n) -> accept(segment, w, at, n));
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  /// Begins with an empty segment.
+  void startAt(long offset) throws IOException {
+    segments.add(Segment.create(disk, directory, offset, nowMs));
+    endOffset = offset;
+    mustForce = true;
+  }
+
+  /// Removes all segments. The log is then empty, and begins at `offset`.
+  void restartAt(long offset, LogFiles files) throws IOException {
+    for (Segment segment : segments) {
+      files.remove(segment.baseOffset());
+    }
+    segments.clear();
+    startAt(offset);
+  }
+
+  /// Makes the accepted records durable before anybody sees them. Otherwise a reader could see
+  /// records that are lost in the next crash.
+  void force() throws IOException {
+    if (!mustForce) {
+      return;
+    }
+    for (int i = 0; i < segments.size(); i++) {
+      boolean isSealed = i < segments.size() - 1;
+      segments.get(i).force(isSealed);
+      segments.get(i).markNameDurable();
+    }
+    disk.forceDirectory(directory);
+  }
+}

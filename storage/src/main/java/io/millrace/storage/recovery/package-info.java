@@ -1,0 +1,6 @@
+/// Opens logs after a clean stop or a crash. [io.millrace.storage.recovery.RecoveryCase] lists
+/// every state that it may find.
+@NullMarked
+package io.millrace.storage.recovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+package io.millrace.storage.repair;
+
+import io.millrace.host.Tasks;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.storage.health.DamageReports;
+import io.millrace.storage.log.LogHome;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.LogSegments;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Repairs the logs of a directory while they are in use, wherever damage was reported.
+public final class LogRepairs {
+  private static final Logger LOG = LoggerFactory.getLogger(LogRepairs.class);
+
+  /// The pause after a first attempt in vain. Each further one doubles it.
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
+
+  private static final int MOST_DOUBLINGS = 8;
+
+  /// After so many attempts in vain, another replica may take over.
+  private static final int PATIENCE = 3;
+
+  private final LogHome home;
+  private final Function<TopicPartition, Optional<PartitionLog>> logs;
+
+  /// How often places were looked at in vain.
+  private final Map<DamageReports.Place, Integer> failures = new HashMap<>();
+
+  private Tasks.@Nullable Task task;
+
+  public LogRepairs(LogHome home, Function<TopicPartition, Optional<PartitionLog>> logs) {
+    this.home = home;
+    this.logs = logs;
+  }
+
+  /// Begins to repair. To be called once.
+  public void start(OtherReplicas others) {
+    task = home.host().tasks().startDedicated("log-repairs", () -> run(others));
+  }
+
+  public void stop() throws IOException {
+    home.damages().close();
+    if (task != null) {
+      task.joinOnClose();
+    }
+  }
+
+  private void run(OtherReplicas others) throws InterruptedException {
+    DamageReports.Place place = home.damages().take();
+    while (place != null && !home.failure().hasHappened()) {
+      Optional<PartitionLog> log = logs.apply(place.partition());
+      if (log.isEmpty() || isDone(log.get(), place, others)) {
+        failures.remove(place);
+      } else {
+        int before = failures.merge(place, 1, Integer::sum) - 1;
+        if (before >= PATIENCE) {
+          LogSegments segments = log.get().view().segments();
+          long lostFrom = segments.get(segments.indexOf(place.offset())).baseOffset();
+          others.handOver(log.get(), lostFrom);
+        }
+        Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(before, MOST_DOUBLINGS));
+        home.damages().addLater(place, pause);
+      }
+      place = home.damages().take();
+    }
+  }
+
+  /// Returns false if the place is to be looked at again.
+  private boolean isDone(PartitionLog log, DamageReports.Place place, OtherReplicas others)
+      throws InterruptedException {
+    try {
+      return new SegmentRepair(log, others).run(place.offset());
+    } catch (IOException e) {
+      if (log.isOffline()) {
+        return true;
+      }
+      LOG.warn("{} is damaged, and cannot be repaired yet: {}", log, e.toString());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.millrace.storage.repair;
+
+import io.millrace.host.Disk;
+import io.millrace.protocol.OwnField;
+import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.SegmentScanner;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// A report for operators on the records that a log has lost.
+///
+/// @param missing the offsets whose records are lost, in their order
+/// @param setAside the damaged files that were kept
+public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
+  private static final int READ_BYTES = 1 << 20;
+
+  /// Empty if nothing is missing and nothing was set aside. Offsets that the log has again, copied
+  /// from another replica or restored, are not missing.
+  public static Optional<LossReport> of(PartitionLog log) throws IOException {
+    Disk disk = log.home().host().disk();
+    Optional<List<OffsetRange>> lost = LostOffsets.read(disk, log.path());
+    if (lost.isEmpty()) {
+      return Optional.empty();
+    }
+    Search search = new Search(log);
+    for (OffsetRange range : lost.get()) {
+      search.run(range);
+    }
+    List<Path> setAside =
+        disk.list(log.path()).stream()
+            .filter(name -> name.contains(LogNames.LOG + LogNames.QUARANTINED))
+            .map(log.path()::resolve)
+            .toList();
+    return search.missing.isEmpty() && setAside.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new LossReport(LostOffsets.merged(search.missing), setAside));
+  }
+
+  /// The report in the form of [OwnField#LOSSES].
+  public String toText() {
+    StringBuilder text = new StringBuilder();
+    text.append(text(missing));
+    setAside.forEach(file -> text.append('\n').append(file));
+    return text.toString();
+  }
+
+  /// Ranges that follow each other are one.
+  static String text(List<OffsetRange> ranges) {
+    List<OffsetRange> merged = LostOffsets.merged(ranges);
+    return merged.stream().map(OffsetRange::toString).collect(Collectors.joining(", "));
+  }
+
+  /// Looks for offsets without a record.
+  private static final class Search implements SegmentScanner.Visitor {
+    private final PartitionLog log;
+    private final List<OffsetRange> missing = new ArrayList<>();
+    private long next;
+
+    Search(PartitionLog log) {
+      this.log = log;
+    }
+
+    void run(OffsetRange range) throws IOException {
+      next = Math.max(range.from(), log.logStartOffset());
+      long end = Math.min(range.to(), log.logEndOffset());
+      while (next < end) {
+        // What is damaged here is reported by the read, and counts as lost once it is given up.
+        try (LogSlice slice = log.read(next, READ_BYTES, end, true)) {
+          if (slice.sizeInBytes() == 0) {
+            addUpTo(end);
+          } else {
+            int from = (int) slice.position();
+            int to = from + slice.sizeInBytes();
+            new SegmentScanner(slice.file(), to).scan(from, to, 0, false, this);
+          }
+        } catch (DamagedBatchException e) {
+          return;
+        }
+      }
+    }
+
+    @Override
+    public boolean batch(ByteBuffer window, int at, int position, int sizeInBytes) {
+      long lastOffset = BatchHeader.lastOffset(window, at);
+      // A batch without records only takes the offsets of what was lost.
+      addUpTo(
+          BatchHeader.recordCount(window, at) > 0
+              ? BatchHeader.baseOffset(window, at)
+              : lastOffset + 1);
+      next = Math.max(next, lastOffset + 1);
+      return true;
+    }
+
+    private void addUpTo(long end) {
+      if (next < end) {
+        missing.add(new OffsetRange(next, end));
+        next = end;
+      }
+    }
+  }
+}

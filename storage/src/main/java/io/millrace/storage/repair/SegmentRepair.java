@@ -1,0 +1,292 @@
+package io.millrace.storage.repair;
+
+import io.millrace.host.Disk;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.BatchStatus;
+import io.millrace.protocol.record.BatchValidator;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.compaction.CompactedSegment;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.PatchyFile;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.SegmentSwap;
+import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentSalvage;
+import io.millrace.storage.segment.SegmentScanner;
+import io.millrace.storage.segment.TransactionIndex;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Repairs a damaged segment of a log in use. Another segment takes its place, with all batches
+/// that can still be read, and in between those that another replica has.
+///
+/// Records that no replica has are lost. Then there is a jump in offsets, which readers pass, and
+/// the damaged file is kept under another name. As long as a replica may have them, nothing is
+/// given up.
+///
+/// One object does it once.
+final class SegmentRepair {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentRepair.class);
+
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  private final PartitionLog log;
+  private final Disk disk;
+  private final Path path;
+  private final OtherReplicas others;
+  private final List<OffsetRange> copied = new ArrayList<>();
+  private final List<OffsetRange> lost = new ArrayList<>();
+
+  SegmentRepair(PartitionLog log, OtherReplicas others) {
+    this.log = log;
+    this.disk = log.home().host().disk();
+    this.path = log.path();
+    this.others = others;
+  }
+
+  /// Repairs the segment that holds `offset`, or comes next after it, if that is damaged. Returns
+  /// false if this has to be tried again.
+  boolean run(long offset) throws IOException, InterruptedException {
+    int truncations = log.truncations();
+    LogSegments segments = log.view().segments();
+    int index = segments.indexOf(offset);
+    if (index + 1 < segments.count()
+        && offset >= segments.get(index).nextOffset(segments.get(index).end())) {
+      index++;
+    }
+    Segment damaged = segments.get(index);
+    if (isWhole(damaged)) {
+      return true;
+    }
+    if (log.truncations() != truncations) {
+      return false; // It may only have looked damaged, since it was being cut.
+    }
+    // If somebody has removed the file, the rest still needs its name.
+    disk.open(damaged.file().path(), Disk.OpenMode.CREATE_IF_MISSING).close();
+    if (damaged == log.view().segments().active()) {
+      log.reshaping().roll(log.home().host().clock().wallMs());
+      log.flush();
+    }
+    LogSegments sealed = log.view().segments();
+    int next = sealed.indexOf(damaged.baseOffset()) + 1;
+    if (next >= sealed.count() || sealed.get(next - 1) != damaged) {
+      return false;
+    }
+    return replace(damaged, sealed.get(next).baseOffset());
+  }
+
+  /// Whether all of a segment can be read, from the disk and from the page cache.
+  private boolean isWhole(Segment segment) {
+    int size = segment.sizeInBytes();
+    try {
+      Disk.File file = segment.file().acquire();
+      try (Disk.File uncached = disk.openUncached(segment.file().path())) {
+        return isWhole(file, segment, size) && isWhole(uncached, segment, size);
+      } finally {
+        segment.file().release();
+      }
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private boolean isWhole(Disk.File file, Segment segment, int size) throws IOException {
+    return scanner(file, segment, size)
+            .scan(0, size, segment.baseOffset(), true, (w, at, p, n) -> true)
+        == size;
+  }
+
+  private SegmentScanner scanner(Disk.File file, Segment segment, int size) {
+    return new SegmentScanner(file, size)
+        .within(log.view().epochs(), segment.nextOffset(segment.end()));
+  }
+
+  private boolean replace(Segment damaged, long endOffset)
+      throws IOException, InterruptedException {
+    int interval = log.config().segments().indexIntervalBytes();
+    CompactedSegment target = new CompactedSegment(disk, path, List.of(damaged), interval);
+    SegmentSwap swap = new SegmentSwap(log);
+    boolean isDone = false;
+    try {
+      target.drop();
+      if (!fill(target, damaged, endOffset)) {
+        return false;
+      }
+      addAborted(target, damaged);
+      isDone = run(swap, damaged, target.finish().orElseThrow());
+      return isDone;
+    } finally {
+      if (!isDone && !swap.hasBegun()) {
+        target.discard();
+      }
+    }
+  }
+
+  /// Writes all batches that there are. Returns false if others may have more, but cannot be asked
+  /// now.
+  private boolean fill(CompactedSegment target, Segment damaged, long endOffset)
+      throws IOException, InterruptedException {
+    Disk.File file = damaged.file().acquire();
+    try {
+      Disk.File patchy = new PatchyFile(file);
+      int size = damaged.sizeInBytes();
+      SegmentSalvage readable =
+          SegmentSalvage.of(scanner(patchy, damaged, size), size, damaged.baseOffset());
+      List<OffsetRange> missing = new ArrayList<>(readable.missing());
+      if (readable.isEndMissing()) {
+        missing.add(new OffsetRange(readable.endOffset(), endOffset));
+      }
+      for (SegmentSalvage.Part part : readable.parts()) {
+        while (!missing.isEmpty() && missing.getFirst().to() <= part.firstOffset()) {
+          if (!copyMissing(target, missing.removeFirst())) {
+            return false;
+          }
+        }
+        keep(target, patchy, part);
+      }
+      for (OffsetRange range : missing) {
+        if (!copyMissing(target, range)) {
+          return false;
+        }
+      }
+      keepEnd(target, damaged, endOffset);
+      return true;
+    } finally {
+      damaged.file().release();
+    }
+  }
+
+  /// The other replicas may have compacted the last batch away. Then an empty one keeps its last
+  /// offset, as after a compaction here: a gap before the next segment looks like a loss.
+  private void keepEnd(CompactedSegment target, Segment damaged, long endOffset)
+      throws IOException {
+    long last = endOffset - 1;
+    boolean isLost = !lost.isEmpty() && lost.getLast().to() == endOffset;
+    if (!isLost && target.nextOffset() <= last && damaged.canHold(last)) {
+      target.replace(BatchHeader.empty(last, last, log.epochAt(last)));
+    }
+  }
+
+  private static void keep(CompactedSegment target, Disk.File file, SegmentSalvage.Part part)
+      throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    int position = part.from();
+    while (position < part.to()) {
+      chunk.clear().limit(Math.min(chunk.capacity(), part.to() - position));
+      file.read(chunk, position);
+      BatchCursor batch = RecordBatches.over(chunk.flip());
+      int end = 0;
+      while (batch.next()) {
+        check(batch);
+        target.replace(batch.slice());
+        end = batch.position() + batch.sizeInBytes();
+      }
+      if (end == 0) {
+        if (batch.requiredBytes() <= chunk.capacity()) {
+          throw new IOException("a batch has changed while it was copied");
+        }
+        chunk = ByteBuffer.allocate(batch.requiredBytes());
+      }
+      position += end;
+    }
+  }
+
+  private static void check(BatchCursor batch) throws IOException {
+    try {
+      BatchValidator.validateIntegrity(batch);
+    } catch (InvalidBatchException e) {
+      throw new IOException("a batch has changed on its way: " + e.getMessage(), e);
+    }
+  }
+
+  /// Copies missing batches from other replicas. Returns false if these cannot be asked now.
+  private boolean copyMissing(CompactedSegment target, OffsetRange missing)
+      throws IOException, InterruptedException {
+    long next = missing.from();
+    while (next < missing.to()) {
+      OffsetRange rest = new OffsetRange(next, missing.to());
+      if (missing.to() > log.view().committedOffset()) {
+        return false;
+      }
+      switch (others.read(log, rest)) {
+        case OtherReplicas.Answer.Batches(ByteBuffer bytes) ->
+            next = copy(target, RecordBatches.over(bytes), rest);
+        case OtherReplicas.Answer.None _ -> next = missing.to();
+        case OtherReplicas.Answer.Nobody _ -> {
+          lost.add(rest);
+          next = missing.to();
+        }
+        case OtherReplicas.Answer.Unknown _ -> {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /// Copies batches that are missing. Returns the offset after them.
+  private long copy(CompactedSegment target, BatchCursor batch, OffsetRange missing)
+      throws IOException {
+    long next = missing.from();
+    while (batch.next() && batch.lastOffset() < missing.to()) {
+      check(batch);
+      if (batch.baseOffset() < next
+          || batch.partitionLeaderEpoch() != log.epochAt(batch.baseOffset())) {
+        throw new IOException("another replica has other records at offset " + next);
+      }
+      target.replace(batch.slice());
+      copied.add(new OffsetRange(batch.baseOffset(), batch.nextOffset()));
+      next = batch.nextOffset();
+    }
+    // The replica goes on behind the missing offsets, so it has no more of them.
+    return batch.status() == BatchStatus.COMPLETE ? missing.to() : next;
+  }
+
+  /// The index of the aborted transactions is a file of its own, and may be whole.
+  private void addAborted(CompactedSegment target, Segment damaged) throws IOException {
+    try {
+      TransactionIndex index = damaged.transactionIndex();
+      for (int i = 0; i < index.file().count(); i++) {
+        target.add(index.entryAt(i));
+      }
+    } catch (IOException e) {
+      LOG.warn("{}: {}; some aborted transactions are unknown", path, e.getMessage());
+    }
+  }
+
+  private boolean run(SegmentSwap swap, Segment damaged, Segment repaired) throws IOException {
+    if (!lost.isEmpty()) {
+      LostOffsets.add(disk, path, lost);
+    }
+    if (!copied.isEmpty()) {
+      log.reshaping().forgetCompacted();
+    }
+    if (!swap.run(List.of(damaged), repaired, !lost.isEmpty())) {
+      return false;
+    }
+    if (lost.isEmpty()) {
+      LOG.warn(
+          "{} of {} was damaged and is repaired; copied from other replicas: {}",
+          damaged,
+          log.partition(),
+          LossReport.text(copied));
+    } else {
+      LOG.error(
+          "{} of {} was damaged: the records with these offsets are lost: {}. The file is kept as {}",
+          damaged,
+          log.partition(),
+          LossReport.text(lost),
+          damaged.file().path());
+    }
+    return true;
+  }
+}

@@ -1,0 +1,90 @@
+package io.millrace.storage.segment;
+
+import io.millrace.host.Disk;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.BatchStatus;
+import io.millrace.storage.file.BatchHeader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/// Reads the batches of a sealed segment whole, one after the other, and checks their checksums.
+/// Used by one task, which closes it.
+public final class SegmentBatches implements Closeable {
+  private static final int WINDOW_BYTES = 1 << 20;
+
+  private final Segment segment;
+  private final Disk.File file;
+  private final int size;
+  private final BatchCursor batch = new BatchCursor();
+  private ByteBuffer window;
+
+  /// The position in the file at which the window begins.
+  private int windowPosition;
+
+  private int nextPosition;
+
+  public SegmentBatches(Segment segment) throws IOException {
+    this.segment = segment;
+    this.size = segment.sizeInBytes();
+    this.window = ByteBuffer.allocate(Math.clamp(size, BatchHeader.SIZE, WINDOW_BYTES)).limit(0);
+    this.file = segment.file().acquire();
+  }
+
+  /// Moves to the next batch. Returns false after the last one.
+  ///
+  /// Throws [DamagedBatchException] if there is no valid one.
+  public boolean next() throws IOException {
+    if (nextPosition == size) {
+      return false;
+    }
+    batch.wrap(window);
+    BatchStatus status = batch.moveTo(nextPosition - windowPosition);
+    while (status == BatchStatus.INCOMPLETE || status == BatchStatus.END) {
+      int wanted = status == BatchStatus.END ? BatchHeader.SIZE : batch.requiredBytes();
+      if (wanted > size - nextPosition) {
+        throw damaged();
+      }
+      fill(wanted);
+      status = batch.wrap(window).moveTo(0);
+    }
+    if (status != BatchStatus.COMPLETE || !batch.isCrcValid()) {
+      throw damaged();
+    }
+    nextPosition += batch.sizeInBytes();
+    return true;
+  }
+
+  /// Fills the window from the next position on, with at least `wanted` bytes.
+  private void fill(int wanted) throws IOException {
+    if (window.capacity() < wanted) {
+      window = ByteBuffer.allocate(wanted);
+    }
+    window.clear().limit(Math.min(window.capacity(), size - nextPosition));
+    file.read(window, nextPosition);
+    if (window.hasRemaining()) {
+      throw damaged();
+    }
+    window.flip();
+    windowPosition = nextPosition;
+  }
+
+  private DamagedBatchException damaged() {
+    return new DamagedBatchException(segment, nextPosition);
+  }
+
+  /// The current batch. Its bytes are valid until the next call of [#next].
+  public BatchCursor batch() {
+    return batch;
+  }
+
+  /// Whether the current batch is the last one of the segment.
+  public boolean isAtLast() {
+    return nextPosition == size;
+  }
+
+  @Override
+  public void close() {
+    segment.file().release();
+  }
+}

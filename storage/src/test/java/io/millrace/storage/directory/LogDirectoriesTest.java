@@ -1,0 +1,209 @@
+package io.millrace.storage.directory;
+
+import static io.millrace.storage.Fixture.PARTITION;
+import static io.millrace.storage.Fixture.append;
+import static io.millrace.storage.Fixture.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.host.Host;
+import io.millrace.host.jdk.JdkHost;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.FaultyDisk;
+import io.millrace.storage.Fixture;
+import io.millrace.storage.directory.LogDirectories.Home;
+import io.millrace.storage.health.LogDirectoryException;
+import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.log.LogDirectoryOptions;
+import io.millrace.storage.log.PartitionLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Several directories of one node: which of them a replica is in, and what goes on without which.
+final class LogDirectoriesTest {
+  private static final Uuid GONE = new Uuid(6, 6);
+
+  @TempDir Path root;
+  private Path first;
+  private Path second;
+  private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
+  private final Host host = new JdkHost((_, failure) -> failures.add(failure));
+
+  @BeforeEach
+  void name() {
+    first = root.resolve("first");
+    second = root.resolve("second");
+  }
+
+  private LogDirectories open() throws IOException {
+    return LogDirectories.open(host, first, List.of(first, second), Fixture.OPTIONS);
+  }
+
+  /// A plain file in the way: no directory can be made there.
+  private void blockSecond() throws IOException {
+    Files.move(second, root.resolve("elsewhere"));
+    Files.createFile(second);
+  }
+
+  private void unblockSecond() throws IOException {
+    Files.delete(second);
+    Files.move(root.resolve("elsewhere"), second);
+  }
+
+  private static PartitionLog openLog(LogDirectory directory) throws IOException {
+    return Fixture.openLog(directory, Fixture.CONFIG);
+  }
+
+  @Test
+  void aReplicaIsCreatedAgainWhereThereIsRoom() throws IOException {
+    FaultyDisk disk = new FaultyDisk(host.disk());
+    disk.hasRoomFor = path -> !path.equals(second);
+    Host withFullSecond = Fixture.withDisk(host, disk);
+    try (LogDirectories directories =
+        LogDirectories.open(withFullSecond, first, List.of(first, second), Fixture.OPTIONS)) {
+      LogDirectory home = directories.opened().getFirst();
+      home.openLog(new TopicPartition("other", 0), Uuid.ZERO, Fixture.CONFIG);
+      assertThat(directories.homeOf(PARTITION, LogDirectories.LOST))
+          .isEqualTo(new Home.Elsewhere(home.directoryId()));
+    }
+  }
+
+  @Test
+  void allBelongToOneNodeOfOneCluster() throws IOException {
+    Uuid secondId;
+    try (LogDirectories directories = open()) {
+      assertThat(directories.metadata().path()).isEqualTo(first);
+      assertThat(directories.opened())
+          .extracting(LogDirectory::clusterId)
+          .containsExactly("cluster", "cluster");
+      assertThat(directories.onlineIds()).hasSize(2).isSorted();
+      secondId = directories.opened().getLast().directoryId();
+    }
+    LogDirectoryOptions foreign = LogDirectoryOptions.of(7, Optional.of("other"));
+    Path third = root.resolve("third");
+    assertThatThrownBy(() -> LogDirectories.open(host, third, List.of(third, second), foreign))
+        .isInstanceOf(LogDirectoryException.class)
+        .hasMessageContaining("belongs to cluster cluster");
+    try (LogDirectories directories = open()) {
+      assertThat(directories.onlineIds()).contains(secondId);
+    }
+  }
+
+  @Test
+  void aReplicaIsWhereTheMetadataSay() throws IOException {
+    try (LogDirectories directories = open()) {
+      LogDirectory a = directories.opened().getFirst();
+      LogDirectory b = directories.opened().getLast();
+      assertThat(directories.homeOf(PARTITION, b.directoryId())).isEqualTo(new Home.Here(b));
+      openLog(a);
+      assertThat(directories.homeOf(PARTITION, b.directoryId()))
+          .as("it was moved by hand")
+          .isEqualTo(new Home.Elsewhere(a.directoryId()));
+      assertThat(directories.homeOf(PARTITION, GONE))
+          .as("it was moved by hand, and the other directory given up")
+          .isEqualTo(new Home.Elsewhere(a.directoryId()));
+    }
+  }
+
+  @Test
+  void ofTwoLogsTheOneCountsThatTheMetadataName() throws IOException {
+    try (LogDirectories directories = open()) {
+      append(openLog(directories.opened().getFirst()), batch(1, 10, 1));
+      append(openLog(directories.opened().getLast()), batch(2, 10, 1));
+    }
+    try (LogDirectories directories = open()) {
+      LogDirectory b = directories.opened().getLast();
+      assertThat(directories.homeOf(PARTITION, b.directoryId())).isEqualTo(new Home.Here(b));
+      assertThat(openLog(b).logEndOffset()).isEqualTo(2);
+      directories.setAsideStrays(_ -> true);
+      assertThat(first.resolve(PARTITION.toString())).doesNotExist();
+      assertThat(first)
+          .isDirectoryContaining(path -> path.getFileName().toString().endsWith("-stray"));
+      assertThat(second.resolve(PARTITION.toString())).exists();
+    }
+  }
+
+  @Test
+  void nothingIsMadeAnewWhileADirectoryIsOffline() throws IOException {
+    Uuid a;
+    Uuid b;
+    try (LogDirectories directories = open()) {
+      a = directories.opened().getFirst().directoryId();
+      b = directories.opened().getLast().directoryId();
+    }
+    blockSecond();
+    try (LogDirectories directories = open()) {
+      assertThat(directories.onlineIds()).containsExactly(a);
+      assertThat(directories.unopened()).containsExactly(second);
+      assertThat(directories.homeOf(PARTITION, b)).isEqualTo(new Home.Offline());
+      openLog(directories.metadata());
+      assertThat(directories.homeOf(PARTITION, b)).as("an old log").isEqualTo(new Home.Offline());
+      assertThat(directories.homeOf(PARTITION, a)).isEqualTo(new Home.Here(directories.metadata()));
+      directories.deleteLog(PARTITION);
+    }
+    unblockSecond();
+    try (LogDirectories directories = open()) {
+      assertThat(directories.homeOf(PARTITION, b))
+          .isEqualTo(new Home.Here(directories.opened().getLast()));
+    }
+  }
+
+  @Test
+  void whatADiskTookWithItIsMadeAnewWhereTheFewestAre() throws IOException {
+    try (LogDirectories directories = open()) {
+      Uuid a = directories.opened().getFirst().directoryId();
+      Uuid b = directories.opened().getLast().directoryId();
+      openLog(directories.metadata());
+      for (int i = 0; i < 2; i++) {
+        assertThat(directories.homeOf(new TopicPartition("lost", 0), GONE))
+            .isEqualTo(new Home.Elsewhere(b));
+      }
+      assertThat(directories.homeOf(new TopicPartition("lost", 1), GONE))
+          .isEqualTo(new Home.Elsewhere(a));
+    }
+  }
+
+  @Test
+  void theNodeGoesOnWithoutOneDirectoryButNotWithoutThatOfTheMetadata() throws Exception {
+    try (LogDirectories directories = open()) {
+      LogDirectory a = directories.metadata();
+      LogDirectory b = directories.opened().getLast();
+      LinkedBlockingQueue<String> told = new LinkedBlockingQueue<>();
+      directories.onFailure(() -> told.add("failed"));
+      b.home().failure().happen(new IOException("bad sector"));
+      told.take();
+      assertThat(directories.onlineIds()).containsExactly(a.directoryId());
+      assertThat(directories.failedIds()).containsExactly(b.directoryId());
+      assertThat(directories.homeOf(PARTITION, b.directoryId())).isEqualTo(new Home.Offline());
+      assertThat(failures).isEmpty();
+      a.home().failure().happen(new IOException("bad sector"));
+      assertThat(failures.take())
+          .isInstanceOf(LogDirectoryFailedException.class)
+          .hasMessageContaining(first.toString());
+    }
+  }
+
+  @Test
+  void theShutdownWasCleanIfItWasOfAll() throws IOException {
+    try (LogDirectories directories = open()) {
+      directories.closeUnder(5);
+    }
+    try (LogDirectories directories = open()) {
+      assertThat(directories.cleanShutdownEpoch()).isEqualTo(5);
+      directories.closeUnder(6);
+      directories.opened().getLast().home().failure().happen(new IOException("bad sector"));
+    }
+    try (LogDirectories directories = open()) {
+      assertThat(directories.cleanShutdownEpoch()).isEqualTo(-1);
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package io.millrace.storage.directory;
+
+import static io.millrace.storage.Fixture.PARTITION;
+import static io.millrace.storage.Fixture.append;
+import static io.millrace.storage.Fixture.appendInTransaction;
+import static io.millrace.storage.Fixture.batch;
+import static io.millrace.storage.Fixture.end;
+import static io.millrace.storage.Fixture.ofProducer;
+import static io.millrace.storage.Fixture.readAll;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.host.DiskFullException;
+import io.millrace.host.Host;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.ConfigBuilder;
+import io.millrace.storage.FaultyDisk;
+import io.millrace.storage.Fixture;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.directory.LogDirectories.Home;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.AbortedTransaction;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Moves of a log between two directories of a node.
+final class LogMoveTest {
+  private static final LogConfig SMALL_SEGMENTS =
+      ConfigBuilder.from(Fixture.CONFIG).segmentBytes(2_000).build();
+
+  @TempDir Path root;
+  private final FaultyDisk disk = new FaultyDisk(Fixture.host().disk());
+  private final Host host = Fixture.withDisk(Fixture.host(), disk);
+  private LogDirectories directories;
+  private LogDirectory first;
+  private LogDirectory second;
+
+  @BeforeEach
+  void open() throws IOException {
+    Path one = root.resolve("first");
+    directories =
+        LogDirectories.open(host, one, List.of(one, root.resolve("second")), Fixture.OPTIONS);
+    first = directories.opened().getFirst();
+    second = directories.opened().getLast();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    directories.close();
+  }
+
+  private void reopen() throws IOException {
+    close();
+    open();
+  }
+
+  /// As after a kill: nothing is closed in order.
+  private void reopenAfterCrash() throws IOException {
+    Path copy = root.resolve("copy");
+    Fixture.copy(root.resolve("first"), copy.resolve("first"));
+    Fixture.copy(root.resolve("second"), copy.resolve("second"));
+    close();
+    root = copy;
+    open();
+  }
+
+  private static List<String> names(LogDirectory directory) throws IOException {
+    try (var files = Files.list(directory.path())) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.startsWith(PARTITION.topic()) && !name.endsWith("-delete"))
+          .toList();
+    }
+  }
+
+  @Test
+  void aMoveEndsWithoutRoomForACheckpoint() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1));
+    LogMove move = LogMove.begin(log, first, second);
+    disk.hasRoomFor = path -> !path.toString().contains(DirectoryCheckpoint.FILE);
+    PartitionLog moved = move.finish();
+    assertThat(moved.logEndOffset()).isEqualTo(5);
+    assertThat(directories.log(PARTITION)).containsSame(moved);
+  }
+
+  /// Otherwise the next start would go on with the move.
+  @Test
+  void aMoveThatFindsNoRoomLeavesNothing() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    disk.hasRoomFor = path -> !path.toString().endsWith(".log");
+    assertThatThrownBy(() -> LogMove.begin(log, first, second))
+        .isInstanceOf(DiskFullException.class);
+    assertThat(names(second)).isEmpty();
+  }
+
+  @Test
+  void theCopyHasEverythingThatTheLogHad() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    log.setHighWatermark(() -> 30);
+    for (int i = 0; i < 20; i++) {
+      append(log, batch(5, 100, 1_000 + i));
+    }
+    LogMove move = LogMove.begin(log, first, second);
+    assertThat(second.futureLogs()).hasSize(1);
+    while (move.copy(1_000) > 0) {
+      // It goes on with the next batches.
+    }
+    append(log, ofProducer(7, 0, 0, 3));
+    appendInTransaction(log, 8, 0, 0, 2);
+    end(log, 8, 0, false);
+    appendInTransaction(log, 9, 0, 0, 2);
+    List<Fixture.Stored> before = readAll(log, 0, 10_000);
+    List<AbortedTransaction> aborted = log.abortedTransactions(0, Long.MAX_VALUE);
+    assertThat(aborted).hasSize(1);
+    long unstable = log.firstUnstableOffset();
+
+    PartitionLog moved = move.finish();
+
+    assertThat(readAll(moved, 0, 10_000)).isEqualTo(before);
+    assertThat(directories.directoryOf(moved)).isSameAs(second);
+    assertThat(moved.checkpointedHighWatermark()).isEqualTo(30);
+    assertThat(moved.abortedTransactions(0, Long.MAX_VALUE)).isEqualTo(aborted);
+    assertThat(moved.firstUnstableOffset()).isEqualTo(unstable);
+    assertThat(append(moved, ofProducer(7, 0, 0, 3)).duplicate()).isTrue();
+    assertThat(names(first)).isEmpty();
+    assertThat(names(second)).containsExactly(PARTITION.toString());
+    assertThat(directories.log(PARTITION)).containsSame(moved);
+    assertThat(second.futureLogs()).isEmpty();
+    reopen();
+    assertThat(readAll(Fixture.openLog(second, SMALL_SEGMENTS), 0, 10_000)).isEqualTo(before);
+  }
+
+  @Test
+  void whatIsTakenAwayMeanwhileIsNotInTheCopy() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    for (int i = 0; i < 10; i++) {
+      append(log, batch(5, 100, 1_000 + i));
+    }
+    LogMove move = LogMove.begin(log, first, second);
+    move.copy(Integer.MAX_VALUE);
+    log.truncateTo(20);
+    append(log, batch(4, 50, 9_000));
+    move.copy(1_000);
+    // In the middle of a batch.
+    log.advanceLogStartOffset(12);
+    List<Fixture.Stored> before = readAll(log, 12, 10_000);
+
+    PartitionLog moved = move.finish();
+
+    assertThat(moved.logStartOffset()).isEqualTo(12);
+    assertThat(moved.logEndOffset()).isEqualTo(24);
+    assertThat(readAll(moved, 12, 10_000)).isEqualTo(before);
+  }
+
+  @Test
+  void aLogThatStartsInTheMiddleOfABatchIsMoved() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1_000));
+    append(log, batch(5, 100, 1_000));
+    log.advanceLogStartOffset(7);
+    PartitionLog moved = LogMove.begin(log, first, second).finish();
+    assertThat(moved.logStartOffset()).isEqualTo(7);
+    assertThat(readAll(moved, 7, 10_000)).hasSize(1);
+  }
+
+  @Test
+  void aMoveThatIsGivenUpLeavesNothing() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1_000));
+    LogMove move = LogMove.begin(log, first, second);
+    move.copy(1_000);
+    move.cancel();
+    assertThat(second.futureLogs()).isEmpty();
+    append(log, batch(5, 100, 1_000));
+    reopen();
+    assertThat(names(second)).isEmpty();
+    assertThat(directories.unfinishedMoves()).isEmpty();
+    assertThat(Fixture.openLog(first, SMALL_SEGMENTS).logEndOffset()).isEqualTo(10);
+  }
+
+  @Test
+  void afterACrashTheOldLogCountsAndTheMoveIsKnown() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1_000));
+    LogMove.begin(log, first, second).copy(1_000);
+    Uuid target = second.directoryId();
+    reopenAfterCrash();
+    assertThat(directories.unfinishedMoves()).containsOnlyKeys(PARTITION);
+    assertThat(directories.homeOf(PARTITION, target))
+        .as("the controller was told already")
+        .isEqualTo(new Home.Elsewhere(first.directoryId()));
+    PartitionLog again = Fixture.openLog(first, SMALL_SEGMENTS);
+    assertThat(LogMove.begin(again, first, second).finish().logEndOffset()).isEqualTo(5);
+    assertThat(names(first)).isEmpty();
+    assertThat(names(second)).containsExactly(PARTITION.toString());
+  }
+
+  /// The checkpoint of the directory that it comes back to still knows it from before.
+  @Test
+  void aLogThatIsMovedThereAndBackIsWholeAfterACrash() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    for (int i = 0; i < 60; i++) {
+      append(log, batch(1, 100, 1_000 + i));
+    }
+    log.flush();
+    first.checkpoint();
+    PartitionLog there = LogMove.begin(log, first, second).finish();
+    there.advanceLogStartOffset(50);
+    assertThat(there.reshaping().deleteExpired(0)).isPositive();
+    PartitionLog back = LogMove.begin(there, second, first).finish();
+    assertThat(back.logEndOffset()).isEqualTo(60);
+    reopenAfterCrash();
+    PartitionLog again = Fixture.openLog(first, SMALL_SEGMENTS);
+    assertThat(again.damage().isOpen()).isFalse();
+    assertThat(again.logStartOffset()).isEqualTo(50);
+    assertThat(again.logEndOffset()).isEqualTo(60);
+  }
+
+  @Test
+  void aLogWhoseSourceIsGoneIsNotTakenForNew() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1_000));
+    LogMove.begin(log, first, second).copy(1_000);
+    Uuid target = second.directoryId();
+    first.deleteLog(PARTITION);
+    reopenAfterCrash();
+    assertThat(directories.homeOf(PARTITION, target))
+        .isInstanceOfSatisfying(
+            Home.Elsewhere.class,
+            lost -> assertThat(directories.onlineIds()).doesNotContain(lost.directoryId()));
+    assertThat(directories.homeOf(PARTITION, new Uuid(0, 1))).isInstanceOf(Home.Elsewhere.class);
+    assertThat(directories.homeOf(PARTITION, target)).isEqualTo(new Home.Here(second));
+  }
+
+  /// The node starts with the directory alone that the log was to be moved to.
+  @Test
+  void aLogWhoseSourceCannotBeOpenedIsNotTakenForNew() throws IOException {
+    PartitionLog log = Fixture.openLog(second, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1_000));
+    LogMove.begin(log, second, first).copy(1_000);
+    Uuid target = first.directoryId();
+    close();
+    // A file in its place stands for a disk that does not answer.
+    Files.move(root.resolve("second"), root.resolve("kept"));
+    Files.createFile(root.resolve("second"));
+    open();
+    assertThat(directories.opened()).hasSize(1);
+    assertThat(directories.homeOf(PARTITION, target))
+        .isEqualTo(new Home.Elsewhere(LogDirectories.ABSENT));
+  }
+}

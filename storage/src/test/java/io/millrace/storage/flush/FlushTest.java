@@ -1,0 +1,223 @@
+package io.millrace.storage.flush;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.simulator.DiskFaults;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
+import io.millrace.storage.Fixture;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.log.DeferredFlushes;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.recovery.RecoveryCase;
+import io.millrace.storage.segment.TailCopy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Flushes outside of the flusher's task: by a writer, and at a start.
+final class FlushTest {
+  private static final Path PATH = Path.of("/data");
+
+  private final Simulation simulation = new Simulation(1);
+  private final SimulatedHost host = simulation.host("node");
+
+  @AfterEach
+  void close() {
+    simulation.close();
+  }
+
+  private PartitionLog open() throws IOException, InterruptedException {
+    LogDirectory directory =
+        LogDirectory.open(host, PATH, Fixture.OPTIONS.withJournalBytes(40_000));
+    host.clock().sleep(Duration.ofMillis(1)); // until the flusher waits
+    return Fixture.openLog(directory, Fixture.CONFIG);
+  }
+
+  private static void appendAndFlush(PartitionLog log) throws IOException {
+    DeferredFlushes flushes = new DeferredFlushes();
+    Fixture.append(log, Fixture.batch(1, 500, 1), flushes);
+    flushes.run();
+  }
+
+  private static PartitionLog other(LogDirectory directory) throws IOException {
+    return directory.openLog(new TopicPartition("other", 0), new Uuid(7, 7), Fixture.CONFIG);
+  }
+
+  @Test
+  void aWriterThatStallsHoldsUpNoOtherWriter() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          Fixture.append(log, Fixture.batch(1, 10, 1), new DeferredFlushes());
+          host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(log.flushedOffset()).isZero();
+          Fixture.append(log, Fixture.batch(1, 10, 1));
+          host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(log.flushedOffset()).isEqualTo(2);
+        });
+  }
+
+  @Test
+  void aWriterFlushesItsLogsInOneRound() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.OPTIONS);
+          List<PartitionLog> logs =
+              List.of(Fixture.openLog(directory, Fixture.CONFIG), other(directory));
+          DeferredFlushes flushes = new DeferredFlushes();
+          for (int i = 0; i < 6; i++) {
+            Fixture.append(logs.get(i % 2), Fixture.batch(1, 10, 1), flushes);
+          }
+          flushes.run();
+          assertThat(logs).extracting(PartitionLog::flushedOffset).containsExactly(3L, 3L);
+          assertThat(directory.work().flushes()).isOne();
+          assertThat(flushes.isEmpty()).isTrue();
+        });
+  }
+
+  @Test
+  void aWriterLeavesItsLogToAFlusherThatIsBusy() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.OPTIONS);
+          PartitionLog log = Fixture.openLog(directory, Fixture.CONFIG);
+          assertThat(log.home().flusher().tryTakeTurn()).isTrue();
+          appendAndFlush(log);
+          assertThat(log.flushedOffset()).isZero();
+          log.home().flusher().runRound();
+          assertThat(log.flushedOffset()).isOne();
+        });
+  }
+
+  @Test
+  void logsInSeveralDirectoriesAreLeftToTheirFlushers() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog first = open();
+          PartitionLog second = other(LogDirectory.open(host, Path.of("/second"), Fixture.OPTIONS));
+          DeferredFlushes flushes = new DeferredFlushes();
+          Fixture.append(first, Fixture.batch(1, 10, 1), flushes);
+          Fixture.append(second, Fixture.batch(1, 10, 1), flushes);
+          flushes.run();
+          assertThat(first.flushedOffset()).as("the writer has not waited").isZero();
+          host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(first.flushedOffset()).isOne();
+          assertThat(second.flushedOffset()).isOne();
+        });
+  }
+
+  @Test
+  void theJournalTakesSmallAppendsWithoutReadingTheSegment() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          appendAndFlush(log);
+          // After a read that fails, the flusher would force the segment.
+          host.disk().faults().fail(DiskFaults.Operation.READ, log.path());
+          host.disk().faults().fail(DiskFaults.Operation.FORCE, log.path());
+          appendAndFlush(log);
+          assertThat(log.flushedOffset()).isEqualTo(2);
+        });
+  }
+
+  /// The sizes make rounds that the [TailCopy] has whole, in part, and not at all.
+  @Test
+  void roundsOfSmallAndLargeAppendsOutliveALossOfPower() {
+    int large = TailCopy.MOST_BYTES;
+    int[][] rounds = {{1}, {5, 6}, {large, 7}, {7, large}, {8, large, 8}, {900, 900, 900, 9}, {10}};
+    long[] end = {0};
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          for (int[] sizes : rounds) {
+            DeferredFlushes flushes = new DeferredFlushes();
+            for (int size : sizes) {
+              Fixture.append(log, Fixture.batch(1, size, ++end[0]), flushes);
+            }
+            flushes.run();
+            assertThat(log.flushedOffset()).isEqualTo(end[0]);
+          }
+        });
+    host.crash();
+    host.restart();
+    simulation.run(host, "look", () -> assertThat(open().logEndOffset()).isEqualTo(end[0]));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTailThatAStartAcceptsOutlivesALossOfPower(boolean isJournaled) {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          appendAndFlush(log);
+          log.checkpoints().write();
+          if (isJournaled) {
+            appendAndFlush(log);
+          }
+          assertThat(log.home().flusher().tryTakeTurn()).isTrue(); // so the rest stays unflushed
+          while (log.logEndOffset() < 50) {
+            Fixture.append(log, Fixture.batch(1, 500, 1));
+          }
+        });
+    host.kill();
+    host.restart();
+    simulation.run(
+        host,
+        "recover",
+        () -> {
+          var cases = open().damage().cases();
+          assertThat(cases).contains(RecoveryCase.VALID_TAIL);
+          assertThat(cases.contains(RecoveryCase.JOURNAL_REPLAYED)).isEqualTo(isJournaled);
+        });
+    host.crash();
+    host.restart();
+    simulation.run(host, "look", () -> assertThat(open().logEndOffset()).isEqualTo(50));
+  }
+
+  /// With one of these counts the newer file of the journal is the first, with another the second.
+  @ParameterizedTest
+  @ValueSource(ints = {40, 66})
+  void aJournalThatWasHalfDeletedBringsNoCutRecordsBack(int count) {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          PartitionLog log = open();
+          for (int i = 0; i < count; i++) {
+            appendAndFlush(log);
+          }
+          log.truncateTo(count - 30);
+        });
+    host.kill();
+    host.restart();
+    host.disk().faults().fail(DiskFaults.Operation.WRITE, PATH.resolve(Journal.FILE + 1));
+    simulation.run(host, "fail", () -> assertThatIOException().isThrownBy(this::open));
+    host.kill();
+    host.restart();
+    host.disk().faults().heal();
+    simulation.run(host, "look", () -> assertThat(open().logEndOffset()).isEqualTo(count - 30));
+  }
+}

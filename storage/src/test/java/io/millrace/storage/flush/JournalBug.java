@@ -1,0 +1,106 @@
+package io.millrace.storage.flush;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ClassDesc;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+
+/// Bugs that are planted in a copy of the journal's classes. Each leaves one statement out of a
+/// method: a call without a result, or an assignment to a field.
+enum JournalBug {
+  ACKNOWLEDGES_BEFORE_THE_FORCE("flush.Journal$Half", "append", "force"),
+  RECYCLES_BEFORE_SEGMENTS_ARE_FORCED("flush.Flusher", "settle", "forEach"),
+  REPLAYS_IN_THE_WRONG_ORDER("recovery.JournalReplay", "run", "sort"),
+  REPLAYS_OVER_NEWER_BYTES("flush.Journal", "forgetSegments", "putForgotten"),
+  /// Replay ends at the first frame whose number does not follow.
+  LOSES_THE_TAIL("flush.Journal", "append", "sequence"),
+  DOES_NOT_FORCE_AFTER_REPLAY("recovery.JournalReplay", "replay", "forceAll");
+
+  private static final String PACKAGE = "io.millrace.storage.";
+
+  private final String className;
+  private final String method;
+  private final String omitted;
+
+  JournalBug(String className, String method, String omitted) {
+    this.className = className;
+    this.method = method;
+    this.omitted = omitted;
+  }
+
+  /// An instance of `run` that uses the classes with the bug.
+  LongConsumer plantIn(Class<? extends LongConsumer> run) throws ReflectiveOperationException {
+    return new Loader()
+        .loadClass(run.getName())
+        .asSubclass(LongConsumer.class)
+        .getConstructor()
+        .newInstance();
+  }
+
+  private final class Loader extends ClassLoader {
+    Loader() {
+      super(JournalBug.class.getClassLoader());
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (!name.startsWith(PACKAGE)) {
+        return super.loadClass(name, resolve);
+      }
+      Class<?> loaded = findLoadedClass(name);
+      if (loaded != null) {
+        return loaded;
+      }
+      try (InputStream file = getResourceAsStream(name.replace('.', '/') + ".class")) {
+        byte[] original = Objects.requireNonNull(file, name).readAllBytes();
+        byte[] bytes = name.equals(PACKAGE + className) ? plant(original) : original;
+        return defineClass(name, bytes, 0, bytes.length);
+      } catch (IOException e) {
+        throw new ClassNotFoundException(name, e);
+      }
+    }
+  }
+
+  private byte[] plant(byte[] original) {
+    ClassFile format = ClassFile.of();
+    return format.transformClass(
+        format.parse(original),
+        ClassTransform.transformingMethodBodies(
+            each -> each.methodName().equalsString(method), this::copyUnlessOmitted));
+  }
+
+  private void copyUnlessOmitted(CodeBuilder code, CodeElement element) {
+    if (element instanceof InvokeInstruction call && call.name().equalsString(omitted)) {
+      dropOperands(code, call.typeSymbol().parameterList(), call.opcode() != Opcode.INVOKESTATIC);
+    } else if (element instanceof FieldInstruction field
+        && field.opcode() == Opcode.PUTFIELD
+        && field.name().equalsString(omitted)) {
+      dropOperands(code, List.of(field.typeSymbol()), true);
+    } else {
+      code.with(element);
+    }
+  }
+
+  private static void dropOperands(CodeBuilder code, List<ClassDesc> types, boolean hasReceiver) {
+    for (ClassDesc type : types.reversed()) {
+      if (TypeKind.from(type).slotSize() == 2) {
+        code.pop2();
+      } else {
+        code.pop();
+      }
+    }
+    if (hasReceiver) {
+      code.pop();
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package io.millrace.storage.producer;
+
+import static io.millrace.storage.Fixture.CONFIG;
+import static io.millrace.storage.Fixture.append;
+import static io.millrace.storage.Fixture.ofProducer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.storage.Fixture;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.log.AppendResult;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.recovery.RecoveryCase;
+import io.millrace.storage.segment.DamagedBatchException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class ProducerTest {
+  @TempDir Path path;
+  private LogDirectory directory;
+  private PartitionLog log;
+
+  @BeforeEach
+  void open() throws IOException {
+    directory = Fixture.open(path);
+    log = Fixture.openLog(directory, CONFIG);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    directory.close();
+  }
+
+  private void reopen() throws IOException {
+    directory.close();
+    open();
+  }
+
+  private void crash(Path copy) throws IOException {
+    Fixture.copy(path, copy);
+    directory.close();
+    path = copy;
+    open();
+  }
+
+  private void assertRefused(int epoch, int sequence, ErrorCode code) {
+    assertThatThrownBy(() -> append(log, ofProducer(9, epoch, sequence, 2)))
+        .isInstanceOfSatisfying(
+            InvalidBatchException.class, e -> assertThat(e.errorCode()).isEqualTo(code));
+  }
+
+  /// Ten batches of two records each: sequences 0 to 19, offsets alike.
+  private void appendTen() throws IOException {
+    for (int i = 0; i < 10; i++) {
+      assertThat(append(log, ofProducer(9, 0, 2 * i, 2)).baseOffset()).isEqualTo(2L * i);
+    }
+  }
+
+  private void assertWindow() throws IOException {
+    for (int i = 5; i < 10; i++) {
+      AppendResult result = append(log, ofProducer(9, 0, 2 * i, 2));
+      assertThat(result).isEqualTo(new AppendResult(2L * i, 2L * i + 1, -1, 0, true));
+    }
+    assertThat(append(log, ofProducer(9, 0, 8, 2)))
+        .as("before the window")
+        .isEqualTo(new AppendResult(AppendResult.FORGOTTEN, 9, -1, 0, true));
+    assertThat(append(log, ofProducer(9, 0, 0, 2)).duplicate()).isTrue();
+    assertRefused(0, 9, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertRefused(0, 21, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(log.logEndOffset()).isEqualTo(20);
+  }
+
+  @Test
+  void answersADuplicateWithItsFirstOffset() throws IOException {
+    appendTen();
+    assertWindow();
+  }
+
+  @Test
+  void keepsTheWindowOverARestart() throws IOException {
+    appendTen();
+    reopen();
+    assertThat(log.damage().cases()).containsExactly(RecoveryCase.CLEAN);
+    assertWindow();
+    append(log, ofProducer(9, 0, 20, 2));
+  }
+
+  @Test
+  void collectsTheWindowAfterACrash(@TempDir Path copy) throws IOException {
+    appendTen();
+    log.flush();
+    crash(copy.resolve("1"));
+    assertWindow();
+  }
+
+  @Test
+  void collectsTheWindowAfterACrashFromSnapshotAndTail(@TempDir Path copy) throws IOException {
+    for (int i = 0; i < 8; i++) {
+      append(log, ofProducer(9, 0, 2 * i, 2));
+    }
+    reopen();
+    append(log, ofProducer(9, 0, 16, 2));
+    directory.checkpoint();
+    append(log, ofProducer(9, 0, 18, 2));
+    log.flush();
+    crash(copy.resolve("1"));
+    assertThat(log.damage().cases()).doesNotContain(RecoveryCase.SNAPSHOT_REBUILT);
+    assertWindow();
+  }
+
+  @Test
+  void collectsProducersFromTheLogIfTheSnapshotIsDamaged() throws IOException {
+    appendTen();
+    directory.close();
+    Path snapshot = Fixture.file(path, 20, LogNames.SNAPSHOT);
+    byte[] bytes = Files.readAllBytes(snapshot);
+    bytes[20] ^= 1;
+    Files.write(snapshot, bytes);
+    open();
+    assertThat(log.damage().cases()).contains(RecoveryCase.SNAPSHOT_REBUILT);
+    assertWindow();
+  }
+
+  /// The positions of the attributes, the producer id, its epoch, the sequence and the count in a
+  /// header.
+  static IntStream bytesAboutTheProducer() {
+    return IntStream.concat(IntStream.of(22), IntStream.range(43, 61));
+  }
+
+  /// Flips a bit of the last batch but one. In the attributes it makes the batch transactional.
+  private void damageHeader(int position) throws IOException {
+    Path segment = Fixture.logFile(path, 0);
+    byte[] bytes = Files.readAllBytes(segment);
+    bytes[bytes.length - 2 * ofProducer(9, 0, 0, 2).remaining() + position] ^= 0x10;
+    Files.write(segment, bytes);
+  }
+
+  @ParameterizedTest
+  @MethodSource("bytesAboutTheProducer")
+  void aDamagedHeaderInventsNoProducerOrTransaction(int position) throws IOException {
+    appendTen();
+    directory.close();
+    damageHeader(position);
+    Files.delete(Fixture.file(path, 20, LogNames.SNAPSHOT));
+    open();
+    assertThat(log.damage().cases()).contains(RecoveryCase.DAMAGED_BELOW_FLUSHED);
+    assertThat(log.activeProducers())
+        .extracting("producerId", "transactionStartOffset")
+        .containsExactly(tuple(9L, -1L));
+    append(log, ofProducer(9, 0, 20, 2));
+  }
+
+  @ParameterizedTest
+  @MethodSource("bytesAboutTheProducer")
+  void aTruncationWaitsForTheRepairOfADamagedHeader(int position) throws IOException {
+    appendTen();
+    damageHeader(position);
+    assertThatThrownBy(() -> log.truncateTo(18)).isInstanceOf(DamagedBatchException.class);
+    assertWindow();
+  }
+
+  @Test
+  void fencesOldEpochs() throws IOException {
+    append(log, ofProducer(9, 3, 0, 2));
+    assertRefused(2, 2, ErrorCode.INVALID_PRODUCER_EPOCH);
+    assertRefused(4, 2, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    append(log, ofProducer(9, 4, 0, 2));
+    assertRefused(3, 2, ErrorCode.INVALID_PRODUCER_EPOCH);
+    assertThat(log.logEndOffset()).isEqualTo(4);
+  }
+
+  /// Brings in a batch that the log would not take from a client.
+  private void replicate(ByteBuffer batch) throws IOException {
+    log.append(batch.putLong(0, log.logEndOffset()), 0, AppendOrigin.REPLICATION);
+  }
+
+  @Test
+  void anUnknownProducerBeginsWithAnySequence() throws IOException {
+    append(log, ofProducer(9, 5, 2, 2));
+    append(log, ofProducer(9, 5, 4, 2));
+    assertRefused(5, 7, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    append(log, ofProducer(10, 0, Integer.MAX_VALUE, 2));
+    append(log, ofProducer(10, 0, 1, 2));
+    assertThat(log.logEndOffset()).isEqualTo(8);
+  }
+
+  /// Its first batches may still be on their way, by the leader before. A client sends a batch
+  /// again when those are answered.
+  @Test
+  void anUnknownProducerSendsItsFirstBatchTwiceAfterAChangeOfLeadership() throws IOException {
+    log.beginLeading(0, true);
+    assertRefused(5, 2, ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertRefused(5, 4, ErrorCode.NOT_ENOUGH_REPLICAS);
+    append(log, ofProducer(9, 5, 2, 2));
+    append(log, ofProducer(9, 5, 4, 2));
+    assertThat(log.logEndOffset()).isEqualTo(4);
+  }
+
+  @Test
+  void whatIsOnItsWayFromTheLeaderBeforeComesFirst() throws IOException {
+    log.beginLeading(0, true);
+    assertRefused(5, 2, ErrorCode.NOT_ENOUGH_REPLICAS);
+    append(log, ofProducer(9, 5, 0, 2));
+    append(log, ofProducer(9, 5, 2, 2));
+    assertThat(log.logEndOffset()).isEqualTo(4);
+  }
+
+  @Test
+  void withoutAnotherLeaderNothingIsHeldBack() throws IOException {
+    log.beginLeading(0, true);
+    log.beginLeading(1, false);
+    log.append(ofProducer(10, 5, 7, 2), 1, AppendOrigin.CLIENT);
+    assertThat(log.logEndOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void whatWasBeforeTheFirstKnownBatchIsNotKnown() throws IOException {
+    replicate(ofProducer(9, 5, 77, 2));
+    assertRefused(5, 78, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    // Whether that was ever appended nobody knows.
+    assertRefused(5, 75, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    append(log, ofProducer(9, 5, 79, 2));
+  }
+
+  @Test
+  void wrapsSequences() throws IOException {
+    replicate(ofProducer(9, 0, Integer.MAX_VALUE - 1, 1));
+    append(log, ofProducer(9, 0, Integer.MAX_VALUE, 3));
+    assertThat(append(log, ofProducer(9, 0, Integer.MAX_VALUE, 3)).duplicate()).isTrue();
+    append(log, ofProducer(9, 0, 2, 1));
+    assertThat(log.logEndOffset()).isEqualTo(5);
+  }
+
+  @Test
+  void forgetsTheLongestSilentBeyondTheLimit() throws IOException {
+    directory.close();
+    directory =
+        LogDirectory.open(Fixture.host(), path, Fixture.OPTIONS.withMaxProducersPerPartition(100));
+    log = Fixture.openLog(directory, CONFIG);
+    append(log, ofProducer(1_000_000, 0, 0, 1));
+    for (int i = 0; i < 500; i++) {
+      append(log, ofProducer(i, 0, 0, 1));
+      if (i % 50 == 0) {
+        append(log, ofProducer(1_000_000, 0, 1 + i / 50, 1));
+      }
+    }
+    assertThat(log.activeProducers()).hasSize(100);
+    assertThat(append(log, ofProducer(1_000_000, 0, 10, 1)).duplicate()).isTrue();
+  }
+
+  @Test
+  void expiresProducersThatAreSilent() throws IOException {
+    append(log, ofProducer(9, 0, 0, 1));
+    long now = System.currentTimeMillis();
+    assertThat(log.expireProducers(now + 1000, 100_000)).isZero();
+    assertThat(log.expireProducers(now + 200_000, 100_000)).isEqualTo(1);
+    append(log, ofProducer(9, 1, 0, 1));
+  }
+}

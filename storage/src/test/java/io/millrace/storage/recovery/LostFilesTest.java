@@ -1,0 +1,174 @@
+package io.millrace.storage.recovery;
+
+import static io.millrace.storage.Fixture.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.ConfigBuilder;
+import io.millrace.storage.Fixture;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.directory.MetaProperties;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.AppendOrigin;
+import io.millrace.storage.segment.DamagedBatchException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Any file of a directory is removed, cut, changed or emptied while the node is down: no offset is
+/// given twice, what can be read is served, and nothing else is.
+final class LostFilesTest {
+  private static final int ROUNDS = 25 * Integer.getInteger("millrace.rounds", 1);
+  private static final int BATCHES = 20;
+  private static final int BATCH_SIZE = batch(1, 300, 0).remaining();
+
+  private static final LogConfig CONFIG =
+      ConfigBuilder.from(Fixture.CONFIG).segmentBytes(1200).indexIntervalBytes(10).build();
+
+  @TempDir Path temporary;
+
+  @Test
+  void noOffsetIsGivenTwice() throws IOException {
+    for (long seed = 1; seed <= ROUNDS; seed++) {
+      try {
+        run(new SplittableRandom(seed), temporary.resolve("seed" + seed));
+      } catch (AssertionError | RuntimeException | IOException e) {
+        throw new AssertionError("seed " + seed, e);
+      }
+    }
+  }
+
+  /// Only who leads passes over offsets that may have been given.
+  @Test
+  void aReplicaThatFollowsHasTheOffsetsOfItsLeader() throws IOException {
+    Path live = temporary.resolve("live");
+    Path copy = temporary.resolve("copy");
+    try (LogDirectory directory = Fixture.open(live)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      for (int i = 0; i < BATCHES; i++) {
+        log.append(batch(1, 300, i), 0, AppendOrigin.CLIENT);
+      }
+      log.flush();
+      directory.checkpoint();
+      Fixture.copy(live, copy);
+      Files.delete(Fixture.logFile(copy, log.view().segments().active().baseOffset()));
+    }
+    try (LogDirectory directory = Fixture.open(copy)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      assertThat(log.view().knownHighWatermark()).isGreaterThan(LogRecovery.MOST_SINCE_CHECKPOINT);
+      ByteBuffer copied = batch(1, 300, 0);
+      BatchCursor cursor = RecordBatches.over(copied);
+      assertThat(cursor.next()).isTrue();
+      cursor.setBaseOffset(BATCHES);
+      log.append(copied, 0, AppendOrigin.REPLICATION);
+      log.beginLeading(1, true);
+      assertThat(log.logEndOffset()).isEqualTo(BATCHES + 1);
+    }
+  }
+
+  private static void run(SplittableRandom random, Path root) throws IOException {
+    Path live = root.resolve("live");
+    Path copy = root.resolve("copy");
+    Map<Long, ByteBuffer> written = new HashMap<>();
+    boolean isKilled = random.nextBoolean();
+    try (LogDirectory directory = Fixture.open(live)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      for (int i = 0; i < BATCHES; i++) {
+        write(log, 0, i, written);
+      }
+      // What comes after it and is cut off at the end cannot be told from a write that was torn.
+      log.flush();
+      directory.checkpoint();
+      if (isKilled) {
+        Fixture.copy(live, copy);
+      }
+    }
+    if (!isKilled) {
+      Fixture.copy(live, copy);
+    }
+    damage(random, copy);
+    for (int start = 0; start < 2; start++) {
+      try (LogDirectory directory = Fixture.open(copy)) {
+        PartitionLog log = Fixture.openLog(directory, CONFIG);
+        log.beginLeading(start + 1, false);
+        for (int i = 0; i < 5; i++) {
+          write(log, start + 1, 100 + i, written);
+        }
+        assertServesOnly(log, written);
+        assertThat(log.logEndOffset()).isGreaterThan(BATCHES);
+      }
+    }
+  }
+
+  private static void write(
+      PartitionLog log, int leaderEpoch, long timestamp, Map<Long, ByteBuffer> written)
+      throws IOException {
+    ByteBuffer bytes = batch(1, 300, timestamp);
+    long offset = log.append(bytes, leaderEpoch, AppendOrigin.CLIENT).baseOffset();
+    assertThat(written.put(offset, bytes)).as("what was at offset %d", offset).isNull();
+  }
+
+  /// All that is there is what was written there, and at most a segment and what it was rolled into
+  /// are missing.
+  private static void assertServesOnly(PartitionLog log, Map<Long, ByteBuffer> written)
+      throws IOException {
+    int found = 0;
+    for (long next = log.logStartOffset(); next < log.logEndOffset(); ) {
+      try {
+        Fixture.Stored stored = Fixture.read(log, next, 1, log.logEndOffset()).getFirst();
+        if (stored.bytes().remaining() > BatchHeader.SIZE) {
+          assertThat(stored.bytes()).isEqualTo(written.get(stored.baseOffset()));
+          found++;
+        }
+        next = stored.lastOffset() + 1;
+      } catch (DamagedBatchException e) {
+        next++;
+      }
+    }
+    assertThat(found).isGreaterThanOrEqualTo(written.size() - 3);
+  }
+
+  /// Does something to one file, which is not that of the directory's identity.
+  private static void damage(SplittableRandom random, Path directory) throws IOException {
+    List<Path> files;
+    try (var all = Files.walk(directory)) {
+      files =
+          all.filter(Files::isRegularFile)
+              .filter(file -> !file.endsWith(MetaProperties.FILE))
+              .sorted()
+              .toList();
+    }
+    Path file = files.get(random.nextInt(files.size()));
+    int size = (int) Files.size(file);
+    try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
+      switch (random.nextInt(4)) {
+        case 0 -> Files.delete(file);
+        case 1 -> opened.setLength(0);
+        case 2 -> opened.setLength(size == 0 ? 0 : random.nextInt(size));
+        default -> {
+          int at = size == 0 ? 0 : random.nextInt(size);
+          // Neither base offset nor leader epoch are under the checksum.
+          boolean isUnchecked = file.toString().endsWith(LogNames.LOG) && at % BATCH_SIZE < 16;
+          if (size > 0 && !isUnchecked) {
+            opened.seek(at);
+            int old = opened.read();
+            opened.seek(at);
+            opened.write(old ^ 1 << random.nextInt(8));
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,338 @@
+package io.millrace.storage.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.host.Disk;
+import io.millrace.host.Host;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
+import io.millrace.storage.ConfigBuilder;
+import io.millrace.storage.Fixture;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.log.LogDirectoryOptions;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.recovery.RecoveryCase;
+import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.LogSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Damage to the segments of a log in use.
+final class SegmentRepairTest {
+  /// Segments of three batches.
+  private static final LogConfig CONFIG =
+      ConfigBuilder.from(Fixture.CONFIG)
+          .segmentBytes(1200)
+          .indexIntervalBytes(10)
+          .fileDeleteDelayMs(60_000)
+          .build();
+
+  /// The last segment has two.
+  private static final int BATCHES = 14;
+
+  private static final int BATCH_BYTES = Fixture.batch(1, 300, 0).remaining();
+
+  @TempDir Path temporary;
+  private final Host host = Fixture.host();
+  private LogDirectory directory;
+  private PartitionLog log;
+
+  /// Another replica with the same records.
+  private LogDirectory otherDirectory;
+
+  private PartitionLog other;
+
+  @BeforeEach
+  void write() throws IOException {
+    directory = Fixture.open(temporary.resolve("data"));
+    log = Fixture.openLog(directory, CONFIG);
+    otherDirectory = Fixture.open(temporary.resolve("other"));
+    other = Fixture.openLog(otherDirectory, CONFIG);
+    for (int i = 0; i < BATCHES; i++) {
+      Fixture.append(log, Fixture.batch(1, 300, i));
+      Fixture.append(other, Fixture.batch(1, 300, i));
+    }
+    reopen(); // What was written a moment ago is not checked when it is read.
+  }
+
+  private void reopen() throws IOException {
+    directory.close();
+    directory = Fixture.open(temporary.resolve("data"));
+    log = Fixture.openLog(directory, CONFIG);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    directory.close();
+    otherDirectory.close();
+  }
+
+  /// Gives what another log has, one batch at a time.
+  private record Copies(PartitionLog source) implements OtherReplicas {
+    @Override
+    public Answer read(PartitionLog damaged, OffsetRange missing) {
+      try {
+        List<Fixture.Stored> found = Fixture.read(source, missing.from(), 1, source.logEndOffset());
+        return found.isEmpty() ? new Answer.None() : new Answer.Batches(found.getFirst().bytes());
+      } catch (IOException e) {
+        return new Answer.Unknown();
+      }
+    }
+
+    @Override
+    public void handOver(PartitionLog damaged, long lostFrom) {
+      throw new AssertionError(damaged + " is given up");
+    }
+  }
+
+  enum Damage {
+    BYTE_CHANGED,
+    HEADER_CHANGED,
+    OFFSET_CHANGED,
+    EPOCH_CHANGED,
+    END_CUT,
+    FILE_GONE
+  }
+
+  private static void damage(Disk disk, Path path, long base, Damage damage) throws IOException {
+    Path segment = Fixture.logFile(path, base);
+    if (damage == Damage.FILE_GONE) {
+      disk.delete(segment);
+      return;
+    }
+    try (Disk.File file = disk.open(segment, Disk.OpenMode.EXISTING)) {
+      switch (damage) {
+        case BYTE_CHANGED -> file.write(ByteBuffer.wrap(new byte[] {99}), BATCH_BYTES + 200);
+        case HEADER_CHANGED -> file.write(ByteBuffer.allocate(20), BATCH_BYTES);
+        case OFFSET_CHANGED -> file.write(ByteBuffer.wrap(new byte[] {1}), BATCH_BYTES + 3);
+        case EPOCH_CHANGED -> file.write(ByteBuffer.wrap(new byte[] {1}), BATCH_BYTES + 14);
+        case END_CUT -> file.truncate(BATCH_BYTES);
+        case FILE_GONE -> throw new AssertionError();
+      }
+    }
+  }
+
+  private static void assertHolds(PartitionLog log, long... lost) throws IOException {
+    List<Long> missing = LongStream.of(lost).boxed().toList();
+    assertThat(Fixture.readAll(log, 0, 1 << 20))
+        .extracting(Fixture.Stored::baseOffset)
+        .isEqualTo(
+            LongStream.range(0, log.logEndOffset())
+                .boxed()
+                .filter(i -> !missing.contains(i))
+                .toList());
+  }
+
+  /// The log goes on, and is the same after a restart.
+  private void assertHoldsForGood(long... lost) throws IOException {
+    assertHolds(log, lost);
+    Fixture.append(log, Fixture.batch(1, 300, BATCHES));
+    reopen();
+    assertThat(log.damage().cases()).containsExactly(RecoveryCase.CLEAN);
+    assertThat(log.logEndOffset()).isEqualTo(BATCHES + 1);
+    assertHolds(log, lost);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void whatAnotherReplicaHasIsCopied(Damage damage) throws Exception {
+    for (long base : new long[] {3, 12}) {
+      damage(host.disk(), temporary.resolve("data"), base, damage);
+      assertThat(new SegmentRepair(log, new Copies(other)).run(base + 1)).isTrue();
+    }
+    assertHoldsForGood();
+    assertThat(LossReport.of(log)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "FILE_GONE", mode = EnumSource.Mode.EXCLUDE)
+  void whatNobodyHasIsAJumpInOffsets(Damage damage) throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 3, damage);
+    assertThatThrownBy(() -> log.read(4, 1000, BATCHES, true)).isInstanceOf(IOException.class);
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(4)).isTrue();
+    long[] lost = damage == Damage.END_CUT ? new long[] {4, 5} : new long[] {4};
+    assertHoldsForGood(lost);
+    assertThat(LossReport.of(log))
+        .isEqualTo(
+            Optional.of(
+                new LossReport(
+                    List.of(new OffsetRange(4, 4 + lost.length)),
+                    List.of(
+                        Fixture.file(
+                            temporary.resolve("data"), 3, LogNames.LOG + LogNames.QUARANTINED)))));
+  }
+
+  /// The other replica may still have old values, which would come back when their tombstones go.
+  @Test
+  void aLogWithCopiedRecordsIsCompactedAgain() throws Exception {
+    log.reshaping().noteCompacted(BATCHES, log.reshaping().revision());
+    int before = log.reshaping().revision();
+    damage(host.disk(), temporary.resolve("data"), 3, Damage.BYTE_CHANGED);
+    assertThat(new SegmentRepair(log, new Copies(other)).run(4)).isTrue();
+    assertThat(log.reshaping().compactedTo()).isZero();
+    log.reshaping().noteCompacted(BATCHES, before);
+    assertThat(log.reshaping().compactedTo()).as("compacted meanwhile").isZero();
+    reopen();
+    assertThat(log.reshaping().compactedTo()).isZero();
+  }
+
+  /// The next start has no checkpoint and sees only the segments.
+  @Test
+  void whatOthersHaveCompactedAwayIsNoLoss() throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 3, Damage.END_CUT);
+    OtherReplicas compacted =
+        new OtherReplicas() {
+          @Override
+          public Answer read(PartitionLog damaged, OffsetRange missing) {
+            return new Answer.None();
+          }
+
+          @Override
+          public void handOver(PartitionLog damaged, long lostFrom) {}
+        };
+    assertThat(new SegmentRepair(log, compacted).run(4)).isTrue();
+    directory.close();
+    host.disk().delete(temporary.resolve("data").resolve(DirectoryCheckpoint.FILE));
+    directory = Fixture.open(temporary.resolve("data"));
+    log = Fixture.openLog(directory, CONFIG);
+    assertThat(log.damage().isOpen()).isFalse();
+    assertHolds(log, 4);
+  }
+
+  @Test
+  void aWholeSegmentMayBeLost() throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 3, Damage.FILE_GONE);
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(3)).isTrue();
+    assertHoldsForGood(3, 4, 5);
+  }
+
+  /// The file system keeps the bytes of a file that is open.
+  @Test
+  void aFileThatIsRemovedWhileItIsOpenComesBack() throws Exception {
+    assertHolds(log);
+    damage(host.disk(), temporary.resolve("data"), 3, Damage.FILE_GONE);
+    damage(host.disk(), temporary.resolve("data"), 12, Damage.FILE_GONE);
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(3)).isTrue();
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(13)).isTrue();
+    assertHoldsForGood();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BYTE_CHANGED", "FILE_GONE"})
+  void readersReportDamageAndItIsRepaired(Damage damage) throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 3, damage);
+    assertThatThrownBy(() -> log.read(4, 1000, BATCHES, true))
+        .isInstanceOf(DamagedBatchException.class);
+    directory.repairFrom(new Copies(other));
+    while (directory.home().damages().hasAny() || !isReadable(4)) {
+      Thread.onSpinWait();
+    }
+    assertHoldsForGood();
+  }
+
+  private boolean isReadable(long offset) throws IOException {
+    try (LogSlice slice = log.read(offset, 1000, BATCHES, true)) {
+      return slice.sizeInBytes() > 0;
+    } catch (DamagedBatchException e) {
+      return false;
+    }
+  }
+
+  @Test
+  void nothingIsGivenUpWhileAReplicaMayHaveIt() throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 3, Damage.BYTE_CHANGED);
+    OtherReplicas silent =
+        new OtherReplicas() {
+          @Override
+          public Answer read(PartitionLog damaged, OffsetRange missing) {
+            assertThat(missing).isEqualTo(new OffsetRange(4, 5));
+            return new Answer.Unknown();
+          }
+
+          @Override
+          public void handOver(PartitionLog damaged, long lostFrom) {}
+        };
+    assertThat(new SegmentRepair(log, silent).run(4)).isFalse();
+    assertThat(Fixture.names(temporary.resolve("data"))).noneMatch(n -> n.contains(".cleaned"));
+    assertThat(new SegmentRepair(log, new Copies(other)).run(4)).isTrue();
+    assertHoldsForGood();
+  }
+
+  /// Whatever the crash interrupts, the log lacks the damaged batch at most.
+  @Test
+  void aCrashAtAnyMomentDoesNoHarm() {
+    int finished = 0;
+    for (long seed = 1; seed <= 60; seed++) {
+      try (Simulation simulation = new Simulation(seed)) {
+        finished += crashWhileRepairing(simulation) ? 1 : 0;
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("seed " + seed, e);
+      }
+    }
+    assertThat(finished).isBetween(5, 55);
+  }
+
+  private static boolean crashWhileRepairing(Simulation simulation) {
+    SplittableRandom random = new SplittableRandom(simulation.seed());
+    SimulatedHost node = simulation.host("node");
+    Path data = Path.of("/data");
+    LogDirectoryOptions options = Fixture.withJournal();
+    boolean[] isDone = {false};
+    node.tasks()
+        .start(
+            "node",
+            () -> {
+              LogDirectory opened = LogDirectory.open(node, data, options);
+              PartitionLog damaged = Fixture.openLog(opened, CONFIG);
+              for (int i = 0; i < BATCHES; i++) {
+                Fixture.append(damaged, Fixture.batch(1, 300, i));
+              }
+              damaged.flush();
+              opened.checkpoint();
+              Path segment = Fixture.logFile(data, 3);
+              try (Disk.File file = node.disk().open(segment, Disk.OpenMode.EXISTING)) {
+                file.write(ByteBuffer.wrap(new byte[] {99}), BATCH_BYTES + 200);
+                file.force();
+              }
+              node.clock().sleep(Duration.ofSeconds(1));
+              new SegmentRepair(damaged, OtherReplicas.NONE).run(4);
+              isDone[0] = true;
+              node.clock().sleep(Duration.ofDays(1));
+            });
+    simulation.runFor(Duration.ofMillis(1_000 + random.nextInt(30)));
+    node.crash();
+    node.restart();
+    simulation.run(
+        node,
+        "look",
+        () -> {
+          try (LogDirectory opened = LogDirectory.open(node, data, options)) {
+            PartitionLog found = Fixture.openLog(opened, CONFIG);
+            assertThat(found.logEndOffset()).isEqualTo(BATCHES);
+            new SegmentRepair(found, OtherReplicas.NONE).run(4);
+            assertHolds(found, 4);
+            assertThat(LossReport.of(found).orElseThrow().missing())
+                .containsExactly(new OffsetRange(4, 5));
+            assertThat(LossReport.of(found).orElseThrow().setAside()).hasSize(1);
+          }
+        });
+    return isDone[0];
+  }
+}
