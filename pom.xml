@@ -31,6 +31,7 @@
     <module>quorum</module>
     <module>replication</module>
     <module>coordinator</module>
+    <module>http</module>
     <module>checker</module>
     <module>broker</module>
     <module>test</module>
@@ -183,6 +184,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -112,6 +112,28 @@
               <sourceRoot>${project.build.directory}/generated-sources/records</sourceRoot>
             </configuration>
           </execution>
+          <execution>
+            <id>generate-settings</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.executable}</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>io.millrace.generator.SettingsGenerator</argument>
+                <argument>${project.basedir}/src/main/settings</argument>
+                <argument>io.millrace.metadata.config</argument>
+                <argument>${project.build.directory}/generated-sources/settings</argument>
+              </arguments>
+              <sourceRoot>${project.build.directory}/generated-sources/settings</sourceRoot>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

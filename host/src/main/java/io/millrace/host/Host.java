@@ -19,28 +19,37 @@ public interface Host {
 
   Net net();
 
+  default Http http() {
+    return Http.NONE;
+  }
+
   /// This host with another clock.
   default Host with(Clock other) {
-    return new Doors(other, entropy(), tasks(), disk(), net());
+    return new Doors(other, entropy(), tasks(), disk(), net(), http());
   }
 
   /// This host with other random numbers.
   default Host with(Entropy other) {
-    return new Doors(clock(), other, tasks(), disk(), net());
+    return new Doors(clock(), other, tasks(), disk(), net(), http());
   }
 
   /// This host with other tasks.
   default Host with(Tasks other) {
-    return new Doors(clock(), entropy(), other, disk(), net());
+    return new Doors(clock(), entropy(), other, disk(), net(), http());
   }
 
   /// This host with another disk.
   default Host with(Disk other) {
-    return new Doors(clock(), entropy(), tasks(), other, net());
+    return new Doors(clock(), entropy(), tasks(), other, net(), http());
   }
 
   /// This host with another network.
   default Host with(Net other) {
-    return new Doors(clock(), entropy(), tasks(), disk(), other);
+    return new Doors(clock(), entropy(), tasks(), disk(), other, http());
+  }
+
+  /// This host with another HTTP client.
+  default Host withHttp(Http other) {
+    return new Doors(clock(), entropy(), tasks(), disk(), net(), other);
   }
 }

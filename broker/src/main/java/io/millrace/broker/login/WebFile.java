@@ -1,8 +1,8 @@
 package io.millrace.broker.login;
 
-import io.millrace.broker.web.WebCall;
 import io.millrace.host.Disk;
 import io.millrace.host.Host;
+import io.millrace.http.WebCall;
 import io.millrace.security.tls.Tls;
 import io.millrace.security.tls.TlsSettings;
 import java.io.IOException;

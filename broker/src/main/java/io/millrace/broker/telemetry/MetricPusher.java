@@ -2,10 +2,10 @@ package io.millrace.broker.telemetry;
 
 import io.millrace.broker.config.PushSettings;
 import io.millrace.broker.metrics.MetricSource;
-import io.millrace.broker.web.WebCall;
 import io.millrace.host.BrokenStateError;
 import io.millrace.host.Host;
 import io.millrace.host.StopSignal;
+import io.millrace.http.WebCall;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;

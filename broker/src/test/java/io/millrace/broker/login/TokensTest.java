@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.config.KeySource;
 import io.millrace.broker.config.TokenSettings;
-import io.millrace.broker.web.FakeWebServer;
 import io.millrace.host.Deadline;
 import io.millrace.security.tls.TlsSettings;
 import io.millrace.simulator.SimulatedHost;
@@ -42,22 +41,21 @@ class TokensTest {
   }
 
   private static String answer(RsaJsonWebKey... keys) {
-    return "HTTP/1.1 200 OK\r\n\r\n"
-        + new JsonWebKeySet(keys).toJson(JsonWebKey.OutputControlLevel.PUBLIC_ONLY);
+    return new JsonWebKeySet(keys).toJson(JsonWebKey.OutputControlLevel.PUBLIC_ONLY);
   }
 
   private interface Logins {
-    void run(SimulatedHost host, Tokens tokens, FakeWebServer issuer)
+    void run(SimulatedHost host, Tokens tokens, FakeIssuer issuer)
         throws IOException, InterruptedException;
   }
 
   private static void simulate(Logins logins) {
     try (Simulation simulation = new Simulation(1)) {
-      SimulatedHost site = simulation.host("site");
       SimulatedHost host = simulation.host("broker");
+      FakeIssuer issuer = new FakeIssuer(host.clock());
       Tokens tokens =
           new Tokens(
-              host,
+              host.withHttp(issuer),
               new TokenSettings(
                   new KeySource(
                       URI.create("http://site:8080/keys"),
@@ -73,7 +71,6 @@ class TokensTest {
           host,
           "logins",
           () -> {
-            FakeWebServer issuer = new FakeWebServer(site);
             tokens.keys().start();
             logins.run(host, tokens, issuer);
             tokens.keys().stop();
@@ -88,9 +85,9 @@ class TokensTest {
     simulate(
         (host, tokens, issuer) -> {
           String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
-          issuer.answerWith(answer(key));
+          issuer.answerWith(200, answer(key));
           assertThat(tokens.verify(token).user()).isEqualTo("alice");
-          issuer.answerWith("");
+          issuer.hang();
           host.clock().sleep(Duration.ofHours(2));
           for (int i = 0; i < 5; i++) {
             Deadline soon = host.clock().deadlineIn(Duration.ofSeconds(1));
@@ -110,9 +107,9 @@ class TokensTest {
     simulate(
         (host, tokens, issuer) -> {
           long end = host.clock().wallMs() + Duration.ofDays(1).toMillis();
-          issuer.answerWith(answer(old));
+          issuer.answerWith(200, answer(old));
           assertThat(tokens.verify(token(old, end)).user()).isEqualTo("alice");
-          issuer.answerWith(answer(next));
+          issuer.answerWith(200, answer(next));
           host.clock().sleep(Duration.ofHours(2));
           assertThat(tokens.verify(token(next, end)).user()).isEqualTo("alice");
         });
@@ -126,13 +123,13 @@ class TokensTest {
     simulate(
         (host, tokens, issuer) -> {
           String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
-          issuer.answerWith(answer(key));
+          issuer.answerWith(200, answer(key));
           assertThat(tokens.verify(token).user()).isEqualTo("alice");
           host.clock().sleep(Duration.ofSeconds(1));
-          issuer.answerWith("HTTP/1.1 503 Busy\r\n\r\n");
+          issuer.answerWith(503, "");
           host.clock().sleep(Duration.ofMinutes(61));
           assertThat(issuer.requests()).hasSizeBetween(8, 16);
-          issuer.answerWith(answer(other));
+          issuer.answerWith(200, answer(other));
           host.clock().sleep(Duration.ofSeconds(11));
           assertThatThrownBy(() -> tokens.verify(token))
               .hasMessageStartingWith("a token that is not valid")

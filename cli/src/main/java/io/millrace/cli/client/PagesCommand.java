@@ -1,11 +1,11 @@
 package io.millrace.cli.client;
 
-import io.millrace.broker.web.Pages;
-import io.millrace.broker.web.WebServer;
 import io.millrace.client.Client;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.http.Pages;
+import io.millrace.http.WebServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;

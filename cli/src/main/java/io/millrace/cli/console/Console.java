@@ -1,12 +1,12 @@
 package io.millrace.cli.console;
 
-import io.millrace.broker.web.HttpReply;
-import io.millrace.broker.web.HttpRequest;
-import io.millrace.broker.web.Pages;
 import io.millrace.cli.text.JsonLine;
 import io.millrace.client.Client;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.error.ClientException;
+import io.millrace.http.HttpReply;
+import io.millrace.http.HttpRequest;
+import io.millrace.http.Pages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package io.millrace.cli.console;
 
-import io.millrace.broker.web.Pages;
 import io.millrace.cli.client.PagesCommand;
 import io.millrace.cli.text.Summary;
 import io.millrace.client.Client;
+import io.millrace.http.Pages;
 import picocli.CommandLine.Command;
 
 /// `millrace console`

@@ -4,6 +4,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Disk;
 import io.millrace.host.Entropy;
 import io.millrace.host.Host;
+import io.millrace.host.Http;
 import io.millrace.host.Net;
 import io.millrace.host.Tasks;
 
@@ -58,5 +59,10 @@ public final class JdkHost implements Host {
   @Override
   public Net net() {
     return net;
+  }
+
+  @Override
+  public Http http() {
+    return new JdkHttp();
   }
 }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /// `rsm.config.`, `rlmm.config.` or `config.providers.` belong to plug-ins, and are accepted
 /// without a check.
 public final class BrokerConfigs {
-  private static final ConfigTable TABLE = BrokerConfigText.TABLE;
+  private static final ConfigTable TABLE = Tables.BROKER;
   private static final Pattern LISTENER_PREFIX = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
   private static final List<String> PLUGIN_PREFIXES =
       List.of("rsm.config.", "rlmm.config.", "config.providers.");

@@ -6,14 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A setting as code reads it: its name in a table, and the type and unit of its value in code.
 ///
-/// Everything else about a setting, such as its default and its limits, is in the table only
-/// ([ConfigTable]). A server creates all keys when it starts, so a key looks nothing up. Instead, a
-/// test checks that the tables have each key, with a suitable type.
+/// Keys are generated from the tables ([ConfigTable]), which hold everything else about a setting.
+// A
+/// server creates all keys when it starts, so a key looks nothing up.
 ///
+
 /// @param <T> the type of the value in code
 public final class ConfigKey<T> {
   /// How a value from a table is converted.
-  enum Form {
+  private enum Form {
     AS_IS,
     DECIMAL,
     LIST,
@@ -75,10 +76,6 @@ public final class ConfigKey<T> {
   /// The name in the table.
   public String name() {
     return name;
-  }
-
-  Form form() {
-    return form;
   }
 
   /// Converts a value as its table has read it. Null if there is none.

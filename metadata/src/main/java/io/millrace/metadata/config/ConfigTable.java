@@ -14,11 +14,17 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings of a type of resource, by name.
 ///
-/// A table is written as text, a line per setting, in columns between bars: name, type, default
-/// (`-` for none), allowed values ([Constraint]), traits and related settings, documentation.
-/// Traits are:
+/// A table is a file in `src/main/settings`, with a line per setting and columns between bars:
+// name,
+/// type, default (`-` for none), allowed values ([Constraint]), traits and related settings,
+/// documentation. The build generates [Tables] and the typed keys from these files. Traits are:
 ///
-/// - `used`: has an effect in this version
+/// - `key`: code reads the setting, so it gets a [ConfigKey]. `duration` makes that a `Duration`,
+// and
+///   `long` a `Long`
+/// - `used`: has an effect. The generator adds this to settings that have a key or that give the
+///   default of one
+
 /// - `internal`: not described to clients
 /// - `own`: not a setting of Kafka
 /// - `per-broker`, `cluster-wide`: may change while the broker runs

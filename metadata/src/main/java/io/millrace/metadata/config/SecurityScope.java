@@ -22,7 +22,7 @@ public enum SecurityScope {
   /// The scope of a setting, named without a prefix. Empty if it is not about security, or has no
   /// effect anyway.
   public static Optional<SecurityScope> of(String setting) {
-    if (BrokerConfigText.TABLE.find(setting).filter(ConfigDefinition::hasEffect).isEmpty()) {
+    if (Tables.BROKER.find(setting).filter(ConfigDefinition::hasEffect).isEmpty()) {
       return Optional.empty();
     }
     return switch (setting) {

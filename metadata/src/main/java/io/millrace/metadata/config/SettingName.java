@@ -32,12 +32,12 @@ public record SettingName(Optional<String> listener, Optional<String> mechanism,
   }
 
   private static boolean isKnown(String setting) {
-    return BrokerConfigText.TABLE.find(setting).isPresent();
+    return Tables.BROKER.find(setting).isPresent();
   }
 
   /// The line of the setting in the table, if it has one.
   Optional<ConfigDefinition> definition() {
-    return BrokerConfigText.TABLE.find(setting);
+    return Tables.BROKER.find(setting);
   }
 
   /// Whether the prefix is that of this listener, without a mechanism.

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// default: `log.segment.bytes` gives that of `segment.bytes`. Where the broker has no value
 /// either, the table gives the default.
 public final class TopicConfigs {
-  private static final ConfigTable TABLE = ConfigTable.of(TopicConfigText.TOPIC, "topic setting");
+  private static final ConfigTable TABLE = Tables.TOPIC;
 
   // Settings without an effect of their own, which are only compared with others.
   private static final ConfigKey<Long> LOCAL_RETENTION_MS = ConfigKey.number("local.retention.ms");

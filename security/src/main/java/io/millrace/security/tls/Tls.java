@@ -3,6 +3,7 @@ package io.millrace.security.tls;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
+import io.millrace.host.Http;
 import io.millrace.host.Net;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +147,15 @@ public final class Tls {
     }
     engine.setSSLParameters(parameters);
     return new TlsConnection(plain, engine, buffers, NameCheck.ANY);
+  }
+
+  /// These settings for an `https` request.
+  public Http.Security forHttp() throws TlsException {
+    SSLContext context =
+        settings.checksHost() ? context().context() : context().ignoringHostNames();
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(true);
+    return new Http.Security(context, settings.parameters(engine));
   }
 
   /// A network whose connections all speak TLS.

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param trustsNobody whether there is a source of authorities that has none
 record TlsContext(
     SSLContext context,
+    List<KeyManager> keyManagers,
     List<List<X509Certificate>> chains,
     Optional<X509TrustManager> trust,
     boolean trustsNobody) {
@@ -60,9 +61,28 @@ record TlsContext(
       context.init(keyManagers, trustManagers, null);
       return new TlsContext(
           context,
+          keyManagers == null ? List.of() : List.of(keyManagers),
           chains,
           Optional.ofNullable(trustManagers).map(all -> (X509TrustManager) all[0]),
           trustsNobody);
+    } catch (GeneralSecurityException e) {
+      throw new TlsException("TLS cannot be set up: " + e.getMessage(), e);
+    }
+  }
+
+  /// Returns a context that accepts a trusted certificate for any host name. The HTTP client of the
+  /// JDK always asks for the check of the name, so only the trust manager can leave it out.
+  SSLContext ignoringHostNames() throws TlsException {
+    try {
+      TrustManagerFactory defaults = TrustManagerFactory.getInstance("PKIX");
+      defaults.init((KeyStore) null);
+      X509TrustManager chainCheck = trust.orElse((X509TrustManager) defaults.getTrustManagers()[0]);
+      SSLContext lenient = SSLContext.getInstance("TLS");
+      lenient.init(
+          keyManagers.toArray(KeyManager[]::new),
+          new TrustManager[] {new AnyHostTrust(chainCheck)},
+          null);
+      return lenient;
     } catch (GeneralSecurityException e) {
       throw new TlsException("TLS cannot be set up: " + e.getMessage(), e);
     }

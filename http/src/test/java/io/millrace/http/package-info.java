@@ -1,4 +1,4 @@
 @NullMarked
-package io.millrace.broker.web;
+package io.millrace.http;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.millrace.broker.web;
+package io.millrace.http;
 
 import io.millrace.host.Net;
 import java.io.IOException;

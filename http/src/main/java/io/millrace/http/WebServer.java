@@ -1,4 +1,4 @@
-package io.millrace.broker.web;
+package io.millrace.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.BrokenStateError;

@@ -1,4 +1,4 @@
-package io.millrace.broker.web;
+package io.millrace.http;
 
 import java.io.IOException;
 
