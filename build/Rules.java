@@ -30,6 +30,8 @@ public final class Rules {
   private static final int MOST_IN_A_KNOT = 5;
   private static final int MOST_PARAMETERS = 8;
 
+  private static final int MAX_TYPES_IN_A_PACKAGE = 40;
+
   private final List<CompiledClass> classes;
   private final Set<String> generated;
   private final ClassLoader classPath;
@@ -93,6 +95,7 @@ public final class Rules {
 
   private void checkAll() {
     checkPackages();
+    checkPackageSizes();
     checkKnots();
     for (CompiledClass compiled : classes) {
       if (!generated.contains(compiled.name())) {
@@ -124,6 +127,23 @@ public final class Rules {
             String.join(", ", between(cut.from(), cut.to())));
       }
     }
+  }
+
+  private void checkPackageSizes() {
+    Map<String, Integer> sizes = new TreeMap<>();
+    for (String name : uses.keySet()) {
+      if (!generated.contains(name) && !name.endsWith("package-info")) {
+        sizes.merge(packageOf(name), 1, Integer::sum);
+      }
+    }
+    sizes.forEach(
+        (name, size) -> {
+          if (size > MAX_TYPES_IN_A_PACKAGE) {
+            report(
+                "Package %s has %d types, and the maximum is %d. Split it by subject.",
+                name, size, MAX_TYPES_IN_A_PACKAGE);
+          }
+        });
   }
 
   /// Which classes of one package use which of another.

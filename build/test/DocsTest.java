@@ -48,7 +48,7 @@ final class DocsTest {
 
   @Test
   void namesInTheDocsExist() throws IOException {
-    assertThat(missing(Path.of(".."))).isEmpty();
+    assertThat(missing(Path.of("../.."))).isEmpty();
   }
 
   @Test
@@ -84,7 +84,7 @@ final class DocsTest {
 
   private static List<String> missing(Path root) throws IOException {
     var names = new DocsTest();
-    for (Path source : files(root, "(.*\\.java|pom\\.xml)")) {
+    for (Path source : files(root, "(.*\\.java|pom\\.xml|(broker|topic|group|client-metrics)\\.txt)")) {
       names.read(Files.readString(source));
     }
     for (Path page : files(root, ".*\\.md")) {

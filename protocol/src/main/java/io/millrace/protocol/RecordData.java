@@ -16,7 +16,9 @@ public interface RecordData extends Closeable {
   int sizeInBytes();
 
   /// Passes the batches to a sink, in order. They can be sent again until they are closed.
-  void sendTo(Sink sink) throws IOException;
+  default void sendTo(Sink sink) throws IOException {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot be sent");
+  }
 
   /// Where records are sent, usually a socket.
   interface Sink {

@@ -16,11 +16,6 @@ class MessageWriterTest {
   /// Records that are somewhere else.
   private record FileRange(int sizeInBytes) implements RecordData {
     @Override
-    public void sendTo(Sink sink) {
-      throw new UnsupportedOperationException("these records have no bytes");
-    }
-
-    @Override
     public void close() {}
   }
 
