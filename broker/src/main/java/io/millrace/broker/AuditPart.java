@@ -5,7 +5,7 @@ import io.millrace.broker.audit.AuditTrail;
 import io.millrace.broker.producer.NodeProducer;
 import java.io.IOException;
 
-/// Writes refusals to a topic.
+/// Writes denied operations to the audit topic.
 final class AuditPart implements Part {
   private final AuditTrail trail;
 

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The authentication at all listeners of a node.
+/// Authentication on all listeners of a node.
 final class Authentication {
   private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
@@ -33,7 +33,7 @@ final class Authentication {
     this.network = node.config().network();
     Optional<TokenSecrets> secrets =
         TokenSecrets.of(node.config().settings().find(BrokerKeys.DELEGATION_TOKEN_SECRET_KEY));
-    // The only random value that all nodes share and that no password can be guessed from.
+    // The only random value that all nodes share and that reveals nothing about any password.
     byte[] saltSecret = node.clusterId().getBytes(StandardCharsets.UTF_8);
     for (Listeners.Bound listener : listeners.all()) {
       boolean isForNodes =
@@ -58,7 +58,7 @@ final class Authentication {
     return Objects.requireNonNull(byListener.get(listener));
   }
 
-  /// The passwords that this node and the others authenticate to each other with, by user.
+  /// The passwords with which nodes authenticate to each other, by user.
   Map<String, String> nodePasswords() {
     TreeMap<String, String> passwords = new TreeMap<>();
     for (LoginSettings logins : betweenNodes()) {
@@ -79,7 +79,7 @@ final class Authentication {
         : both.stream().flatMap(each -> each.logins().stream()).toList();
   }
 
-  /// Throws `IOException` with a line for people.
+  /// Throws `IOException` with an error message for the operator.
   void start() throws IOException {
     if (betweenNodes().stream().anyMatch(logins -> logins.own().isEmpty())) {
       LOG.warn(

@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node. [#startParts] makes its parts and starts them in order; [#stop] closes them in the
-/// reverse order.
+/// A node. [#startParts] creates its parts and starts them in order; [#stop] closes them in reverse
+/// order.
 ///
-/// [#start] and [#stop] are called once, and the second when the first has ended.
+/// [#start] and [#stop] are each called once, the latter only after the former has ended.
 public final class BrokerServer {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerServer.class);
 
@@ -64,7 +64,7 @@ public final class BrokerServer {
   private final NodeResources resources;
   private final Partitions partitions = new Partitions();
 
-  /// Closes everything that was opened or started, the last first.
+  /// Closes everything that was opened or started, in reverse order.
   private final ArrayDeque<Closing> closings = new ArrayDeque<>();
 
   private List<Net.Endpoint> endpoints = List.of();
@@ -82,7 +82,7 @@ public final class BrokerServer {
     this(host, config, new QuorumLogs());
   }
 
-  /// A node with more pages than its own.
+  /// A node that serves additional HTTP pages.
   ///
   /// @param process the metrics of the process
   /// @param console pages that only this machine may see
@@ -95,9 +95,9 @@ public final class BrokerServer {
     this(host, config, logs, handler -> handler);
   }
 
-  /// A node for the tests of clients.
+  /// A node for client tests.
   ///
-  /// @param gate makes a handler that gets the requests of clients in place of the real one
+  /// @param gate wraps each real handler in one that intercepts client requests
   public BrokerServer(
       Host host, BrokerConfig config, MetadataLogFactory logs, UnaryOperator<ApiHandler<?>> gate) {
     this(host, config, logs, gate, _ -> {}, Pages.NONE);
@@ -125,10 +125,11 @@ public final class BrokerServer {
     this.settings = new BrokerSettings(config.node().id(), config.settings());
   }
 
-  /// Returns when clients are served.
+  /// Returns once the node serves clients.
   ///
-  /// Throws `IOException` with one line for people if the data directory or an address cannot be
-  /// used; everything that was opened is closed then. If the task is cancelled, [#stop] does that.
+  /// If the data directory or an address is unusable, closes everything it opened and throws
+  /// `IOException` with a one-line message for the operator. If the task is cancelled, [#stop] does
+  /// the closing.
   public void start() throws IOException, InterruptedException {
     try {
       startParts();
@@ -215,7 +216,7 @@ public final class BrokerServer {
     config.push().ifPresent(this::push);
   }
 
-  /// A broker that has not registered leaves the epoch of its last stop: nothing was lost since.
+  /// A broker that has not registered keeps the epoch of its last shutdown: nothing was lost since.
   private static void closeUnder(long brokerEpoch, LogDirectories directories) {
     if (brokerEpoch >= 0) {
       directories.closeUnder(brokerEpoch);
@@ -251,7 +252,7 @@ public final class BrokerServer {
     pusher.start();
   }
 
-  /// Why this node does not serve, if it does not.
+  /// Returns the reason why this node is not serving, if any.
   Optional<String> obstacle() {
     return Optional.ofNullable(disksPart).flatMap(DisksPart::obstacle).or(this::fencing);
   }
@@ -269,7 +270,7 @@ public final class BrokerServer {
     return web;
   }
 
-  /// Opens connections to the listener of other nodes that has this security.
+  /// Opens connections to the listener of other nodes that has these security settings.
   private ConnectionPool connect(ListenerSecurity security) throws IOException {
     ConnectionPool pool =
         net.pool(security, config.node().id(), config.network().nodes().maxResponseBytes());
@@ -301,8 +302,7 @@ public final class BrokerServer {
     return endpoints;
   }
 
-  /// The durability mode of topics without a setting of their own. The cluster's setting comes
-  /// before that in the file.
+  /// The default durability mode of topics. The cluster-wide setting overrides the one in the file.
   public String durability() {
     ClusterImage image = metadata == null ? ClusterImage.EMPTY : metadata.committed();
     return settings.effective(image).get(BrokerKeys.LOG_DURABILITY);

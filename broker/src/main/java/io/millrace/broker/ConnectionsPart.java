@@ -44,7 +44,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The connections of a node. Other nodes are let in first, and clients when all parts have
+/// The connections of a node. Other nodes are accepted first, and clients once all parts have
 /// started.
 final class ConnectionsPart implements Part {
   private final Node node;
@@ -106,8 +106,8 @@ final class ConnectionsPart implements Part {
         budgets.descriptors().maxConnections(), budgets.connectionBytes(), encrypted);
   }
 
-  /// Connections of other nodes do not count for the limit of the whole node, if clients have
-  /// another listener.
+  /// Connections from other nodes do not count against the node-wide limit if clients have a
+  /// separate listener.
   private Duration pauseFor(String listener, String address) {
     Duration pause = quotas.chargeConnection(address);
     if (!pause.equals(ConnectionRate.REFUSED)) {
@@ -147,7 +147,7 @@ final class ConnectionsPart implements Part {
     }
   }
 
-  /// Lets other voters in, because an election needs a majority of them.
+  /// Accepts connections from other voters, because an election needs a majority of them.
   @Override
   public void start() throws IOException {
     authentication.start();
@@ -157,12 +157,12 @@ final class ConnectionsPart implements Part {
         listeners.controllers(), checked(routes, true), UnaryOperator.identity(), ApiRegistry::new);
   }
 
-  /// Closes the connections of clients and other brokers, which connect again.
+  /// Closes the connections of clients and other brokers, which then reconnect.
   void closeClients() {
     listeners.clients().forEach(listener -> server.closeAll(listener.name()));
   }
 
-  /// Lets clients and other brokers in.
+  /// Starts accepting connections from clients and other brokers.
   void serveClients(List<Part> parts, UnaryOperator<ApiHandler<?>> gate) {
     // A broker has caught up by now.
     followStores(controller.metadata().committed(), node.config().node().isBroker());
@@ -176,7 +176,7 @@ final class ConnectionsPart implements Part {
     serve(listeners.clients(), checked(routes, false), gate, all -> new ApiRegistry(all, metering));
   }
 
-  /// Adds the checks that this node makes before it asks the controller or its metadata.
+  /// Adds the checks that this node runs before it consults the controller or its metadata.
   private List<Route<?>> checked(List<Route<?>> routes, boolean isForController) {
     NodeSecurityChecks checks =
         new NodeSecurityChecks(
@@ -199,7 +199,7 @@ final class ConnectionsPart implements Part {
       UnaryOperator<ApiHandler<?>> gate,
       Function<List<ApiHandler<?>>, ApiRegistry> registry) {
     List<ApiHandler<?>> all = new ArrayList<>(security.protect(routes));
-    // Clients ask for the versions before they authenticate.
+    // Clients send ApiVersions before they authenticate.
 
     all.add(
         gate.apply(

@@ -32,8 +32,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The metadata of the cluster on a node. Every node follows the metadata log. A node that keeps
-/// the log also sends it to others, and decides about changes while it leads.
+/// The cluster metadata on a node. Every node follows the metadata log. A node that stores the log
+/// also serves it to others, and is the active controller while it leads.
 final class ControllerPart implements Part {
   private final ControllerRuntime runtime;
   private final UnusableSettings unusable;
@@ -101,7 +101,7 @@ final class ControllerPart implements Part {
     HeartbeatTiming heartbeats = HeartbeatTiming.of(settings);
     return new BrokerSessions.Settings(
         node.id(),
-        // No other broker could take over from one that is alone.
+        // A single node has no other broker to fail over to.
         node.isAlone() ? Config.FOREVER : heartbeats.sessionTimeout(),
         heartbeats.pace(),
         isBalancing
@@ -110,7 +110,7 @@ final class ControllerPart implements Part {
         settings.get(BrokerKeys.UNCLEAN_LEADER_ELECTION_INTERVAL_MS));
   }
 
-  /// Decides about changes while this node leads the metadata.
+  /// Decides on metadata changes while this node is the active controller.
   ControllerRuntime runtime() {
     return runtime;
   }
@@ -119,7 +119,7 @@ final class ControllerPart implements Part {
     return metadata;
   }
 
-  /// The way to the active controller, on this node or on another.
+  /// The channel to the active controller, on this node or another.
   ControllerChannel channel() {
     return channel;
   }
@@ -138,7 +138,7 @@ final class ControllerPart implements Part {
     return listenerRoutes;
   }
 
-  /// Begins to follow the metadata log. Returns when the metadata are up to date on this node.
+  /// Starts following the metadata log. Returns once this node has caught up.
   void follow() throws IOException {
     runtime.start();
   }

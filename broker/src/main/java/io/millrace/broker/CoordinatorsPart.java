@@ -32,7 +32,7 @@ import io.millrace.replication.LedPartition;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The coordinators of groups and transactions. Each gets the partitions of its topic that this
+/// The group and transaction coordinators. Each owns the partitions of its internal topic that this
 /// broker leads.
 final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   private final Coordinator<GroupMachine> groups;
@@ -42,9 +42,9 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   private final List<Route<?>> routes = new ArrayList<>();
 
   /// @param self the registration of this broker
-  /// @param partitions those that this broker leads
-  /// @param markers connections for the ends of transactions alone. A quota pauses a whole
-  ///   connection, so other requests on it could hold these up
+  /// @param partitions the partitions that this broker leads
+  /// @param markers connections reserved for transaction markers. A quota throttles a whole
+  ///   connection, so other requests on it could delay the markers
   CoordinatorsPart(
       Node node,
       ControllerPart controller,

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Watches the disks of a node. If one hangs or is short of space, this tells the controller at
-/// once, sends clients away, and shows it in `/readyz` and the metrics.
+/// Watches the disks of a node. If one hangs or is low on space, notifies the controller at once,
+/// redirects clients, and reports it in `/readyz` and the metrics.
 final class DisksPart implements Part {
   private final Node node;
   private final BrokerDisks disks;
@@ -30,7 +30,7 @@ final class DisksPart implements Part {
   private final Runnable closeClients;
   private final DiskMonitor monitor;
 
-  /// The number of directories that hang. Used by the task of the monitor.
+  /// The number of hung directories. Used by the monitor task.
   private long hanging;
 
   /// @param closeClients closes the connections of all clients
@@ -65,14 +65,14 @@ final class DisksPart implements Part {
     hanging = node.directories().all().stream().filter(each -> each.state().hangs()).count();
     if (hanging > before) {
       partitions.led().stream().filter(LedPartition::givesWay).forEach(LedPartition::wakeReaders);
-      // A connection may be stuck in a call of the disk, with all requests behind that one. Its
-      // client would wait for its own timeout before it looked for leaders and coordinators again.
+      // A connection may be stuck in a disk call, blocking all its later requests. Its client would
+      // have to time out before it looked up leaders and coordinators again.
       closeClients.run();
     }
   }
 
-  /// Ends the connection after an answer about leaders or coordinators that may be out of date, so
-  /// that the client asks another broker next.
+  /// Closes the connection after a response with possibly stale leaders or coordinators, so that
+  /// the client asks another broker next.
   <R extends ApiMessage> ApiHandler<R> over(ApiHandler<R> handler) {
     if (handler.api() != ApiKey.METADATA && handler.api() != ApiKey.FIND_COORDINATOR) {
       return handler;
@@ -94,8 +94,8 @@ final class DisksPart implements Part {
     };
   }
 
-  /// Why the node is not ready, if a disk is the reason. A lack of space counts only if no
-  /// directory can take records.
+  /// Returns the reason why the node is not ready, if it is a disk. Low space counts only if no
+  /// directory can accept records.
   Optional<String> obstacle() {
     List<LogDirectory> impaired =
         node.directories().all().stream()

@@ -40,8 +40,8 @@ final class MembershipPart implements Part {
                         node.config().network().nodes().controllers().protocol()));
   }
 
-  /// Returns when the metadata are up to date on this node, and the controller lets this broker
-  /// serve clients.
+  /// Returns once this node has caught up with the metadata and the controller has unfenced this
+  /// broker.
   @Override
   public void start() throws IOException, InterruptedException {
     controller.follow();
@@ -54,8 +54,8 @@ final class MembershipPart implements Part {
     }
   }
 
-  /// Waits for the first user, who may log in as soon as this node serves. Another node may have to
-  /// make it, and need not succeed.
+  /// Waits for the initial user, who may authenticate as soon as this node serves. Another node may
+  /// be the one to create it, and may fail to.
   private void awaitAdministrator() throws InterruptedException {
     if (node.config().settings().isGiven(BrokerKeys.INITIAL_ADMINISTRATOR)) {
       controller
@@ -66,14 +66,14 @@ final class MembershipPart implements Part {
     }
   }
 
-  /// All other parts have acted upon the change, which is in force now.
+  /// All other parts have applied the change, so it is now in effect.
   @Override
   public void onImage(ImageDelta delta) {
     controller.metadata().onImage(delta);
     broker.ifPresent(self -> self.onImage(delta));
   }
 
-  /// Has other brokers take over this one's partitions, if there are any.
+  /// Hands this broker's partitions over to other brokers, if there are any.
   @Override
   public void close() throws IOException, InterruptedException {
     if (broker.isPresent()) {

@@ -7,7 +7,7 @@ import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.host.Host;
 import io.millrace.storage.directory.LogDirectories;
 
-/// The common ingredients of a node's parts.
+/// The dependencies that all parts of a node share.
 record Node(
     Host host,
     BrokerConfig config,

@@ -7,15 +7,15 @@ import io.millrace.metadata.ImageListener;
 import java.io.IOException;
 import java.util.List;
 
-/// A part of a node. [BrokerServer] puts the parts in order. In this order they start and act upon
-/// changes of the metadata, and in the reverse order they close.
+/// A part of a node. [BrokerServer] orders the parts: they start and apply metadata changes in that
+/// order, and close in reverse.
 interface Part extends ImageListener {
   /// The APIs that this part serves to clients and other brokers.
   default List<Route<?>> routes() {
     return List.of();
   }
 
-  /// What this part counts and measures.
+  /// The metrics of this part.
   default List<MetricSource> metrics() {
     return List.of();
   }

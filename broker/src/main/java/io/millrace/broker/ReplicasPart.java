@@ -42,7 +42,7 @@ import java.util.List;
 final class ReplicasPart implements Part {
   private final Partitions partitions;
 
-  /// Opens the replicas and gives them their roles, as the metadata say.
+  /// Opens the replicas and makes them leaders or followers, according to the metadata.
   private final ImageListener placement;
 
   private final UnopenedReview unopened;
@@ -129,7 +129,7 @@ final class ReplicasPart implements Part {
             withSelf(node, routes, peers));
   }
 
-  /// Handles requests to this broker in the process: a single node may be unable to authenticate to
+  /// Handles requests to this broker in-process: a single node may be unable to authenticate to
   /// itself.
   private static PeerConnections withSelf(
       Node node, List<Route<?>> routes, PeerConnections others) {
@@ -142,7 +142,7 @@ final class ReplicasPart implements Part {
             : others.send(broker, api, version, request, deadline);
   }
 
-  /// Writes records that this node makes itself.
+  /// Produces the node's own records.
   NodeProducer producer() {
     return producer;
   }
@@ -172,7 +172,7 @@ final class ReplicasPart implements Part {
     checks.onImage(delta);
     metrics.onImage(delta);
     if (!delta.before().accessRules().equals(delta.after().accessRules())) {
-      sessions.closeAll(); // each was checked when it began
+      sessions.closeAll(); // each was authorized when it was created
     }
   }
 

@@ -66,7 +66,7 @@ final class SecurityPart implements Part {
     return audit;
   }
 
-  /// Decides who sees the metrics.
+  /// Controls access to the metrics.
   PageAccess pageAccess() {
     return pageAccess;
   }

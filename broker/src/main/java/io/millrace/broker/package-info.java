@@ -1,4 +1,4 @@
-/// A node: [BrokerServer] makes its parts, connects them, and starts and stops them in order.
+/// A node: [BrokerServer] creates its parts, connects them, and starts and stops them in order.
 @NullMarked
 package io.millrace.broker;
 

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides who may do what: by the rules in the metadata, for which `super.users` and
-/// `allow.everyone.if.no.acl.found` make exceptions.
+/// Authorizes operations by the ACLs in the metadata, with the exceptions that `super.users` and
+/// `allow.everyone.if.no.acl.found` configure.
 public final class Authorizer {
   private static final Logger LOG = LoggerFactory.getLogger(Authorizer.class);
   private static final int MOST_WARNINGS = 20;
@@ -30,7 +30,7 @@ public final class Authorizer {
   private final Consumer<Refusal> audit;
   private final Clock clock;
 
-  /// The rules that were used last. The index is rebuilt when the rules in the metadata change.
+  /// The most recently used ACLs. The index is rebuilt when the ACLs in the metadata change.
   private volatile Arranged arranged = new Arranged(ClusterImage.EMPTY.accessRules());
 
   private record Arranged(AccessRules rules, RuleIndex index) {
@@ -53,9 +53,9 @@ public final class Authorizer {
     this.clock = clock;
   }
 
-  /// The authorizer that the settings ask for; empty if everybody may do everything.
+  /// Returns the configured authorizer; empty if ACLs are off.
   ///
-  /// @param audit hears of all refusals, which the log has only once a minute each
+  /// @param audit receives every denial, whereas the log shows each only once a minute
   public static Optional<Authorizer> of(
       Config settings, CommittedMetadata metadata, Consumer<Refusal> audit, Clock clock) {
 
@@ -81,12 +81,12 @@ public final class Authorizer {
     return !settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
   }
 
-  /// What the sender of a request may do.
+  /// Returns the permissions of a request's sender.
   public Rights of(Caller caller) {
     return of(caller.principal(), caller.address().host());
   }
 
-  /// What a user may do from a host.
+  /// Returns the permissions of a user who connects from `host`.
   public Rights of(Principal principal, String host) {
     return new Rights(this, principal, host);
   }
@@ -102,7 +102,7 @@ public final class Authorizer {
 
   boolean allowsSomewhere(
       Principal principal, String host, Operation operation, ResourceType type) {
-    // Only rules for all resources are about the empty name.
+    // Only wildcard ACLs match the empty name.
     return allows(principal, host, operation, type, "")
         || index().isAllowedSomewhere(principal.toString(), host, operation, type);
   }
@@ -130,7 +130,7 @@ public final class Authorizer {
         new Refusal(clock.wallMs(), principal.toString(), host, operation, type, name, isDenied));
   }
 
-  /// Warns of stored ACLs that no client can match, when they appear and after a start.
+  /// Warns about stored ACLs that no client can match, when they are added and at startup.
   @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
   public void warnOfIdleRules(ImageDelta delta) {
     AccessRules before = delta.before().accessRules();
@@ -143,7 +143,7 @@ public final class Authorizer {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // to compare the rules would take longer than a question
+  @SuppressWarnings("ReferenceEquality") // comparing the ACLs would take longer than a lookup
   private RuleIndex index() {
     AccessRules now = metadata.committed().accessRules();
     Arranged known = arranged;

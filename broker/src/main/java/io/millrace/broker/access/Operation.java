@@ -3,7 +3,7 @@ package io.millrace.broker.access;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// An operation that an access rule allows or denies.
+/// An operation that an ACL allows or denies.
 public enum Operation {
   UNKNOWN(0),
   ANY(1),
@@ -28,7 +28,7 @@ public enum Operation {
     this.id = (byte) id;
   }
 
-  /// The number that the protocol has for it.
+  /// Its code in the protocol.
   public byte id() {
     return id;
   }
@@ -42,7 +42,7 @@ public enum Operation {
     };
   }
 
-  /// The bit that stands for it in a response (KIP-430).
+  /// Its bit in the authorized operations of a response (KIP-430).
   public int bit() {
     return 1 << id;
   }

@@ -1,10 +1,10 @@
 package io.millrace.broker.access;
 
-/// An operation that a user was not allowed to do.
+/// An operation that was denied to a user.
 ///
-/// @param user as access rules name it
+/// @param user the principal, as ACLs name it
 /// @param host where the request came from
-/// @param isDenied whether a rule denies it, not only none allows it
+/// @param isDenied whether a DENY ACL matched, as opposed to no ALLOW ACL matching
 public record Refusal(
     long timeMs,
     String user,

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The kind of resource that an access rule applies to.
+/// The kind of resource that an ACL applies to.
 public enum ResourceType {
   UNKNOWN(0),
   ANY(1),
@@ -24,17 +24,17 @@ public enum ResourceType {
     this.id = (byte) id;
   }
 
-  /// The number that the protocol has for it.
+  /// Its code in the protocol.
   public byte id() {
     return id;
   }
 
-  /// The type with that number; empty if it is of a later version.
+  /// Returns the type with this code; empty if it belongs to a newer protocol version.
   public static Optional<ResourceType> forId(byte id) {
     return Stream.of(values()).filter(type -> type.id == id).findFirst();
   }
 
-  /// A resource of this type, for people.
+  /// Describes a resource of this type for messages.
   String describe(String name) {
     return this == CLUSTER
         ? "the cluster"

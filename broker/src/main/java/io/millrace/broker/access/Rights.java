@@ -6,7 +6,7 @@ import io.millrace.broker.login.Principal;
 ///
 /// @param host the address of the sender
 public record Rights(Authorizer authorizer, Principal principal, String host) {
-  /// Whether it may do something. A refusal is logged.
+  /// Whether the operation is allowed. Logs a denial.
   public boolean may(Operation operation, ResourceType type, String name) {
     boolean isAllowed = could(operation, type, name);
     if (isAllowed) {
@@ -21,7 +21,7 @@ public record Rights(Authorizer authorizer, Principal principal, String host) {
     return may(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
-  /// As [#may], for what was not asked for as such: nothing is logged.
+  /// Like [#may], but logs nothing: for operations that the client did not explicitly request.
   public boolean could(Operation operation, ResourceType type, String name) {
     return authorizer.allows(principal, host, operation, type, name);
   }
@@ -30,21 +30,21 @@ public record Rights(Authorizer authorizer, Principal principal, String host) {
     return could(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
-  /// Whether it may do something with at least one resource of a type.
+  /// Whether the operation is allowed on at least one resource of a type.
   public boolean couldSomewhere(Operation operation, ResourceType type) {
     return authorizer.allowsSomewhere(principal, host, operation, type);
   }
 
-  /// As [#among] for the cluster, of which a client without DESCRIBE learns nothing.
+  /// Like [#among], for the cluster. A client without DESCRIBE on it learns nothing.
   public int amongOfCluster(int operations) {
     return operations < 0 || couldWithCluster(Operation.DESCRIBE)
         ? among(operations, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
         : 0;
   }
 
-  /// Leaves those operations in a set of bits that it may do (KIP-430).
+  /// Reduces a bit set of operations to the authorized ones (KIP-430).
   ///
-  /// @param operations that the type of resource has; negative if the client did not ask
+  /// @param operations all operations of the resource type; negative if the client did not ask
   public int among(int operations, ResourceType type, String name) {
     if (operations < 0) {
       return operations;

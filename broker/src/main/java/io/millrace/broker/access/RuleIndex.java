@@ -13,9 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The rules of one state of the metadata, arranged so that a question takes about as long with
-/// many rules as with few. Decides as Kafka's `StandardAuthorizer`: a rule that denies wins, then
-/// one that allows.
+/// The ACLs of one metadata image, indexed so that lookup time barely depends on their number.
+/// Decides like Kafka's `StandardAuthorizer`: DENY takes precedence over ALLOW.
 public final class RuleIndex {
   private static final String EVERYTHING = "*";
   private static final String EVERYBODY = "User:*";
@@ -25,21 +24,20 @@ public final class RuleIndex {
 
   private final Map<ResourceType, OfType> byType = new EnumMap<>(ResourceType.class);
 
-  /// The rules for one type of resource: by their names, or the beginnings of names, and for each
-  /// of these by principal.
+  /// The ACLs of one resource type, by literal name or prefix, and then by principal.
   private static final class OfType {
     final Map<String, Map<String, List<Entry>>> literal = new HashMap<>();
     final Map<String, Map<String, List<Entry>>> prefixed = new HashMap<>();
     final Set<Integer> prefixLengths = new TreeSet<>();
   }
 
-  /// A rule with its host parsed, unless that is `*` or no address.
+  /// An ACL with its host parsed, unless the host is `*` or not an address.
   private record Entry(AccessRule rule, Optional<HostPattern> hosts) {}
 
-  /// The result of looking up an operation in the rules.
+  /// The result of an ACL lookup.
   ///
-  /// @param deciding the rule that decided; empty if none is about it
-  /// @param hasRules whether there are any rules for the resource
+  /// @param deciding the ACL that decided; empty if none matches
+  /// @param hasRules whether the resource has any ACLs
   public record Found(Optional<AccessRule> deciding, boolean hasRules) {
     public boolean isAllowed() {
       return deciding.filter(rule -> rule.permission() != DENY).isPresent();
@@ -64,7 +62,7 @@ public final class RuleIndex {
     }
   }
 
-  /// Looks for the rule that decides whether somebody may do something.
+  /// Finds the ACL that allows or denies an operation.
   public Found find(
       String principal, String host, Operation operation, ResourceType type, String name) {
     @Nullable OfType ofType = byType.get(type);
@@ -85,7 +83,8 @@ public final class RuleIndex {
     return search.found();
   }
 
-  /// Whether somebody may do something with at least one resource of a type, whatever its name.
+  /// Whether a principal is allowed an operation on at least one resource of a type, whatever its
+  /// name.
   boolean isAllowedSomewhere(
       String principal, String host, Operation operation, ResourceType type) {
     @Nullable OfType ofType = byType.get(type);
@@ -98,14 +97,14 @@ public final class RuleIndex {
             .anyMatch(name -> find(principal, host, operation, type, name).isAllowed());
   }
 
-  /// Looks at rules until one denies.
+  /// Scans ACLs until one denies.
   private static final class Search {
     private final String principal;
     private final String host;
     private final Operation operation;
     private final Set<Operation> included;
 
-    /// The host, parsed when the first rule needs it.
+    /// The host, parsed when the first ACL needs it.
     private @Nullable HostPattern address;
 
     private boolean hasRules;

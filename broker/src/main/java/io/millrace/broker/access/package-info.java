@@ -1,4 +1,4 @@
-/// Authorization by the access rules of the cluster (ACLs).
+/// Authorization by the ACLs of the cluster.
 @NullMarked
 package io.millrace.broker.access;
 

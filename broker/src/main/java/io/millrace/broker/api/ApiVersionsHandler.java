@@ -59,7 +59,7 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> 
     return ApiKey.API_VERSIONS;
   }
 
-  /// After any failure, the client still learns the versions of ApiVersions.
+  /// Even on failure, the client learns the supported versions of ApiVersions.
   @Override
   public Optional<ApiMessage> failure(ErrorCode error, short version) {
     return Optional.of(
@@ -69,7 +69,7 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> 
             .build());
   }
 
-  /// The client is newer than this broker. It asks again, in a version that it finds in the answer
+  /// The client is newer than this broker. It retries with a version that it finds in the response
   /// (KIP-511).
   @Override
   public Optional<ApiMessage> unknownVersion() {
@@ -110,7 +110,7 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> 
     List<ApiVersionsResponse.FinalizedFeatureKey> finalized = new ArrayList<>();
     for (FeatureLevels.Feature feature : levels.features()) {
       if (feature.minSupported() == 0 && version < 4) {
-        // Clients before version 4 take a level of 0 for an error (KAFKA-17011).
+        // Clients before version 4 treat a level of 0 as an error (KAFKA-17011).
         continue;
       }
       supported.add(
@@ -138,7 +138,8 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> 
         .build();
   }
 
-  /// Clients ask what to push as soon as they can, and librdkafka prints a line about it.
+  /// Clients request their metric subscriptions as soon as these APIs are announced, and librdkafka
+  /// logs a line about it.
   private static boolean isForMetrics(ApiKey api) {
     return api == ApiKey.GET_TELEMETRY_SUBSCRIPTIONS || api == ApiKey.PUSH_TELEMETRY;
   }
@@ -154,8 +155,8 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> 
   }
 
   private static ApiVersionsResponse.ApiVersion versions(ApiKey api) {
-    // Versions of librdkafka before 2.6 give up on compression where Produce does not start at 0,
-    // and never ask in those versions (KAFKA-18659).
+    // librdkafka before 2.6 disables compression unless Produce starts at version 0, yet never
+    // sends those old versions (KAFKA-18659).
     short lowest = api == ApiKey.PRODUCE ? 0 : api.lowestVersion();
     return ApiVersionsResponse.ApiVersion.builder()
         .apiKey(api.id())

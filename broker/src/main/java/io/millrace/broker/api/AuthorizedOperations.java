@@ -1,7 +1,7 @@
 package io.millrace.broker.api;
 
-/// The operations that a client may do, as the bit sets in responses (KIP-430): bit n is Kafka's
-/// `AclOperation` with code n. Without an authorizer, every client may do everything.
+/// The operations that a client is authorized for, as the bit sets in responses (KIP-430): bit n is
+/// Kafka's `AclOperation` with code n. Without an authorizer, everything is allowed.
 public final class AuthorizedOperations {
   /// The client did not ask.
   static final int NOT_ASKED = Integer.MIN_VALUE;

@@ -7,7 +7,7 @@ import io.millrace.protocol.ApiMessage;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
 
-/// A broker's way to the active controller. It turns routes of the controller into routes of the
+/// A broker's link to the active controller. It turns routes of the controller into routes of the
 /// broker that forward their requests.
 ///
 /// @param isLeading whether this node is the active controller
@@ -22,7 +22,7 @@ public record ControllerLink(
     return forward(local, timeoutMs, (_, _, _) -> true);
   }
 
-  /// Forwards requests, and delays each response until this broker shows the change.
+  /// Forwards requests, and delays each response until the change is visible on this broker.
   public <Q extends ApiMessage> Route<Q> forward(
       Route<Q> local, ToIntFunction<Q> timeoutMs, ForwardedToController.Visibility<Q> visibility) {
     return new Route<>(

@@ -13,13 +13,13 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.function.Function;
 
-/// Has the controller decide a command while the request is handled, so that the requests of a
+/// Runs a controller command while the request is being handled, so that the requests of a
 /// connection take effect in order. The reply then waits for the commit.
 public final class ControllerReply {
-  /// The least timeout. Clients may ask for less than one write to disk takes.
+  /// The minimum timeout. Clients may ask for less than one disk write takes.
   private static final int SHORTEST_TIMEOUT_MS = 1_000;
 
-  /// The timeout for requests that name none.
+  /// The timeout for requests that specify none.
   public static final int DEFAULT_TIMEOUT_MS = 30_000;
 
   private final ControllerRuntime controller;
@@ -30,7 +30,7 @@ public final class ControllerReply {
     this.clock = clock;
   }
 
-  /// `answered` makes the response from an answer, `failed` from an error.
+  /// `answered` builds the response from a result, `failed` from an error.
   public <A> Reply propose(
       Command<A> command,
       int timeoutMs,

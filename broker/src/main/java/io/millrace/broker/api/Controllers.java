@@ -4,9 +4,9 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import java.util.function.IntSupplier;
 
-/// The broker that clients are told is the controller. Clients may not be able to reach the nodes
-/// that keep the metadata, and every broker forwards requests to the controller. So this is the
-/// active controller if it is a broker too, and otherwise any broker that is alive.
+/// Picks the broker that is reported to clients as the controller. Clients may be unable to reach
+/// the real controllers, and every broker forwards requests. So this is the active controller if it
+/// is also a broker, and otherwise any live broker.
 public record Controllers(IntSupplier activeController) {
 
   /// The id of a broker with an address at `listener`, -1 if there is none.

@@ -11,19 +11,19 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.function.Function;
 
-/// Has a coordinator decide a command while the request is handled, so that the requests of a
-/// connection take effect in order. The reply then waits for the answer.
+/// Runs a coordinator command while the request is being handled, so that the requests of a
+/// connection take effect in order. The reply then waits for the result.
 public final class CoordinatorReply {
-  /// How long the commit of an answer may take.
+  /// The timeout for committing a result.
   public static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
-  /// How long the next request of a connection may stay unread while an answer is committed. It is
-  /// far below every session timeout, since that request may be a heartbeat.
+  /// How long the next request of a connection may stay unread while a result is being committed.
+  /// It is far below every session timeout, since that request may be a heartbeat.
   private static final Duration BRIEF_LIMIT = Duration.ofMillis(250);
 
   private CoordinatorReply() {}
 
-  /// `answered` makes the response from an answer, `failed` from an error.
+  /// `answered` builds the response from a result, `failed` from an error.
   public static <M extends Machine, A> Reply ask(
       Coordinator<M> coordinator,
       String key,
@@ -38,7 +38,7 @@ public final class CoordinatorReply {
     }
   }
 
-  /// As [#ask], for an answer that is complete or still to come.
+  /// Like [#ask], for a result that is complete or still pending.
   static <A> Reply of(
       Answer<A> answer, Function<A, ApiMessage> answered, Function<ErrorCode, ApiMessage> failed)
       throws InterruptedException {

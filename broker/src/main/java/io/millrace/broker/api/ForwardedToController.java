@@ -18,19 +18,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/// Has the controller answer a client's request: by the handler `here` if this node leads the
-/// metadata, otherwise by forwarding the request and relaying the response.
+/// Routes a client's request to the controller: to the handler `here` if this node is the active
+/// controller, otherwise by forwarding the request and relaying the response.
 ///
-/// If the controller changes meanwhile, the request is sent again until its time is up. Then the
-/// client gets NOT_CONTROLLER from `here`, and tries again.
+/// If the controller changes meanwhile, the request is resent until it times out. The client then
+/// gets NOT_CONTROLLER from `here`, and retries.
 public final class ForwardedToController<Q extends ApiMessage> implements ApiHandler<Q> {
-  /// The least timeout. Clients may ask for less than it takes to find a new controller.
+  /// The minimum timeout. Clients may ask for less than it takes to find a new controller.
   private static final int SHORTEST_TIMEOUT_MS = 1_000;
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// How long a response may wait for the change to be in force on this node, which may be busy
-  /// when another node has died.
+  /// How long a response may wait for the change to take effect on this node, which may be busy
+  /// after another node has died.
   private static final Duration VISIBLE_LIMIT = Duration.ofMillis(300);
 
   private final ApiHandler<Q> here;
@@ -39,13 +39,14 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
   private final Visibility<Q> visibility;
   private final LatestMetadata latest;
 
-  /// Whether an image shows the change that a response reports. A client that has created a topic
-  /// asks this broker for it next.
+  /// Tests whether an image reflects the change that a response reports. A client that has created
+  /// a topic will ask this broker for it next.
   @FunctionalInterface
   public interface Visibility<Q> {
     boolean isShown(ClusterImage image, Q request, ApiMessage response);
 
-    /// Whether an image cannot tell, so that the controller is asked how far it is.
+    /// Whether the image alone cannot show the change, so that the controller must be asked for its
+    /// committed offset.
     default boolean needsLatest() {
       return false;
     }
@@ -103,28 +104,28 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
     };
   }
 
-  /// A copy of the request with buffers of its own.
-  @SuppressWarnings("unchecked") // the message that an API reads is of one class
+  /// Copies the request, including its buffers.
+  @SuppressWarnings("unchecked") // the requests of one API are of one class
   private Q copy(Q request, short version) {
     MessageWriter writer = new MessageWriter();
     request.write(writer, version);
     return (Q) api().readRequest(new MessageReader(writer.toByteBuffer()), version);
   }
 
-  /// Waits until the committed image is in force on this node.
+  /// Waits until the committed image is in effect on this node.
   private void awaitInForce() throws InterruptedException {
     long offset = link.metadata().committed().offset();
     awaitImage(image -> image.offset() >= offset);
   }
 
-  /// Waits a limited time. A client that is answered too early asks again, as with any other
-  /// broker.
+  /// Waits with a timeout. A client that gets its response too early retries, as it would with any
+  /// other broker.
   private void awaitImage(Predicate<ClusterImage> wanted) throws InterruptedException {
     link.metadata().awaitInForce(wanted, link.clock().deadlineIn(VISIBLE_LIMIT));
   }
 
-  /// A request that was decided here and is being committed. If the leadership ends before that,
-  /// the next controller answers.
+  /// A request that was decided here and is being committed. If this node loses leadership first,
+  /// the next controller responds.
   private final class Decided implements Reply.Answer {
     private final Reply.Answer answer;
     private final Forwarding otherwise;

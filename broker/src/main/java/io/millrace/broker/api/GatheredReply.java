@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A response made of several answers of a coordinator, for example one for each group.
+/// A response assembled from several coordinator results, for example one per group.
 public final class GatheredReply<A> {
   private final List<Part<A>> parts = new ArrayList<>();
 
-  /// An answer that is complete or still to come, or an error.
+  /// A complete or pending result, or an error.
   private record Part<A>(
       @Nullable A value, @Nullable Answer<A> answer, Function<ErrorCode, A> failed) {
     A await() throws InterruptedException {
@@ -37,18 +37,18 @@ public final class GatheredReply<A> {
     }
   }
 
-  /// Adds an answer that needs no coordinator.
+  /// Adds a result that needs no coordinator.
   public void add(A value) {
     parts.add(new Part<>(value, null, _ -> value));
   }
 
-  /// A question to a coordinator.
+  /// A call to a coordinator.
   @FunctionalInterface
   public interface Question<A> {
     Answer<A> ask() throws CoordinatorException, InterruptedException;
   }
 
-  /// Adds the answer to a question. If the coordinator refuses it, `failed` makes the answer.
+  /// Adds the result of a call. If the coordinator rejects the call, `failed` builds the result.
   public void ask(Question<A> question, Function<ErrorCode, A> failed) throws InterruptedException {
     try {
       Answer<A> answer = question.ask();
@@ -62,7 +62,7 @@ public final class GatheredReply<A> {
     }
   }
 
-  /// The response, made of all answers in the order of the questions.
+  /// Builds the response from all results, in the order in which they were added.
   public Reply reply(Function<List<A>, ApiMessage> response) throws InterruptedException {
     if (parts.stream().allMatch(Part::isReady)) {
       return new Reply.Now(response.apply(await()));

@@ -18,9 +18,9 @@ import java.util.function.Function;
 /// allowed part of a request to the handler, and adds errors for the rest.
 @FunctionalInterface
 public interface Guard<Q extends ApiMessage> {
-  /// Answers a request.
+  /// Handles a request.
   ///
-  /// @param asked the request, with who sends it
+  /// @param asked the request and its sender
   Reply handle(Asked<Q> asked) throws IOException, InterruptedException;
 
   /// Returns the handler behind this guard.
@@ -28,7 +28,7 @@ public interface Guard<Q extends ApiMessage> {
     return new GuardedHandler<>(handler, this, authorizer);
   }
 
-  /// For APIs that need no permission. It does not ask who the client is, so it also serves
+  /// For APIs that need no permission. It never looks at the principal, so it also serves
   /// connections that have not authenticated yet.
   static <Q extends ApiMessage> Guard<Q> none() {
     return new Guard<>() {
@@ -54,22 +54,22 @@ public interface Guard<Q extends ApiMessage> {
     return cluster(Operation.CLUSTER_ACTION);
   }
 
-  /// A request at its guard.
+  /// A request that awaits authorization.
   ///
-  /// @param rights what the sender may do
-  /// @param handler answers what is let through
+  /// @param rights the permissions of the sender
+  /// @param handler handles the authorized part
   record Asked<Q extends ApiMessage>(
       Q request, RequestContext context, Rights rights, ApiHandler<Q> handler) {
     public short version() {
       return context.version();
     }
 
-    /// Has the request answered as it is.
+    /// Passes the whole request to the handler.
     public Reply pass() throws IOException, InterruptedException {
       return pass(request);
     }
 
-    /// Has a part of the request answered.
+    /// Passes the authorized part of the request to the handler.
     public Reply pass(Q allowed) throws IOException, InterruptedException {
       return handler.handle(allowed, context);
     }
@@ -87,7 +87,7 @@ public interface Guard<Q extends ApiMessage> {
       return rights.mayWithCluster(operation) ? pass() : new Reply.Now(refusal.apply(request));
     }
 
-    /// Answers with a top-level error. Closes the connection if the response has no such field.
+    /// Responds with a top-level error. Closes the connection if the response has no such field.
     public Reply refuse(ErrorCode error) {
       return handler
           .failure(error, version())
@@ -101,24 +101,24 @@ public interface Guard<Q extends ApiMessage> {
           handler.failure(error, version()).orElseGet(() -> forOldVersions.apply(request, error)));
     }
 
-    /// Has the request answered by a handler that chooses topics: of those that the sender may
-    /// know.
+    /// Passes the request to a handler that selects topics itself, limiting it to those that the
+    /// sender may describe.
     public Reply passWithKnownTopics() throws IOException, InterruptedException {
       return passWithKnownTopics(request);
     }
 
-    /// The same for a part of the request.
+    /// Likewise, for a part of the request.
     public Reply passWithKnownTopics(Q allowed) throws IOException, InterruptedException {
       return handler.handle(
           allowed,
           context.seeing(topic -> rights.could(Operation.DESCRIBE, ResourceType.TOPIC, topic)));
     }
 
-    /// Has what is allowed of a list answered, and adds the refusal of the rest.
+    /// Passes the authorized elements of a list to the handler, and adds errors for the rest.
     ///
-    /// @param part the request with only these elements of the list
-    /// @param refusal what the response says of an element that is refused
-    /// @param joined the response with more of that
+    /// @param part builds the request with only these elements
+    /// @param refusal builds the response entry for a denied element
+    /// @param joined adds such entries to the response
     public <E, R, A extends ApiMessage> Reply passAllowed(
         Split<E> list,
         Function<List<E>, Q> part,

@@ -18,13 +18,13 @@ import org.slf4j.LoggerFactory;
 /// Lets this node catch up with what the controller has committed. Tools change a setting through
 /// one broker and read it from another, which learns of the change a moment later.
 ///
-/// Without a controller the node answers from what it has, as Kafka always does.
+/// Without a controller the node responds from its local metadata, as Kafka always does.
 public final class LatestMetadata {
   private static final Logger LOG = LoggerFactory.getLogger(LatestMetadata.class);
 
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
-  /// After a failure, requests do not wait for this long: tools are needed most during an outage.
+  /// After a failure, requests skip the wait for this long: tools are needed most during an outage.
   private static final Duration REST = Duration.ofSeconds(5);
 
   private static final short VERSION = 0;
@@ -41,8 +41,8 @@ public final class LatestMetadata {
     this.restEnd = link.clock().deadlineIn(Duration.ZERO);
   }
 
-  /// A handler that describes settings, ACLs, users, tokens or quotas, behind a wait for the latest
-  /// metadata; any other handler as it is.
+  /// Makes a handler that describes settings, ACLs, users, tokens or quotas wait for the latest
+  /// metadata first. Returns any other handler unchanged.
   public <Q extends ApiMessage> ApiHandler<Q> before(ApiHandler<Q> handler) {
     return switch (handler.api()) {
       case DESCRIBE_CONFIGS,
@@ -68,7 +68,7 @@ public final class LatestMetadata {
     }
   }
 
-  /// Waits a limited time until this node has everything that is committed now.
+  /// Waits, with a timeout, until this node has everything that is committed now.
   void await() throws InterruptedException {
     if (link.isLeading().getAsBoolean() || !link.clock().isPast(restEnd)) {
       return;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// A list, divided into allowed and refused items.
+/// A list, divided into allowed and denied items.
 public record Split<T>(List<T> allowed, List<T> refused) {
   public static <T> Split<T> of(List<T> all, Predicate<T> isAllowed) {
     List<T> allowed = new ArrayList<>();
@@ -19,7 +19,7 @@ public record Split<T>(List<T> allowed, List<T> refused) {
     return refused.isEmpty();
   }
 
-  /// Two lists as one.
+  /// Concatenates two lists.
   public static <T> List<T> joined(List<T> one, List<T> other) {
     List<T> all = new ArrayList<>(one);
     all.addAll(other);

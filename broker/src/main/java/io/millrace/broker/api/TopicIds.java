@@ -5,10 +5,10 @@ import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the names of topics, by which rules know them, where requests name their ids.
+/// Resolves the topic ids in requests to names, which is what ACLs match on.
 public record TopicIds(ClusterMetadata metadata) {
-  /// The name of a topic; null if there is no topic with that id. Versions that name topics by id
-  /// have an empty name, and the zero id is one that no topic has.
+  /// Returns the name of a topic, or null if no topic has that id. Versions that use topic ids send
+  /// an empty name, and no topic has the zero id.
   public @Nullable String name(@Nullable String name, Uuid id) {
     return id.isZero() && name != null && !name.isEmpty()
         ? name

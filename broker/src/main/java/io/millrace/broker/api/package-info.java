@@ -1,5 +1,6 @@
-/// One handler class for each API of the protocol. The method `handle` reads top-down: validate,
-/// call, answer.
+/// What the APIs of all subjects share: routes, guards and replies. Each subpackage has the
+/// handlers, guards and routes of one subject. A handler's `handle` method reads top-down:
+/// validate, call, respond.
 @NullMarked
 package io.millrace.broker.api;
 

@@ -5,17 +5,17 @@ import io.millrace.host.Mailbox;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The refusals that wait for the [AuditTrail]. A node refuses requests before it can write to a
-/// topic, so the queue is made first. Safe for use by several tasks.
+/// The denials that wait for the [AuditTrail]. A node denies requests before it can write to a
+/// topic, so the queue is created first. Safe for use by several tasks.
 public final class AuditQueue {
-  /// Further refusals are dropped.
+  /// Further denials are dropped.
   static final int MOST_WAITING = 10_000;
 
   private final String topic;
   private final Mailbox<Refusal> refusals = new Mailbox<>();
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /// @param topic the destination of the refusals
+  /// @param topic the audit topic
   public AuditQueue(String topic) {
     this.topic = topic;
   }
@@ -24,7 +24,7 @@ public final class AuditQueue {
     return topic;
   }
 
-  /// Adds a refusal, unless the queue is full. Never waits.
+  /// Adds a denial, unless the queue is full. Never waits.
   public void offer(Refusal refusal) {
     if (waiting.incrementAndGet() <= MOST_WAITING) {
       refusals.put(refusal);
@@ -33,7 +33,7 @@ public final class AuditQueue {
     }
   }
 
-  /// Waits for a refusal. Returns false once the queue is finished and empty.
+  /// Waits for a denial. Returns false once the queue is finished and empty.
   boolean awaitItem() throws InterruptedException {
     return refusals.awaitItem();
   }
@@ -44,7 +44,7 @@ public final class AuditQueue {
     return all;
   }
 
-  /// Lets no more refusals in. The waiting ones can still be taken.
+  /// Stops accepting denials. Queued ones can still be taken.
   void finish() {
     refusals.finish();
   }

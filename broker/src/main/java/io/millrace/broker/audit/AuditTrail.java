@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes refusals to a topic (`access.audit.topic`): as JSON, with the user as the key. Requests
-/// do not wait for the write. While the topic cannot be written to, the first refusals are kept in
-/// memory, and later ones are lost.
+/// Writes denied operations to a topic (`access.audit.topic`) as JSON, keyed by user. Requests do
+/// not wait for the write. While the topic is unwritable, the first denials are kept in memory and
+/// later ones are lost.
 public final class AuditTrail {
   private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
 
-  /// How much text a batch may have. Encoded it may take six times as much, and has to be below
-  /// `max.message.bytes`: one that is too large would be refused for ever.
+  /// The maximum text in a batch. Encoding may grow it sixfold, and the result must stay below
+  /// `max.message.bytes`: an oversized batch would be rejected forever.
   private static final int MOST_TEXT = 150_000;
 
-  /// An upper bound for the text of a refusal without its names.
+  /// An upper bound for the text of a denial, excluding its names.
   private static final int OTHER_TEXT = 200;
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -53,12 +53,12 @@ public final class AuditTrail {
     this.stopping = new StopSignal(host.clock());
   }
 
-  /// Begins to write.
+  /// Starts writing.
   public void start() {
     task = host.tasks().start("audit trail", this::run);
   }
 
-  /// Writes the waiting refusals, if that is possible at once.
+  /// Writes the queued denials, if that is possible at once.
   public void close() throws IOException {
     stopping.give();
     queue.finish();
@@ -69,19 +69,19 @@ public final class AuditTrail {
 
   private void run() throws InterruptedException {
     while (queue.awaitItem()) {
-      stopping.await(PAUSE); // others share the batch
+      stopping.await(PAUSE); // lets more denials join the batch
       List<Refusal> all = queue.takeAll();
       for (int from = 0; from < all.size(); ) {
         List<Refusal> some = firstBatch(all.subList(from, all.size()));
         from += some.size();
         while (!write(some) && !stopping.await(PAUSE)) {
-          // Others wait meanwhile, or are lost.
+          // Meanwhile, further denials are queued or lost.
         }
       }
     }
   }
 
-  /// The first of some refusals: as many as fit into a batch, and one at least.
+  /// Returns as many of the first denials as fit into a batch, and at least one.
   static List<Refusal> firstBatch(List<Refusal> waiting) {
     int count = 0;
     int text = 0;

@@ -1,4 +1,4 @@
-/// Refusals in a topic.
+/// The audit topic, which records denied operations.
 @NullMarked
 package io.millrace.broker.audit;
 

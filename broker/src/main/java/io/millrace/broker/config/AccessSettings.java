@@ -5,9 +5,9 @@ import io.millrace.metadata.config.InvalidConfigException;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks the settings about who may do what.
+/// Validates the authorization settings.
 final class AccessSettings {
-  /// The authorizers of Kafka, which all decide alike.
+  /// Kafka's authorizer classes, which all behave the same.
   private static final List<String> AUTHORIZERS =
       List.of(
           "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

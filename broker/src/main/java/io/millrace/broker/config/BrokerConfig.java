@@ -3,11 +3,11 @@ package io.millrace.broker.config;
 import io.millrace.metadata.config.Config;
 import java.util.Optional;
 
-/// Everything a broker is told before it starts, checked. Immutable.
+/// The validated static configuration of a broker. Immutable.
 ///
-/// @param push where metrics are pushed to, if they are
-/// @param settings every setting of the broker as such, for what the other parts do not show: the
-///   defaults of topics, and what DescribeConfigs answers
+/// @param push where metrics are pushed to, if anywhere
+/// @param settings all broker settings, for what the other components do not cover: topic defaults
+///   and DescribeConfigs
 public record BrokerConfig(
     NodeConfig node,
     NetworkConfig network,
@@ -19,7 +19,7 @@ public record BrokerConfig(
     Config settings) {
 
   /// Reads the configuration. Throws [io.millrace.metadata.config.InvalidConfigException] with one
-  /// line that names the setting, its value, what is allowed and where it was given.
+  /// line that names the setting, its value, what is allowed and where it was set.
   public static BrokerConfig of(ServerProperties properties, Machine machine) {
     GroupProtocols.check(properties);
     AccessSettings.check(properties);

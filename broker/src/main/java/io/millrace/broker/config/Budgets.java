@@ -5,7 +5,7 @@ import io.millrace.metadata.config.Config;
 
 /// How the heap and the file descriptors of a node are divided among the things that clients can
 /// create. The shares add up to about the whole heap. They are hardly ever all used, which leaves
-/// room for requests and for the garbage collector.
+/// space for requests and for the garbage collector.
 ///
 /// @param groupBytes `group.state.max.bytes`: consumer groups, their members and offsets
 /// @param transactionBytes `transaction.state.max.bytes`: transactional ids
@@ -32,8 +32,8 @@ public record Budgets(
 
   /// The file descriptors of a node.
   ///
-  /// @param shared those for connections and segment files. The rest is a reserve for the JVM, for
-  ///   files that are open for a moment, and for connections of other nodes
+  /// @param shared the descriptors for connections and segment files. The rest is a reserve for the
+  ///   JVM, for files that are open for a moment, and for connections of other nodes
   /// @param maxOpenFiles `log.max.open.files`
   public record Descriptors(int shared, int maxOpenFiles) {
     static Descriptors of(Config config, int limit) {
@@ -41,12 +41,13 @@ public record Budgets(
       return new Descriptors(shared, config.find(BrokerKeys.LOG_MAX_OPEN_FILES).orElse(shared));
     }
 
-    /// How many segment files may be open beside so many connections.
+    /// How many segment files may be open alongside this many connections.
     public int openFiles(int connections) {
       return Math.min(maxOpenFiles, shared - connections);
     }
 
-    /// Connections leave an eighth to the files, up to what the work of a busy node needs.
+    /// Connections leave an eighth of the descriptors for files, but no more than a busy node
+    /// needs.
     public int maxConnections() {
       return shared - Math.min(shared / 8, 1024);
     }
@@ -67,7 +68,7 @@ public record Budgets(
         heap / 8);
   }
 
-  /// The most connections of clients without TLS that the heap and the descriptors allow.
+  /// The maximum number of client connections without TLS that the heap and the descriptors allow.
   public int connections() {
     return (int) Math.min(descriptors.maxConnections(), connectionBytes / CONNECTION_BYTES);
   }

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Turns the name in a certificate into that of a user, as `ssl.principal.mapping.rules` says
-/// (KIP-371): `RULE:pattern/replacement/L,DEFAULT`. The first rule counts whose pattern fits the
-/// whole name. `L` and `U` make the result lower or upper case; `DEFAULT` takes the name as it is.
-/// A name that no rule fits has no user.
+/// Maps the distinguished name of a certificate to a user name by `ssl.principal.mapping.rules`
+/// (KIP-371): `RULE:pattern/replacement/L,DEFAULT`. The first rule whose pattern matches the whole
+/// name applies. `L` and `U` convert the result to lower or upper case; `DEFAULT` keeps the name
+/// unchanged. A name that no rule matches has no user.
 public final class CertificateNames {
   /// One element of the list, which may be empty.
   private static final Pattern RULE =
@@ -22,7 +22,7 @@ public final class CertificateNames {
 
   private static final Rule AS_IT_IS = new Rule(Pattern.compile("(?s)^.*$"), "$0", "");
 
-  /// Takes every name as it is.
+  /// Keeps every name unchanged.
   static final CertificateNames DEFAULT = new CertificateNames(List.of(AS_IT_IS));
 
   private final List<Rule> rules;
@@ -48,7 +48,7 @@ public final class CertificateNames {
     this.rules = rules;
   }
 
-  /// Throws `IllegalArgumentException` if it is no list of rules.
+  /// Throws `IllegalArgumentException` if the text is not a list of rules.
   static CertificateNames parse(String text) {
     List<Rule> rules = new ArrayList<>();
     Matcher rule = RULE.matcher(text);
@@ -80,7 +80,7 @@ public final class CertificateNames {
                   return Matcher.quoteReplacement((isText ? "\\" : "") + found.group());
                 });
     try {
-      // Tries the replacement now, on an alternative that always matches.
+      // Validates the replacement now, against an alternative that always matches.
       var _ = Pattern.compile("|" + pattern.pattern()).matcher("").replaceFirst(replacement);
     } catch (IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("no such group in " + written, e);
@@ -88,12 +88,13 @@ public final class CertificateNames {
     return new Rule(pattern, replacement, letters);
   }
 
-  /// The name of the user; empty if no rule fits.
+  /// Returns the user name; empty if no rule matches.
   public Optional<String> find(String distinguishedName) {
     return rules.stream().flatMap(rule -> rule.apply(distinguishedName).stream()).findFirst();
   }
 
-  /// The name of the user of a connection. A listener has refused those for which no rule fits.
+  /// Returns the user name of a connection. The listener has already rejected names that no rule
+  /// matches.
   public String user(String distinguishedName) {
     return find(distinguishedName)
         .orElseThrow(() -> new IllegalStateException("no rule fits " + distinguishedName));

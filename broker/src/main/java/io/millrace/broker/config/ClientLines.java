@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// `security.protocol` and `sasl.mechanism` are settings of clients that many guides put into a
-/// broker's file. They are harmless if a listener has what they name. Otherwise their author may
-/// believe that they protect the broker.
+/// `security.protocol` and `sasl.mechanism` are client settings that many guides put into a
+/// broker's file. They are harmless if a listener uses the protocol or mechanism that they name.
+/// Otherwise the operator may wrongly believe that they protect the broker.
 final class ClientLines {
   private static final String PROTOCOL = "security.protocol";
   private static final String MECHANISM = "sasl.mechanism";

@@ -5,7 +5,7 @@ import io.millrace.metadata.config.Config;
 
 /// Limits of fetches.
 ///
-/// @param maxBytes `fetch.max.bytes`: most bytes that one fetch is answered with
+/// @param maxBytes `fetch.max.bytes`: the maximum size of a fetch response
 /// @param maxSessions `max.incremental.fetch.session.cache.slots`
 public record FetchLimits(int maxBytes, int maxSessions) {
   static FetchLimits of(ServerProperties properties) {

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Names in a settings file that are no settings of a broker: of older versions of Kafka, of its
-/// clients, of plug-ins and distributions. Kafka ignores them all. Here they are told apart from
-/// slips of the finger, which would leave a setting at its default without a word.
+/// Names in a settings file that are not broker settings: those of older Kafka versions, clients,
+/// plug-ins and distributions. Kafka ignores them all. Millrace distinguishes them from typos,
+/// which would silently leave a setting at its default.
 final class ForeignSettings {
   private static final Pattern LISTENER = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
 
-  /// Real names that look like a slip: one that Bitnami's images write, and one of consumers.
+  /// Real names that look like typos: one that Bitnami's images write, and a consumer setting.
   private static final List<String> NO_TYPOS = List.of("logs.dir", "fetch.min.bytes");
 
-  /// Names that belong to something else as a whole.
+  /// Prefixes that belong entirely to other software.
   private static final List<String> PREFIXES = List.of("confluent.", "zookeeper.");
 
   private ForeignSettings() {}
@@ -27,7 +27,7 @@ final class ForeignSettings {
     return !BrokerConfigs.isForPlugin(name) && BrokerConfigs.find(name).isEmpty();
   }
 
-  /// The setting that a foreign name was surely meant to be.
+  /// Returns the setting that an unknown name is clearly a typo of.
   static Optional<String> meant(String name) {
     if (NO_TYPOS.contains(name) || PREFIXES.stream().anyMatch(name::startsWith)) {
       return Optional.empty();
@@ -41,8 +41,8 @@ final class ForeignSettings {
         : table.typo(name);
   }
 
-  /// The name for a list of what is ignored; with the name of the broker's setting if it is that of
-  /// topics.
+  /// Formats a name for the list of ignored settings. For a topic setting, adds its broker
+  /// equivalent.
   static String describe(String name) {
     return TopicConfigs.table()
         .find(name)

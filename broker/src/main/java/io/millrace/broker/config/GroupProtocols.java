@@ -5,7 +5,7 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.ConfigKey;
 import java.util.List;
 
-/// Checks what groups are told by the broker's file and what only they understand.
+/// Validates the group assignors and rebalance protocols in the broker's settings.
 final class GroupProtocols {
   private static final ConfigKey<List<String>> ASSIGNORS = BrokerKeys.GROUP_CONSUMER_ASSIGNORS;
   private static final ConfigKey<List<String>> PROTOCOLS =

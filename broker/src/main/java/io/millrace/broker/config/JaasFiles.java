@@ -18,7 +18,7 @@ final class JaasFiles {
   /// Reads the file that `java.security.auth.login.config` names, as a path or a `file` URL. Throws
   /// [InvalidConfigException].
   static Optional<JaasFile> read(Surroundings surroundings) {
-    // To the JDK a second equals sign says that no other file counts.
+    // For the JDK, a second equals sign means that no other file applies.
     String name = surroundings.property(JaasFile.PROPERTY).orElse("").replaceFirst("^=", "");
     if (name.isBlank()) {
       return Optional.empty();
@@ -39,7 +39,7 @@ final class JaasFiles {
     }
   }
 
-  /// Guides name the file in the variable that Kafka's scripts read, and Millrace does not.
+  /// Guides name the file in a variable that Kafka's scripts read but Millrace does not.
   static void warnOfKafkaOptions(Surroundings surroundings) {
     if (surroundings.property(JaasFile.PROPERTY).isEmpty()
         && surroundings.variable("KAFKA_OPTS").orElse("").contains(JaasFile.PROPERTY)) {

@@ -4,11 +4,11 @@ import io.millrace.security.tls.TlsSettings;
 import java.net.URI;
 import java.time.Duration;
 
-/// Where and when the keys of the issuer of tokens (JWKS) are read.
+/// Where and when the keys of the OAuth issuer (JWKS) are read.
 ///
-/// @param uri a `https`, `http` or `file` URL
+/// @param uri an `https`, `http` or `file` URL
 /// @param tls for `https`: the `ssl.*` options of the listener's login module
-/// @param refresh after which time the keys are read again
+/// @param refresh the interval at which the keys are read again
 /// @param backoff the pause after a first failure; it doubles up to `maxBackoff`
 public record KeySource(
     URI uri, TlsSettings tls, Duration refresh, Duration backoff, Duration maxBackoff) {}

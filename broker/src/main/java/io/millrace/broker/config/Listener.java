@@ -3,14 +3,14 @@ package io.millrace.broker.config;
 import io.millrace.host.Net.Endpoint;
 import io.millrace.security.tls.TlsSettings.ClientCertificates;
 
-/// An address to listen on and the one that clients are told, under the name of settings
-/// `listeners` and `advertised.listeners`.
+/// A named listener with its bind and advertised addresses, from `listeners` and
+/// `advertised.listeners`.
 ///
-/// @param bind where to listen; an empty host is all interfaces, port 0 a free one
-/// @param advertised what clients are told; port 0 is the port that is listened on
-/// @param security the settings for TLS and logins
+/// @param bind where to listen; an empty host means all interfaces, port 0 a free port
+/// @param advertised the address for clients; port 0 means the bound port
+/// @param security the TLS and SASL settings
 public record Listener(String name, Endpoint bind, Endpoint advertised, ListenerSecurity security) {
-  /// What clients are told once the listener is bound to `port`.
+  /// The advertised address once the listener is bound to `port`.
   public Endpoint advertisedAt(int port) {
     return advertised.port() == 0 ? new Endpoint(advertised.host(), port) : advertised;
   }
@@ -20,7 +20,7 @@ public record Listener(String name, Endpoint bind, Endpoint advertised, Listener
     return isLoopback(bind.host());
   }
 
-  /// Whether clients need not prove who they are, by a login or a certificate.
+  /// Whether clients can connect without authenticating by SASL or certificate.
   public boolean letsStrangersIn() {
     return !security.protocol().hasLogins()
         && security.tls().filter(tls -> tls.clients() == ClientCertificates.REQUIRED).isEmpty();

@@ -16,12 +16,12 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The JAAS configuration of a listener. A mechanism has the line with its own prefix. Without one
-/// it has the line without a mechanism in its name, and the section `<listener>.KafkaServer` or
-/// `KafkaServer` of the JAAS file.
+/// The JAAS configuration of a listener. A mechanism uses the line with its own prefix. Failing
+/// that, it uses the line without a mechanism in its name, and the section `<listener>.KafkaServer`
+/// or `KafkaServer` of the JAAS file.
 ///
-/// The first and the last mean what they mean to Kafka. Kafka ignores the line without a mechanism;
-/// here all users in it can authenticate.
+/// The first and the last work as in Kafka. Kafka ignores the line without a mechanism; here all
+/// users in it can authenticate.
 final class ListenerJaas {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerJaas.class);
 
@@ -55,12 +55,12 @@ final class ListenerJaas {
     }
   }
 
-  /// A login module that holds for a mechanism.
+  /// A login module that applies to a mechanism.
   ///
-  /// @param origin names where it was given
+  /// @param origin where it was configured
   /// @param isGeneral whether it is the line without a mechanism
   record Entry(String mechanism, JaasLine line, String origin, boolean isGeneral) {
-    /// Whether its options `user_NAME` count.
+    /// Whether its `user_NAME` options apply.
     private boolean listsUsers() {
       return isGeneral || (Module.PLAIN.isOf(line) && Module.of(mechanism) == Module.PLAIN);
     }
@@ -70,7 +70,7 @@ final class ListenerJaas {
     }
   }
 
-  /// @param mechanisms are all supported
+  /// @param mechanisms must all be supported
   ListenerJaas(ServerProperties properties, String listener, List<String> mechanisms) {
     this.listener = listener;
     this.hasScram = mechanisms.stream().anyMatch(name -> Scram.forMechanism(name).isPresent());
@@ -103,7 +103,7 @@ final class ListenerJaas {
     }
   }
 
-  /// Another module would have a way of its own to check passwords.
+  /// Any other module would check passwords in its own way.
   private static void check(JaasLine line) {
     if (List.of(Module.values()).stream().noneMatch(module -> module.isOf(line))) {
       boolean isClass = line.className().endsWith("Module");
@@ -137,7 +137,7 @@ final class ListenerJaas {
     }
   }
 
-  /// The users with their passwords. If a name comes twice, the first counts, as in Kafka.
+  /// The users with their passwords. If a name appears twice, the first wins, as in Kafka.
   ConfiguredUsers users() {
     TreeMap<String, String> listed = new TreeMap<>();
     TreeMap<String, String> nodes = new TreeMap<>();
@@ -150,7 +150,7 @@ final class ListenerJaas {
         line.username().ifPresent(name -> nodes.putIfAbsent(name, line.password()));
       }
     }
-    // SCRAM would accept an empty password, which everybody knows.
+    // SCRAM would accept an empty password, which anyone can guess.
     listed.values().removeIf(String::isEmpty);
     nodes.values().removeIf(String::isEmpty);
     boolean hasList =
@@ -159,7 +159,7 @@ final class ListenerJaas {
     return new ConfiguredUsers(listed, nodes, hasScram || !hasList);
   }
 
-  /// The entry that this node authenticates with at other nodes: that of `mechanism`, or else the
+  /// The entry that this node authenticates with to other nodes: that of `mechanism`, or else the
   /// first that names a user.
   Optional<Entry> own(Optional<String> mechanism) {
     return entries.stream()
@@ -173,7 +173,7 @@ final class ListenerJaas {
     return entries.stream().filter(entry -> !entry.hasPasswords()).findFirst();
   }
 
-  /// Logs the options that do nothing.
+  /// Logs the options that have no effect.
   void warnOfIdleOptions() {
     SortedSet<String> lines = new TreeSet<>();
     for (Entry entry : entries) {

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Reads `listeners`, `advertised.listeners` and what belongs to them.
+/// Reads `listeners`, `advertised.listeners` and related settings.
 ///
 /// A listener named in `controller.listener.names` is where other nodes, and tools, reach the
 /// controller; at most one is used.
 ///
 /// Only addresses that lead to this node are advertised. An empty host becomes the name of this
-/// machine, as in Kafka. `0.0.0.0` is refused where it would be advertised.
+/// machine, as in Kafka. `0.0.0.0` is rejected where it would be advertised.
 final class ListenerParser {
   private static final int MAX_PORT = 65_535;
   private static final ConfigKey<List<String>> LISTENERS = BrokerKeys.LISTENERS;
@@ -33,7 +33,7 @@ final class ListenerParser {
   /// The parsed listeners: the clients', in the order of their names, and the controller's.
   record Parsed(List<Listener> clients, Optional<Listener> controller) {}
 
-  /// @param named where the voters that were given say that the controller of this node is
+  /// @param named the address of this node's controller in the configured voters
   ListenerParser(
       ServerProperties properties, Machine machine, boolean isBroker, Optional<Endpoint> named) {
     this.isBroker = isBroker;
@@ -98,7 +98,7 @@ final class ListenerParser {
                 : BrokerKeys.SASL_MECHANISM_INTER_BROKER_PROTOCOL);
   }
 
-  /// What `advertised.listeners` says, with a host.
+  /// The address from `advertised.listeners`, with the host filled in.
   private Endpoint reachable(Endpoint advertised) {
     if (isEveryAddress(advertised.host())) {
       throw properties.complaint(
@@ -111,14 +111,14 @@ final class ListenerParser {
     return advertised.host().isEmpty() ? onThisMachine(advertised) : advertised;
   }
 
-  /// What is told of a listener that `advertised.listeners` does not have.
+  /// The advertised address of a listener that is missing from `advertised.listeners`.
   private Endpoint advertisedFor(Endpoint bind, boolean isController, boolean areOthersNamed) {
     boolean isEverywhere = isEveryAddress(bind.host());
     if (!isEverywhere && !bind.host().isEmpty()) {
       return bind;
     }
     if (isController) {
-      // Clients never hear of it, and other nodes find it where the voters say.
+      // Clients never see it, and other nodes take its address from the voters.
       return named.orElseGet(() -> onThisMachine(bind));
     }
     if (isEverywhere && !areOthersNamed) {
@@ -160,7 +160,7 @@ final class ListenerParser {
     return address(properties, setting, address);
   }
 
-  /// Reads `host:port`, which is part of what `setting` says.
+  /// Reads a `host:port` from the value of `setting`.
   static Endpoint address(ServerProperties properties, ConfigKey<?> setting, String address) {
     int colon = address.lastIndexOf(':');
     String host = colon < 0 ? address : address.substring(0, colon);

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checks the prefixes of security settings against the listeners of a node. A restriction for a
-/// listener that exists nowhere is refused: it was probably meant for one that now lacks it. Other
+/// listener that exists nowhere is rejected: it was probably meant for one that now lacks it. Other
 /// settings that apply to no listener are logged, because nodes often share one file.
 final class ListenerPrefixes {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerPrefixes.class);
@@ -40,7 +40,8 @@ final class ListenerPrefixes {
     for (String pair :
         properties.config().get(BrokerKeys.LISTENER_SECURITY_PROTOCOL_MAP).split(",", -1)) {
       String name = pair.split(":", -1)[0].strip().toUpperCase(Locale.ROOT);
-      // Most maps have all protocols, and the protocol is easily written in place of the name.
+      // Most maps list all protocols, and a protocol is easily written instead of the listener
+      // name.
       if (!isBroker || Stream.of(Protocol.values()).noneMatch(each -> each.name().equals(name))) {
         elsewhere.add(name);
       }
@@ -110,7 +111,8 @@ final class ListenerPrefixes {
     return needed.map(mechanisms::contains).orElse(!mechanisms.isEmpty());
   }
 
-  /// Whether a listener may let more clients in without the setting. Keys and users only add.
+  /// Whether a listener might admit more clients without the setting. Keys and users only add
+  /// access.
   private static boolean restricts(String setting, String value) {
     boolean adds =
         setting.startsWith("ssl.key")

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /// The settings for the key store and the trust store of a listener.
 ///
-/// @param values the [StoreKeys] that hold for the listener, without a prefix
+/// @param values the [StoreKeys] that apply to the listener, without a prefix
 /// @param allowsOtherName `ssl.allow.dn.changes`
 /// @param allowsFewerHosts `ssl.allow.san.changes`
 public record ListenerStores(
@@ -63,7 +63,7 @@ public record ListenerStores(
     }
   }
 
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return "stores of " + listener;

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// How clients log in at a listener.
+/// How clients authenticate by SASL on a listener.
 ///
-/// @param mechanisms the SASL mechanisms to choose from
-/// @param users those in the JAAS configuration, beside the stored ones
-/// @param own how this node logs in at the same listener of others; empty if it cannot
-/// @param ownUser the user as which it does
-/// @param tokens which tokens are taken, if the listener has OAUTHBEARER
-/// @param maxSessions `connections.max.reauth.ms` of each mechanism: after so long a client has to
-///   authenticate again; zero is never
-/// @param maxRequestBytes `sasl.server.max.receive.size`: the largest request before a login
+/// @param mechanisms the enabled SASL mechanisms
+/// @param users the users in the JAAS configuration, in addition to the stored ones
+/// @param own how this node authenticates to the same listener of other nodes; empty if it cannot
+/// @param ownUser the user that it authenticates as
+/// @param tokens which OAuth tokens are accepted, if the listener has OAUTHBEARER
+/// @param maxSessions `connections.max.reauth.ms` of each mechanism: the time after which a client
+///   must reauthenticate; zero means never
+/// @param maxRequestBytes `sasl.server.max.receive.size`: the largest request before authentication
 /// @param failureDelay `connection.failed.authentication.delay.ms`
 public record LoginSettings(
     List<String> mechanisms,
@@ -26,7 +26,7 @@ public record LoginSettings(
     SortedMap<String, Duration> maxSessions,
     int maxRequestBytes,
     Duration failureDelay) {
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return "logins by " + mechanisms;

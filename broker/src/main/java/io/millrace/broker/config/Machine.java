@@ -5,9 +5,9 @@ import java.util.function.Supplier;
 
 /// The properties of the machine that defaults depend on.
 ///
-/// @param hostName the name of this machine, for listeners on all interfaces; asked only if needed,
-///   since it may take a look-up
-/// @param isHere whether a host name or address is one of this machine; asked only if needed
+/// @param hostName the name of this machine, for listeners on all interfaces; called only if
+///   needed, since it may take a DNS lookup
+/// @param isHere whether a host name or address belongs to this machine; called only if needed
 /// @param bufferBytes how much memory outside the heap there is for buffers
 /// @param heapBytes the size to which the heap may grow
 /// @param descriptors how many files and sockets the process may have open (`ulimit -n`)

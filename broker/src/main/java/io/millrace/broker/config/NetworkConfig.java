@@ -29,10 +29,10 @@ public record NetworkConfig(
 
   private static final String PLAINTEXT = "PLAINTEXT";
 
-  /// What the first requests of a client, and the names in them, may need.
+  /// Enough for the first requests of a client, including the names in them.
   private static final int LEAST_REQUEST_BYTES = 1024;
 
-  /// Another node may answer with this much, however small the requests of clients have to be.
+  /// Another node's response may be this large, however small the limit for client requests is.
   private static final int LEAST_RESPONSE_BYTES = 100 << 20;
 
   public NetworkConfig {
@@ -48,18 +48,19 @@ public record NetworkConfig(
   public record Nodes(
       ListenerSecurity brokers, ListenerSecurity controllers, int maxResponseBytes) {}
 
-  /// Limits of connections.
+  /// Connection limits.
   ///
-  /// @param maxIdleMs `connections.max.idle.ms`: closed after so long without a request; negative
-  ///   is never
-  /// @param ofListeners settings of single listeners, `listener.name.<listener>.max.connections`
+  /// @param maxIdleMs `connections.max.idle.ms`: a connection is closed after this long without a
+  ///   request; negative means never
+  /// @param ofListeners per-listener settings, `listener.name.<listener>.max.connections`
   public record Connections(long maxIdleMs, SortedMap<String, String> ofListeners) {}
 
-  /// Limits of requests.
+  /// Request limits.
   ///
-  /// @param maxBytes `socket.request.max.bytes`: a connection that announces more is closed
-  /// @param queuedMaxBytes `queued.max.request.bytes`: of all requests in memory; while it is used
-  ///   up nothing is read. At least `maxBytes`
+  /// @param maxBytes `socket.request.max.bytes`: a connection that announces a larger request is
+  ///   closed
+  /// @param queuedMaxBytes `queued.max.request.bytes`: the total of all requests in memory; reading
+  ///   pauses while it is used up. At least `maxBytes`
   public record Requests(int maxBytes, long queuedMaxBytes) {}
 
   static NetworkConfig of(ServerProperties properties, NodeConfig node, Machine machine) {
@@ -105,8 +106,8 @@ public record NetworkConfig(
             BrokerKeys.SASL_MECHANISM_CONTROLLER_PROTOCOL);
   }
 
-  /// A follower gets as many bytes of records as it asks for, or one larger batch, which a request
-  /// has brought.
+  /// A follower gets as many bytes as it asks for, or one larger batch, whose size the request
+  /// limit bounds.
   private static int maxResponseBytes(Config config) {
     long request = Math.max(config.get(BrokerKeys.SOCKET_REQUEST_MAX_BYTES), LEAST_RESPONSE_BYTES);
     return (int)
@@ -114,9 +115,9 @@ public record NetworkConfig(
             config.get(BrokerKeys.REPLICA_FETCH_RESPONSE_MAX_BYTES) + request, Integer.MAX_VALUE);
   }
 
-  /// What was given, by name or by protocol; otherwise PLAINTEXT, or the first listener if none has
-  /// that name. Empty for a node that is only a controller and was told nothing: the brokers may
-  /// use any.
+  /// Returns the inter-broker listener configured by name or protocol; otherwise PLAINTEXT, or the
+  /// first listener if none has that name. Empty for a controller-only node without the setting:
+  /// the brokers may use any.
   private static String interBroker(ServerProperties properties, List<Listener> listeners) {
     ConfigKey<String> setting = BrokerKeys.INTER_BROKER_LISTENER_NAME;
     ConfigKey<String> byProtocol = BrokerKeys.SECURITY_INTER_BROKER_PROTOCOL;

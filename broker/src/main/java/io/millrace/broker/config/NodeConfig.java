@@ -7,9 +7,10 @@ import java.util.Optional;
 
 /// The identity and the roles of this node in its cluster.
 ///
-/// @param id `node.id`, or `broker.id` if only that is given
+/// @param id `node.id`, or `broker.id` if only that is set
 /// @param rack `broker.rack`
-/// @param clusterId `cluster.id`, which is ours: the cluster that a new data directory is made for
+/// @param clusterId `cluster.id`, specific to Millrace: the cluster that a new data directory is
+///   formatted for
 /// @param isBroker whether it keeps partitions and serves clients (`process.roles`)
 /// @param isController whether it may keep the metadata (`process.roles`)
 /// @param budgets how much of the heap and the descriptors each kind of state may take

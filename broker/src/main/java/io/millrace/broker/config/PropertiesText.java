@@ -7,12 +7,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Reads the bytes of a settings file as text, however an editor saved it.
+/// Decodes a settings file, however an editor saved it.
 ///
-/// Files are UTF-8. One with a byte order mark, or with a zero in every other byte, is what that
-/// says. Anything else is a code page, and which one cannot be known: its comments are skipped, but
-/// a setting with such a letter is refused, or a directory would get another name than the user
-/// sees.
+/// Files are UTF-8, unless a byte order mark or a zero in every other byte indicates another
+/// encoding. Anything else is an unknown code page: its comments are skipped, but a setting with a
+/// non-ASCII letter is rejected, because a directory would get a different name than the user sees.
 public final class PropertiesText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 

@@ -17,7 +17,7 @@ public enum Protocol {
     this.hasLogins = hasLogins;
   }
 
-  /// The number that the metadata have for it.
+  /// Its id in the metadata.
   public short id() {
     return id;
   }
@@ -27,7 +27,7 @@ public enum Protocol {
     return isEncrypted;
   }
 
-  /// Whether clients have to log in.
+  /// Whether clients must authenticate by SASL.
   public boolean hasLogins() {
     return hasLogins;
   }

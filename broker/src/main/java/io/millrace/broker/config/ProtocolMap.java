@@ -13,7 +13,8 @@ record ProtocolMap(ServerProperties properties, List<String> controllerNames) {
 
   /// The protocol of a listener.
   ///
-  /// @param setting names the listener, and is complained about if there is no such protocol
+  /// @param setting the setting that names the listener; the error cites it if there is no such
+  ///   protocol
   Protocol of(String listener, ConfigKey<?> setting) {
     // Kafka's default map has the controller's usual name.
     String name =
@@ -34,7 +35,7 @@ record ProtocolMap(ServerProperties properties, List<String> controllerNames) {
             + ":PLAINTEXT");
   }
 
-  /// What the map says of a listener, in upper case.
+  /// The protocol that the map assigns to a listener, in upper case.
   static Optional<String> mapped(Config config, String listener) {
     Optional<String> name = Optional.empty();
     for (String pair : config.get(BrokerKeys.LISTENER_SECURITY_PROTOCOL_MAP).split(",", -1)) {

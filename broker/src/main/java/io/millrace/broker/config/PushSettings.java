@@ -13,14 +13,14 @@ import java.util.TreeMap;
 
 /// Where this node pushes its metrics to.
 ///
-/// @param collector takes metrics of OpenTelemetry over HTTP
-/// @param headers of the requests, such as a token
+/// @param collector accepts OpenTelemetry metrics over HTTP
+/// @param headers the HTTP request headers, such as a token
 public record PushSettings(URI collector, Map<String, String> headers, Duration interval) {
   private static final List<String> SCHEMES = List.of("http", "https");
 
   private static final int HIGHEST_PORT = 65_535;
 
-  /// Where collectors take metrics, behind the address that is given for all of OpenTelemetry.
+  /// The path for metrics, appended to the configured OpenTelemetry base address.
   private static final String PATH = "/v1/metrics";
 
   static Optional<PushSettings> of(ServerProperties properties) {
@@ -46,13 +46,13 @@ public record PushSettings(URI collector, Map<String, String> headers, Duration 
         return uri.resolve(path.endsWith(PATH) ? path : path + PATH);
       }
     } catch (IllegalArgumentException e) {
-      // refused below
+      // rejected below
     }
     throw properties.complaint(
         BrokerKeys.OTEL_EXPORTER_OTLP_ENDPOINT, "must be a URL such as http://collector:4318");
   }
 
-  /// Reads `name=value,name=value`, in which percent signs escape other characters.
+  /// Reads `name=value,name=value`, with percent-encoding.
   private static Map<String, String> headers(String text) {
     TreeMap<String, String> headers = new TreeMap<>();
     for (String header : text.split(",", -1)) {
@@ -69,7 +69,7 @@ public record PushSettings(URI collector, Map<String, String> headers, Duration 
     try {
       return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      return value; // a percent sign that stands for itself
+      return value; // a literal percent sign
     }
   }
 }

@@ -12,16 +12,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Which nodes keep the metadata.
+/// The metadata quorum.
 ///
-/// @param membership how this node belongs to them
+/// @param membership this node's role in the quorum
 /// @param self this node as the others know it, if it has a listener for them
-/// @param voters `controller.quorum.voters`, in the order of their ids; this node if it is a
-///   controller only and knows of no other; else empty
+/// @param voters `controller.quorum.voters`, ordered by id; this node if it is controller-only and
+///   knows of no other; else empty
 /// @param bootstrap `controller.quorum.bootstrap.servers`, or else the addresses of the voters:
-///   where a node that is no voter asks
-/// @param electionTimeout `controller.quorum.election.timeout.ms`: how long voters hear nothing of
-///   their leader before they elect another
+///   where a non-voter looks for the quorum
+/// @param electionTimeout `controller.quorum.election.timeout.ms`: how long voters wait for a
+///   silent leader before they elect another
 public record QuorumConfig(
     Membership membership,
     Optional<Quorum.Voter> self,
@@ -32,19 +32,19 @@ public record QuorumConfig(
   private static final ConfigKey<List<String>> BOOTSTRAP =
       BrokerKeys.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS;
 
-  /// How a node belongs to the quorum.
+  /// A node's role in the quorum.
   public enum Membership {
-    /// It is alone and keeps the metadata in a file of its own.
+    /// A single node, which keeps the metadata in a local file.
     ALONE,
-    /// It is one of the first voters.
+    /// One of the initial voters.
     VOTER,
-    /// It may be made a voter, and waits for that.
+    /// Waits to be added as a voter.
     CANDIDATE,
-    /// It follows.
+    /// Only follows the metadata log.
     OBSERVER
   }
 
-  /// Whether the node, if it has no metadata, begins with none rather than hear of others'.
+  /// Whether a node without metadata starts with an empty log instead of waiting for other nodes.
   public boolean beginsAlone() {
     return membership == Membership.ALONE || (membership == Membership.VOTER && voters.size() == 1);
   }
@@ -58,7 +58,7 @@ public record QuorumConfig(
       bootstrap.add(ListenerParser.address(properties, BOOTSTRAP, text));
     }
     if (voters.isEmpty() && !node.isBroker() && isForNobodyElse(bootstrap, network, machine)) {
-      // Brokers are to follow it: it begins as the only voter, which can be reached.
+      // Brokers will follow it, so it starts as the only voter, with a reachable address.
       voters = self(node, network, voters).stream().toList();
     }
     if (bootstrap.isEmpty()) {
@@ -86,7 +86,7 @@ public record QuorumConfig(
         config.get(BrokerKeys.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS));
   }
 
-  /// What brokers are told to connect to may be a tunnel; what is bound here is not.
+  /// The address that brokers connect to may be a tunnel; the bind address is not.
   private static void checkReachable(
       ServerProperties properties,
       NetworkConfig network,
@@ -165,7 +165,8 @@ public record QuorumConfig(
         || (bootstrap.size() == 1 && isOwn(bootstrap.getFirst(), network, machine));
   }
 
-  /// As the voters that were given name it; one that joins them later says itself where it is.
+  /// Returns this node as the configured voters list it. A node that joins later advertises its own
+  /// address.
   private static Optional<Quorum.Voter> self(
       NodeConfig node, NetworkConfig network, List<Quorum.Voter> voters) {
     Optional<Quorum.Voter> named = find(voters, node.id());
@@ -188,7 +189,7 @@ public record QuorumConfig(
     return new Quorum.Voter(id, Uuid.ZERO, listener.name(), address.host(), address.port());
   }
 
-  /// Kafka's sample files name the node's own controller listener, or one that there is not.
+  /// Kafka's sample files name the node's own controller listener, or one that does not exist.
   private static boolean isOwn(Endpoint address, NetworkConfig network, Machine machine) {
     boolean isHere = Listener.isLoopback(address.host()) || machine.isHere().test(address.host());
     return network
@@ -200,7 +201,7 @@ public record QuorumConfig(
         .orElse(isHere);
   }
 
-  /// Where the given voters say that a node is.
+  /// The address of a node in the configured voters.
   static Optional<Endpoint> named(ServerProperties properties, int nodeId) {
     return find(voters(properties), nodeId).map(voter -> new Endpoint(voter.host(), voter.port()));
   }

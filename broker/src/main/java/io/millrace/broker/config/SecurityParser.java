@@ -15,13 +15,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Reads what belongs to the security of listeners: TLS and logins. A setting with the prefix
-/// `listener.name.<listener>.` counts for that listener, one without for all. Some may have the
+/// Reads the TLS and SASL settings of listeners. A setting with the prefix
+/// `listener.name.<listener>.` applies to that listener, one without it to all. Some may have the
 /// prefix of a mechanism after that ([io.millrace.metadata.config.SecurityScope]).
 final class SecurityParser {
   private static final String PLAIN = "PLAIN";
 
-  /// What this version knows, the best first.
+  /// The supported mechanisms, in order of preference.
   private static final List<String> MECHANISMS =
       List.of(Scram.SHA_512.mechanism(), Scram.SHA_256.mechanism(), PLAIN, TokenServer.MECHANISM);
 
@@ -31,9 +31,10 @@ final class SecurityParser {
     this.properties = properties;
   }
 
-  /// The security of a listener that this node has.
+  /// The security of one of this node's listeners.
   ///
-  /// @param ownMechanism the setting that says how this node logs in at the same listener of others
+  /// @param ownMechanism the setting that names the mechanism with which this node authenticates to
+  ///   the same listener of other nodes
   ListenerSecurity ofOwn(String listener, Protocol protocol, ConfigKey<String> ownMechanism) {
     Config config = properties.ofListener(listener);
     ListenerSecurity security =
@@ -75,7 +76,7 @@ final class SecurityParser {
   }
 
   /// The same for pages over HTTPS. Browsers and Prometheus seldom have a certificate, so one is
-  /// required only if that is set for the pages themselves.
+  /// required only if that is configured for the pages specifically.
   ListenerSecurity ofPages(String listener) {
     ClientCertificates clients = clients(listener, false, properties.ofListener(listener));
     boolean isForKafka =
@@ -132,9 +133,8 @@ final class SecurityParser {
     }
   }
 
-  /// Where clients prove in another way who they are, they need a certificate only if that is set
-  /// for the listener itself (KIP-684). The setting for all is often meant for brokers among
-  /// themselves.
+  /// If clients authenticate in another way, they need a certificate only if that is set for this
+  /// specific listener (KIP-684). The unprefixed setting is often meant for inter-broker traffic.
   private ClientCertificates clients(String listener, boolean hasOtherWay, Config config) {
     return hasOtherWay && !hasOwn(listener, BrokerKeys.SSL_CLIENT_AUTH)
         ? ClientCertificates.NONE

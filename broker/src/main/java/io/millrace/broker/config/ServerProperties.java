@@ -22,13 +22,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The settings a broker was started with: every one known, its value allowed, and where it was
-/// given. Immutable.
+/// The validated settings that a broker was started with, each with its origin. Immutable.
 ///
 /// Later values win: the file is read line by line, and then the command line. Names are Kafka's.
-/// Misspelt names, bad values, and settings that ask for unsupported protection are refused with an
-/// [InvalidConfigException] of one line that ends with the place, as in `(server.properties:12)` or
-/// `(--set)`. Other names that a broker does not know are ignored.
+/// Misspelt names, bad values, and settings that ask for unsupported protection are rejected with a
+/// one-line [InvalidConfigException] that ends with the origin, as in `(server.properties:12)` or
+/// `(--set)`. Other unknown names are ignored.
 public final class ServerProperties {
   private static final Pattern QUOTED = Pattern.compile("([\"']).*\\1|[\u201c\u201e\u2018].*");
   private static final Pattern COMMENTED = Pattern.compile("\\s(#|//)");
@@ -48,7 +47,7 @@ public final class ServerProperties {
         add(each.getKey(), each.getValue());
       }
     }
-    // What is wrong with settings together has no single place.
+    // An error in a combination of settings has no single origin.
     this.config = BrokerConfigs.read(values(given));
     for (Map.Entry<String, Given> each : ofClients.entrySet()) {
       if (ClientLines.isFulfilled(each.getKey(), each.getValue().value(), config, ofListeners())) {
@@ -78,7 +77,7 @@ public final class ServerProperties {
       if (!BrokerConfigs.mayBeSecret(name)) {
         checkForm(name, each.value().strip());
       }
-      // One at a time, so that the complaint belongs to this one.
+      // One at a time, so that an error is attributed to this setting.
       BrokerConfigs.read(Map.of(name, each.value()));
       given.put(name, each);
     } catch (InvalidConfigException e) {
@@ -105,8 +104,8 @@ public final class ServerProperties {
     }
   }
 
-  /// Refuses what other formats allow and a properties file takes as part of the value: a directory
-  /// would get a name with quotation marks, or with a comment.
+  /// Rejects syntax that other formats allow but a properties file treats as part of the value: a
+  /// directory name would include quotation marks or a comment.
   private static void checkForm(String name, String value) {
     if (QUOTED.matcher(value).matches()) {
       throw new InvalidConfigException(
@@ -135,12 +134,12 @@ public final class ServerProperties {
     return builder(Surroundings.NONE);
   }
 
-  /// For settings that may take values from their surroundings, as in `${env:NAME}`.
+  /// For settings that may contain placeholders, such as `${env:NAME}`.
   public static Builder builder(Surroundings surroundings) {
     return new Builder(surroundings);
   }
 
-  /// The checked values and the defaults of what was not given.
+  /// The validated values, with defaults for unset settings.
   public Config config() {
     return config;
   }
@@ -149,7 +148,7 @@ public final class ServerProperties {
     return given.containsKey(key.name());
   }
 
-  /// The names given that do nothing in this version, in order.
+  /// The configured names that have no effect in this version, in order.
   public List<String> namesWithoutEffect() {
     return given.keySet().stream()
         .filter(name -> !name.startsWith("config.providers."))
@@ -157,7 +156,7 @@ public final class ServerProperties {
         .toList();
   }
 
-  /// The settings of single listeners, `listener.name.<listener>.<setting>`, by their whole names.
+  /// The per-listener settings, `listener.name.<listener>.<setting>`, by their full names.
   SortedMap<String, String> ofListeners() {
     TreeMap<String, String> ofListeners = new TreeMap<>();
     for (Map.Entry<String, Given> each : given.entrySet()) {
@@ -168,12 +167,12 @@ public final class ServerProperties {
     return Collections.unmodifiableSortedMap(ofListeners);
   }
 
-  /// The settings as they are for one listener: what is given with its prefix comes first.
+  /// The effective settings of one listener: those with its prefix take precedence.
   Config ofListener(String listener) {
     return over(config, name -> name.isOfListener(listener));
   }
 
-  /// The same for one mechanism of a listener, whose prefix comes before the listener's.
+  /// The same for one mechanism of a listener, whose prefix takes precedence over the listener's.
   Config ofMechanism(String listener, String mechanism) {
     return over(ofListener(listener), name -> name.isOfMechanism(listener, mechanism));
   }
@@ -191,12 +190,12 @@ public final class ServerProperties {
     return Config.of(BrokerConfigs.table(), settings);
   }
 
-  /// The name under which a setting is given for one listener, if it is.
+  /// The full name under which a setting is configured for one listener, if any.
   Optional<String> nameOfListener(String listener, String setting) {
     return find(name -> name.isOfListener(listener) && name.setting().equals(setting));
   }
 
-  /// The name under which a setting is given for one mechanism of a listener, if it is.
+  /// The full name under which a setting is configured for one mechanism of a listener, if any.
   Optional<String> nameOfMechanism(String listener, String mechanism, String setting) {
     return find(name -> name.isOfMechanism(listener, mechanism) && name.setting().equals(setting));
   }
@@ -207,7 +206,7 @@ public final class ServerProperties {
         .findFirst();
   }
 
-  /// The value that is given under a name; empty text if there is none.
+  /// The value configured under a name; an empty string if there is none.
   String value(String name) {
     Given each = given.get(name);
     return each == null ? "" : each.value();
@@ -217,29 +216,29 @@ public final class ServerProperties {
     return new ValueProviders(values(given), surroundings);
   }
 
-  /// Reads the JAAS file that is named to the JVM, if one is.
+  /// Reads the JAAS file that the JVM's system property names, if any.
   Optional<JaasFile> jaasFile() {
     return JaasFiles.read(surroundings);
   }
 
-  /// The names given that no broker knows, in order, as people are told of them.
+  /// The configured names that are not broker settings, in order, formatted for the operator.
   public List<String> ignored() {
     return List.copyOf(ignored);
   }
 
-  /// A complaint about the value that the setting has. Not for secrets: it shows the value.
+  /// Returns an error about the value of a setting. Not for secrets: it shows the value.
   InvalidConfigException complaint(ConfigKey<?> key, String complaint) {
     return mistake(
         key.name(), key + ": '" + config.findText(key.name()).orElse("") + "' " + complaint);
   }
 
-  /// A message with the place where a name was given.
+  /// Returns an error whose message says where the name was set.
   InvalidConfigException mistake(String name, String message) {
     Given each = given.get(name);
     return at(each == null ? "the default" : each.origin(), message);
   }
 
-  /// Gathers settings; what is added later wins.
+  /// Collects settings; later ones win.
   public static final class Builder {
     private final TreeMap<String, Given> given = new TreeMap<>();
     private final Surroundings surroundings;
@@ -309,18 +308,18 @@ public final class ServerProperties {
           assignment.substring(0, equals).strip(), assignment.substring(equals + 1), "--set");
     }
 
-    /// Adds a setting; `origin` is the place where it was given, for complaints.
+    /// Adds a setting; `origin` says where it was set, for error messages.
     public Builder put(ConfigKey<?> key, String value, String origin) {
       return put(key.name(), value, origin);
     }
 
-    /// As [#put], by the name that somebody wrote.
+    /// Like [#put], by the name as the operator wrote it.
     public Builder put(String name, String value, String origin) {
       given.put(name, new Given(value, origin));
       return this;
     }
 
-    /// Whether one of the settings was given.
+    /// Whether any of the settings is set.
     public boolean hasAny(ConfigKey<?>... keys) {
       return List.of(keys).stream().anyMatch(key -> given.containsKey(key.name()));
     }
@@ -345,7 +344,7 @@ public final class ServerProperties {
 
     private static Given resolve(ValueProviders providers, String name, Given each) {
       if (BrokerConfigs.find(name).isEmpty()) {
-        return each; // nobody needs the value, and its provider may be another program's
+        return each; // the value is unused, and its provider may belong to another program
       }
       try {
         return new Given(providers.resolve(name, each.value()), each.origin());

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The data directories and the settings of their background jobs. The settings of single logs come
-/// from their topics.
+/// The data directories and the settings of their background jobs. Per-log settings come from their
+/// topics.
 ///
 /// @param directories `log.dirs`, or else `log.dir`: the directories of the partitions
 /// @param metadataDirectory `metadata.log.dir`, or else the first of the others

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Where settings may take values from, besides the settings themselves.
+/// External sources of setting values: environment variables, system properties and files.
 public interface Surroundings {
   /// None at all.
   Surroundings NONE =

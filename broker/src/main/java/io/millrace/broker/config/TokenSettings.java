@@ -11,13 +11,13 @@ import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Optional;
 
-/// Which tokens clients can log in with (OAUTHBEARER).
+/// Which OAuth tokens clients can authenticate with (OAUTHBEARER).
 ///
-/// @param keys where the keys of the issuer are
-/// @param issuer who has to have issued a token; empty for anybody who has the keys
-/// @param audiences for whom a token has to be; empty for anybody
-/// @param userClaim which claim names the user
-/// @param skewSeconds how far the clock of the issuer may be off
+/// @param keys where the issuer's keys are
+/// @param issuer the required issuer; empty accepts any that signs with the keys
+/// @param audiences the accepted audiences; empty accepts any
+/// @param userClaim the claim that names the user
+/// @param skewSeconds the allowed clock skew of the issuer
 public record TokenSettings(
     KeySource keys,
     Optional<String> issuer,
@@ -55,7 +55,7 @@ public record TokenSettings(
         Math.max(0, config.get(BrokerKeys.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS)));
   }
 
-  /// How the issuer is reached. As in Kafka, the listener's own `ssl.*` settings have no say.
+  /// How the issuer is reached. As in Kafka, the listener's own `ssl.*` settings do not apply.
   private static TlsSettings tls(ListenerJaas.Entry module) {
     module.line().options().forEach((name, value) -> check(module.origin(), name, value));
     try {
@@ -65,7 +65,7 @@ public record TokenSettings(
     }
   }
 
-  /// Refuses the options by which other validators restrict tokens: Kafka's for unsigned ones, and
+  /// Rejects the options by which other validators restrict tokens: Kafka's for unsigned ones, and
   /// Strimzi's.
   private static void check(String origin, String option, String value) {
     if (option.startsWith("unsecuredValidator") || option.startsWith("oauth.")) {
@@ -93,7 +93,7 @@ public record TokenSettings(
         return uri;
       }
     } catch (IllegalArgumentException e) {
-      // refused below
+      // rejected below
     }
     throw new InvalidConfigException(
         "%s: '%s' must be a URL that begins with https, http or file"

@@ -3,8 +3,8 @@ package io.millrace.broker.config;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 
-/// The defaults for topics that are created on first use. Values that the broker's settings lack
-/// are left to the controller, which may be a node of its own with other defaults.
+/// The defaults for topics that are created on first use. Values that the broker does not set are
+/// left to the controller, which may be a separate node with other defaults.
 ///
 /// @param autoCreate `auto.create.topics.enable`
 /// @param partitions `num.partitions`, or -1

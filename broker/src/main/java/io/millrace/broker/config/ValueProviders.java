@@ -22,15 +22,15 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
-/// Puts in what a settings file takes from elsewhere, written `${provider:key}` or
-/// `${provider:path:key}` (KIP-297, KIP-421).
+/// Substitutes placeholders in a settings file, written `${provider:key}` or `${provider:path:key}`
+/// (KIP-297, KIP-421).
 ///
-/// `config.providers` names the providers and `config.providers.<name>.class` what each of them is.
-/// Kafka's three are known: environment variables, properties files, and directories with a file
-/// for each value. A value that cannot be put in is refused; nothing is ever called `${...}`. The
-/// providers and their allowlists are always those that were given at the start.
+/// `config.providers` names the providers and `config.providers.<name>.class` their classes.
+/// Kafka's three are supported: environment variables, properties files, and directories with one
+/// file per value. A placeholder that cannot be resolved is an error, and never stays as a literal
+/// `${...}`. The providers and their allowlists are fixed at startup.
 ///
-/// @param settings of which only `config.providers` and those below it are kept
+/// @param settings only `config.providers` and the names below it are kept
 public record ValueProviders(Map<String, String> settings, Surroundings surroundings) {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)\\}");
   private static final String LIST = BrokerKeys.CONFIG_PROVIDERS.name();
@@ -52,7 +52,7 @@ public record ValueProviders(Map<String, String> settings, Surroundings surround
     return VARIABLE.matcher(value).find();
   }
 
-  /// Whether such a setting asks for nothing beyond what was given at the start.
+  /// Whether such a setting asks for nothing beyond the static configuration.
   public boolean has(String name, String value) {
     return name.equals(LIST)
         ? names(setting(LIST)).containsAll(names(value))
@@ -91,7 +91,8 @@ public record ValueProviders(Map<String, String> settings, Surroundings surround
         });
   }
 
-  /// The value of a setting with everything put in. What is put in is not looked at again.
+  /// Returns the value of a setting with all placeholders substituted. Substitution is not
+  /// recursive.
   ///
   /// Throws [InvalidConfigException] with one line that names the setting.
   public String resolve(String name, String value) {
@@ -115,7 +116,7 @@ public record ValueProviders(Map<String, String> settings, Surroundings surround
     return variable.appendTail(resolved).toString();
   }
 
-  /// Messages of this method and of those below go on from the text of the variable.
+  /// Error messages from this method and those below are appended to the text of the placeholder.
   private String look(String variable) {
     int colon = variable.indexOf(':');
     if (colon < 0) {
@@ -244,7 +245,7 @@ public record ValueProviders(Map<String, String> settings, Surroundings surround
     throw new InvalidConfigException("is outside of allowed.paths of the provider");
   }
 
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return "providers " + names(setting(LIST));

@@ -7,9 +7,9 @@ import io.millrace.security.tls.TlsSettings;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads `http.listeners`: addresses such as `http://127.0.0.1:9404`. One with `https` has the keys
-/// that `ssl.` settings name, or those with the prefix `listener.name.https.`. It asks for
-/// certificates only if `ssl.client.auth` has that prefix.
+/// Reads `http.listeners`: addresses such as `http://127.0.0.1:9404`. An `https` address uses the
+/// keys that `ssl.` settings name, or those with the prefix `listener.name.https.`. It requests
+/// client certificates only if `ssl.client.auth` has that prefix.
 final class WebListeners {
   private static final ConfigKey<List<String>> SETTING = BrokerKeys.HTTP_LISTENERS;
   private static final String PLAIN = "http://";

@@ -1,5 +1,5 @@
-/// The configuration of a broker: [ServerProperties] gathers what was given and where,
-/// [BrokerConfig] is what the code reads.
+/// The configuration of a broker: [ServerProperties] collects the settings with their origins, and
+/// [BrokerConfig] has them as typed records.
 @NullMarked
 package io.millrace.broker.config;
 

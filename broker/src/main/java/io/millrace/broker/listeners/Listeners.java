@@ -25,7 +25,7 @@ public final class Listeners implements Closeable {
     }
   }
 
-  /// Throws `IOException` with one line for people if an address cannot be used.
+  /// Throws `IOException` with a one-line message for the operator if an address cannot be used.
   public Listeners(SecureNet net, BrokerConfig config) throws IOException {
     this.stores = new StoreChanges(net);
     try {

@@ -28,7 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The network of a node, protected as its listeners ask for. A listener shares its keys with the
+/// The network of a node, secured as its listeners require. A listener shares its keys with the
 /// connections to the same listener of other nodes. Safe for use by several tasks once the node has
 /// started.
 public final class SecureNet {
@@ -54,7 +54,7 @@ public final class SecureNet {
 
   /// Reads which stores were last set for this node. Called before anything else.
   ///
-  /// Throws `IOException` with one line for people.
+  /// Throws `IOException` with a one-line message for the operator.
   public void load() throws IOException {
     kept = file.read();
   }
@@ -70,12 +70,12 @@ public final class SecureNet {
 
   /// The plain network, or TLS over it.
   ///
-  /// @param what stands before complaints about keys and certificates
+  /// @param what the prefix of error messages about keys and certificates
   public Net of(ListenerSecurity security, String what) throws IOException {
     return tls(security, what).map(encrypted -> encrypted.over(host.net())).orElse(host.net());
   }
 
-  /// The TLS that a listener asks for, if it does.
+  /// Returns the TLS of a listener, if it uses TLS.
   Optional<Tls> tls(ListenerSecurity security, String what) throws IOException {
     if (security.tls().isEmpty()) {
       return Optional.empty();
@@ -114,7 +114,7 @@ public final class SecureNet {
     dynamic.replaceAll(
         (name, value) -> BrokerConfigs.mayBeSecret(name) ? providers.resolve(name, value) : value);
     TlsSettings next = started.with(dynamic).sources();
-    // Without one, all authorities of the JDK would be trusted.
+    // Without a trust store, all certificate authorities of the JDK would be trusted.
     if (next.trusted().isEmpty() && started.sources().trusted().isPresent()) {
       throw new InvalidConfigException("its trust store cannot be removed");
     }
@@ -161,7 +161,7 @@ public final class SecureNet {
     LOG.warn("No other node can join at listener {}: {}", listener, faults);
   }
 
-  /// Where the certificate names the user, a connection ends if no rule fits it.
+  /// Where the certificate identifies the user, a connection is closed if no mapping rule matches.
   private static Tls.NameCheck names(ListenerSecurity security) {
     if (security.protocol().hasLogins()) {
       return Tls.NameCheck.ANY;
@@ -182,9 +182,9 @@ public final class SecureNet {
     return known.stream().filter(each -> each.stores().listener().equals(listener)).toList();
   }
 
-  /// Connections to other nodes, which log this one in.
+  /// Returns a pool of authenticated connections to other nodes.
   ///
-  /// @param security of the listener where the others are reached
+  /// @param security the settings of the listener where the other nodes are reached
   public ConnectionPool pool(ListenerSecurity security, int nodeId, int maxBytes)
       throws IOException {
     return new ConnectionPool(

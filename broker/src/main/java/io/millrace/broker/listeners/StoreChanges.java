@@ -14,8 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replaces the key stores and trust stores of a node's listeners while it runs (KIP-226).
-/// Connections that are open stay as they are. The [StoreFile] follows, for the next start.
+/// Replaces the key stores and trust stores of a node's listeners while it runs (KIP-226). Open
+/// connections are unaffected. The [StoreFile] is updated for the next start.
 public final class StoreChanges {
   private static final Logger LOG = LoggerFactory.getLogger(StoreChanges.class);
 
@@ -25,10 +25,10 @@ public final class StoreChanges {
   /// The dynamic settings of the node in the latest metadata, and their offset.
   private StoreFile.Content wanted;
 
-  /// Those that the listeners use. A listener keeps its stores if the wanted ones are broken.
+  /// The settings in use. A listener keeps its stores if the wanted ones are broken.
   private final SortedMap<String, String> inUse;
 
-  /// Those in the file.
+  /// The settings in the file.
   private SortedMap<String, String> written;
 
   private boolean hasWriteFailed;
@@ -45,8 +45,8 @@ public final class StoreChanges {
     return !net.encrypted(listener).isEmpty();
   }
 
-  /// Why the stores of a listener cannot be those that the node's dynamic settings would name;
-  /// empty if they can. Reads the files.
+  /// Returns the reason why a listener cannot use the stores that these dynamic settings name;
+  /// empty if it can. Reads the files.
   public Optional<String> complaint(String listener, Map<String, String> settings) {
     if (!has(listener)) {
       return Optional.of("this node has no listener " + listener + " with TLS");
@@ -69,7 +69,8 @@ public final class StoreChanges {
     }
   }
 
-  /// Reads the files of a listener now. A request that sets what is set already asks for that.
+  /// Reloads the store files of a listener now. A request that sets the current values again
+  /// triggers this.
   public void reload(String listener) {
     lock.lock();
     try {
@@ -80,10 +81,11 @@ public final class StoreChanges {
     }
   }
 
-  /// Follows the node's dynamic settings in the metadata at an offset. Older metadata than those of
-  /// the file, which a voter begins with, may name stores that the other nodes no longer accept.
+  /// Applies the node's dynamic settings from the metadata at an offset. A voter starts with
+  /// metadata older than the file, which may name stores that the other nodes no longer accept.
   ///
-  /// @param isCurrent whether the metadata count even then, as those of restored controllers do
+  /// @param isCurrent whether to apply the metadata even if they are older, as for restored
+  ///   controllers
   public void follow(long offset, SortedMap<String, String> settings, boolean isCurrent) {
     lock.lock();
     try {

@@ -20,17 +20,17 @@ record StoreFile(Disk disk, Path path) {
   private static final String OFFSET = "metadata.offset";
   private static final int MAX_BYTES = 64 << 20;
 
-  /// @param offset of the metadata that had these settings
-  /// @param settings by their whole names
+  /// @param offset the metadata offset of these settings
+  /// @param settings by their full names
   record Content(long offset, SortedMap<String, String> settings) {
-    /// Names no secret.
+    /// Omits secrets.
     @Override
     public String toString() {
       return settings.keySet() + " at " + offset;
     }
   }
 
-  /// Throws `IOException` with one line for people.
+  /// Throws `IOException` with a one-line message for the operator.
   Content read() throws IOException {
     TreeMap<String, String> settings = new TreeMap<>();
     try {
@@ -73,7 +73,7 @@ record StoreFile(Disk disk, Path path) {
     disk.forceDirectory(Objects.requireNonNull(path.getParent()));
   }
 
-  /// The offset comes last, so that a file that is cut short counts as damaged.
+  /// The offset comes last, so that a truncated file is detected as damaged.
   private static String text(Content content) {
     StringBuilder text =
         new StringBuilder("# The stores that were set for this node while it ran.\n");

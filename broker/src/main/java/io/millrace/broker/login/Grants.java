@@ -9,14 +9,15 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 
 /// The stored credentials and delegation tokens that connections have authenticated with. A
-/// connection ends with its credential; a changed password leaves it open, as in Kafka. There is at
-/// most one entry for each credential in the metadata. Safe for use by several tasks.
+/// connection is closed when its credential is deleted; a changed password leaves it open, as in
+/// Kafka. There is at most one entry for each credential in the metadata. Safe for use by several
+/// tasks.
 final class Grants {
   private final CommittedMetadata metadata;
   private final Clock clock;
   private final ConcurrentSkipListMap<String, Grant> inUse = new ConcurrentSkipListMap<>();
 
-  /// What all connections with one credential share.
+  /// The state shared by all connections with one credential.
   final class Grant {
     private final Predicate<ClusterImage> exists;
 
@@ -40,7 +41,7 @@ final class Grants {
     this.clock = clock;
   }
 
-  /// @param scram empty for PLAIN, which takes the password of either mechanism
+  /// @param scram empty for PLAIN, which accepts the password of either mechanism
   Grant ofUser(String user, Optional<Scram> scram) {
     return grant(
         scram.map(Scram::mechanism).orElse("PLAIN") + " " + user,
@@ -65,7 +66,7 @@ final class Grants {
     return inUse.computeIfAbsent(key, _ -> new Grant(exists));
   }
 
-  /// Revokes the grants whose credentials an image lacks.
+  /// Revokes the grants whose credentials are missing from an image.
   void update(ClusterImage image) {
     inUse.forEach(
         (key, grant) -> {

@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The keys of the issuer of tokens (JWKS). A task reads them at the start and then by time, so
-/// that a withdrawn key ends whether or not clients authenticate. A file is read for each token.
-/// While the keys cannot be read, the last ones stay in use, as in Kafka.
+/// The keys of the OAuth issuer (JWKS). A task reads them at startup and then periodically, so that
+/// a withdrawn key stops being valid whether or not clients authenticate. A file is read for each
+/// token. While the keys cannot be read, the last ones stay in use, as in Kafka.
 final class IssuerKeys {
   private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
 
-  /// How often clients can make the node ask the issuer, with tokens of unknown keys.
+  /// The minimum interval between issuer requests that tokens with unknown keys can trigger.
   private static final Duration BETWEEN_MISSES = Duration.ofSeconds(10);
 
-  /// The least pause of the task, whatever the settings say.
+  /// The minimum pause of the task, whatever the settings say.
   private static final Duration LEAST_PAUSE = Duration.ofMillis(100);
 
   private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
@@ -39,7 +39,7 @@ final class IssuerKeys {
   private Tasks.@Nullable Task refresher;
 
   /// Held while the keys are read, and guards the next four fields. Only clients that cannot do
-  /// without newer keys wait for it: the issuer may not answer.
+  /// without newer keys wait for it: the issuer may not respond.
   private final ReentrantLock reading = new ReentrantLock();
 
   private String text = "";
@@ -59,7 +59,7 @@ final class IssuerKeys {
     this.nextWarning = nextMiss;
   }
 
-  /// Throws `IOException` with a line for people if the stores for TLS cannot be used.
+  /// Throws `IOException` with a message for the operator if the TLS stores are unusable.
   void start() throws IOException {
     file.checkStores();
     refresher = host.tasks().start("keys for tokens", this::refresh);
@@ -103,8 +103,8 @@ final class IssuerKeys {
     return keys;
   }
 
-  /// Returns the keys after a token did not fit those that were `known`. Reads them again, unless
-  /// that has happened since, or was just tried for another token.
+  /// Returns the keys after a token matched none of the `known` ones. Reloads them, unless they
+  /// were reloaded since, or that was just tried for another token.
   @SuppressWarnings("ReferenceEquality") // whether there are newer ones
   List<JsonWebKey> afterMiss(List<JsonWebKey> known) {
     reading.lock();
@@ -134,7 +134,7 @@ final class IssuerKeys {
       isFailing = false;
       return true;
     } catch (IOException | JoseException | RuntimeException e) {
-      // Whatever is behind the address: the node goes on.
+      // Whatever the address returns, the node keeps running.
       warn(e);
       return false;
     } finally {

@@ -43,7 +43,7 @@ public final class ListenerLogins {
   /// Who connects to a listener.
   public enum Role {
     CLIENTS,
-    /// Other nodes would, but this node is alone.
+    /// Other nodes would connect, but this node is alone.
     FUTURE_NODES,
     /// Other nodes, and perhaps clients.
     NODES
@@ -66,7 +66,7 @@ public final class ListenerLogins {
   }
 
   /// @param metadata has the users of the cluster
-  /// @param secrets of delegation tokens, if there are any
+  /// @param secrets the secrets of delegation tokens, if they are enabled
   /// @param saltSecret is the same on all nodes, and unknown to clients that have not authenticated
   public ListenerLogins(
       Host host,
@@ -100,7 +100,7 @@ public final class ListenerLogins {
         .array();
   }
 
-  /// Begins to read the keys for tokens. Throws `IOException` with a line for people.
+  /// Starts reading the OAuth issuer's keys. Throws `IOException` with a message for the operator.
   public void start() throws IOException {
     if (tokens.isPresent()) {
       tokens.get().keys().start();
@@ -113,7 +113,7 @@ public final class ListenerLogins {
     }
   }
 
-  /// Ends the sessions of deleted credentials, and logs which of two passwords of a user counts.
+  /// Ends the sessions of deleted credentials, and logs which password applies if a user has two.
   @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
   public void onImage(String listener, ImageDelta delta) {
     if (delta.before().passwords() == delta.after().passwords()
@@ -135,7 +135,7 @@ public final class ListenerLogins {
     }
   }
 
-  /// The login of a new connection.
+  /// Returns the authentication state for a new connection.
   public LoginSession open() {
     return LoginSession.at(this);
   }
@@ -156,7 +156,7 @@ public final class ListenerLogins {
     return clock;
   }
 
-  /// Begins a login; empty if the listener does not have the mechanism.
+  /// Starts an authentication; empty if the listener does not have the mechanism.
   Optional<Attempt> begin(String mechanism) {
     if (!settings().map(LoginSettings::mechanisms).orElse(List.of()).contains(mechanism)) {
       return Optional.empty();
@@ -214,7 +214,7 @@ public final class ListenerLogins {
         });
   }
 
-  /// The credential in the metadata that a finished login rests on, if it does.
+  /// Returns the credential in the metadata that a finished authentication used, if any.
   Optional<Grants.Grant> grant(String mechanism, ServerExchange finished) {
     if (finished.tokenId().isPresent()) {
       return finished.tokenId().map(grants::ofToken);

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The authentication state of a connection: its principal, and the login in progress. Used by the
-/// reading task of the connection; others may ask [#isOpen] and [#isRevoked].
+/// The authentication state of a connection: its principal, and the SASL exchange in progress. Used
+/// by the connection's reading task; other tasks may call [#isOpen] and [#isRevoked].
 public final class LoginSession {
   private static final LoginSession NODE = new LoginSession(null, Principal.NODE);
 
@@ -33,7 +33,7 @@ public final class LoginSession {
   private boolean isByToken;
   private volatile boolean isOpen;
 
-  /// The credential in the metadata that the client has authenticated with, if it has.
+  /// The credential in the metadata that the client has authenticated with, if any.
   private volatile Grants.@Nullable Grant grant;
 
   private LoginSession(@Nullable ListenerLogins logins, Principal principal) {
@@ -42,12 +42,12 @@ public final class LoginSession {
     this.isOpen = logins == null || (settings().isEmpty() && !logins.isEncrypted());
   }
 
-  /// The login of a new connection.
+  /// Returns the authentication state for a new connection.
   static LoginSession at(ListenerLogins logins) {
     return new LoginSession(logins, Principal.ANONYMOUS);
   }
 
-  /// This node, when it asks itself.
+  /// For the requests of this node to itself.
   public static LoginSession ofNode() {
     return NODE;
   }
@@ -56,7 +56,7 @@ public final class LoginSession {
     return logins == null ? Optional.empty() : logins.settings();
   }
 
-  /// Notes that the connection is set up, with the certificate that the client has shown.
+  /// Records that the connection is established, with the certificate that the client presented.
   public void identify(Optional<java.security.Principal> certificate) {
     // With SASL the certificate only admits the connection, and names no user.
     if (logins != null && certificate.isPresent() && settings().isEmpty()) {
@@ -65,7 +65,7 @@ public final class LoginSession {
     isOpen = settings().isEmpty();
   }
 
-  /// Whether requests of all kinds are answered.
+  /// Whether the client may send requests of any API.
   public boolean isOpen() {
     return isOpen;
   }
@@ -80,12 +80,12 @@ public final class LoginSession {
     return principal;
   }
 
-  /// Whether somebody else has lent its name with a delegation token.
+  /// Whether the client authenticated with a delegation token, on behalf of its owner.
   public boolean isByToken() {
     return isByToken;
   }
 
-  /// Whether a request may come now.
+  /// Whether a request of this API is allowed in the current state.
   public boolean allows(ApiKey api) {
     return switch (api) {
       case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> true;
@@ -97,28 +97,28 @@ public final class LoginSession {
     };
   }
 
-  /// The largest request that may come now, unless it is smaller than `usual`.
+  /// The maximum request size in the current state; never more than `usual`.
   public int maxRequestBytes(int usual) {
     return isOpen || settings().isEmpty()
         ? usual
         : Math.min(usual, settings().get().maxRequestBytes());
   }
 
-  /// The ways to log in.
+  /// The enabled SASL mechanisms.
   public List<String> mechanisms() {
     return settings().map(LoginSettings::mechanisms).orElse(List.of());
   }
 
-  /// Begins a login, or its renewal. `NONE` if the client may go on with it.
+  /// Starts an authentication or reauthentication. Returns `NONE` if the client may continue.
   ///
-  /// @param withHeaders whether the messages of the login come as requests (KIP-152). Without,
-  ///   there is no renewal: other requests could not be told from them
+  /// @param withHeaders whether SASL messages come as requests (KIP-152). Without headers there is
+  ///   no reauthentication, because other requests would be indistinguishable from them
   public ErrorCode begin(String wanted, boolean withHeaders) {
     if (logins == null || mechanisms().isEmpty()) {
       return ErrorCode.ILLEGAL_SASL_STATE;
     }
     if (isOpen && !(withHeaders && wanted.equals(mechanism))) {
-      return ErrorCode.ILLEGAL_SASL_STATE; // a renewal in another way (KIP-368)
+      return ErrorCode.ILLEGAL_SASL_STATE; // reauthentication with another mechanism (KIP-368)
     }
     attempt = logins.begin(wanted).orElse(null);
     mechanism = wanted;
@@ -126,12 +126,12 @@ public final class LoginSession {
     return attempt == null ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE;
   }
 
-  /// Whether the client sends a message of its login next, without the header of a request.
+  /// Whether the client's next frame is a SASL message without a request header.
   public boolean awaitsBareMessage() {
     return isBare && attempt != null;
   }
 
-  /// Answers a message of the login. Throws [LoginException] if it fails.
+  /// Responds to a SASL message. Throws [LoginException] if authentication fails.
   public byte[] answer(byte[] message) throws LoginException {
     Attempt begun = attempt;
     if (begun == null || logins == null) {
@@ -167,12 +167,13 @@ public final class LoginSession {
     return longest.isZero() || left.compareTo(longest) < 0 ? left : longest;
   }
 
-  /// After which time the client has to log in again; zero if never, and while nobody is logged in.
+  /// The time after which the client must reauthenticate; zero if never, and before it has
+  /// authenticated.
   public Duration lifetime() {
     return attempt == null ? lifetime : Duration.ZERO;
   }
 
-  /// How long a client waits until it hears that it was refused.
+  /// How long the response to a failed authentication is delayed.
   public Duration failureDelay() {
     return settings().orElseThrow().failureDelay();
   }

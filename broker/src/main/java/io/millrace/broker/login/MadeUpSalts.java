@@ -8,10 +8,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// Makes the SCRAM salts of names without a stored credential: of unknown users, of those in the
-/// JAAS configuration, and of delegation tokens. They have the forms of the stored ones, and are
-/// the same at every listener and node and after a restart. So a client cannot tell the three
-/// apart.
+/// Derives SCRAM salts for names without a stored credential: unknown users, users in the JAAS
+/// configuration, and delegation tokens. The salts look like stored ones, and are the same on every
+/// listener and node and after a restart. So a client cannot tell the three apart.
 final class MadeUpSalts {
   private final CommittedMetadata metadata;
   private final byte[] secret;
@@ -40,7 +39,7 @@ final class MadeUpSalts {
     this.known = Forms.in(metadata.committed().passwords());
   }
 
-  @SuppressWarnings("ReferenceEquality") // to compare the users would take as long as a new look
+  @SuppressWarnings("ReferenceEquality") // comparing the users would take as long as scanning them again
   ScramSalt of(Scram scram, String name) {
     Passwords now = metadata.committed().passwords();
     Forms forms = known;

@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The users and passwords that nodes authenticate to each other with. The name alone gives no
-/// rights: another listener, an OAuth issuer or a certificate authority may give it to a client.
+/// The users and passwords that nodes authenticate to each other with. The name alone grants no
+/// permissions: another listener, an OAuth issuer or a certificate authority may issue it to a
+/// client.
 public final class NodeCredentials {
   static final NodeCredentials NONE = new NodeCredentials();
 

@@ -2,19 +2,19 @@ package io.millrace.broker.login;
 
 /// The identity under which requests are sent.
 ///
-/// @param name of the user
+/// @param name the user name
 /// @param isNode whether it is this node itself, which has no quotas
-/// @param hasNodeRights whether it has proven to be a node, which may do everything
+/// @param hasNodeRights whether it has authenticated as a node, which is allowed everything
 public record Principal(String name, boolean isNode, boolean hasNodeRights) {
   private static final String PREFIX = "User:";
 
-  /// Whoever connects where nobody has to say who it is.
+  /// The principal of clients on listeners without authentication.
   public static final Principal ANONYMOUS = user("ANONYMOUS");
 
-  /// This node, when it asks itself.
+  /// For the requests of this node to itself.
   public static final Principal NODE = new Principal("this node", true, true);
 
-  /// The name of a user that access rules and tokens write as `User:name`.
+  /// The name of a user that ACLs and tokens write as `User:name`.
   public static String nameOf(String principal) {
     return principal.substring(PREFIX.length());
   }
@@ -28,7 +28,7 @@ public record Principal(String name, boolean isNode, boolean hasNodeRights) {
     return new Principal(name, false, true);
   }
 
-  /// As access rules name it.
+  /// As ACLs name it.
   @Override
   public String toString() {
     return PREFIX + name;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The secrets of delegation tokens, which are made of their ids and `delegation.token.secret.key`.
+/// The secrets of delegation tokens, derived from their ids and `delegation.token.secret.key`.
 public final class TokenSecrets {
   private static final String ALGORITHM = "HmacSHA512";
 
@@ -20,7 +20,7 @@ public final class TokenSecrets {
     this.key = key;
   }
 
-  /// Empty if there are no tokens, because there is no key.
+  /// Empty if no key is configured, which disables delegation tokens.
   public static Optional<TokenSecrets> of(Optional<String> key) {
     byte[] bytes = key.orElse("").getBytes(StandardCharsets.UTF_8);
     return bytes.length == 0
@@ -38,7 +38,7 @@ public final class TokenSecrets {
     }
   }
 
-  /// What a client logs in with.
+  /// The password that a client authenticates with.
   String password(String tokenId) {
     return Base64.getEncoder().encodeToString(of(tokenId));
   }

@@ -16,9 +16,9 @@ import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 
-/// Checks the tokens of clients with the keys of who issues them (KIP-768).
+/// Verifies the OAuth tokens of clients with the issuer's keys (KIP-768).
 final class Tokens {
-  /// Keys that others know, such as those of HMAC, would let anybody make tokens.
+  /// Shared keys, such as those of HMAC, would let anyone who knows them forge tokens.
   private static final AlgorithmConstraints ALGORITHMS =
       new AlgorithmConstraints(
           AlgorithmConstraints.ConstraintType.PERMIT,
@@ -46,7 +46,7 @@ final class Tokens {
     return keys;
   }
 
-  /// Whom a token names. Throws [LoginException] if it is not good.
+  /// Returns the identity in a token. Throws [LoginException] if the token is invalid.
   TokenServer.Verified verify(String token) throws LoginException {
     List<JsonWebKey> known = keys.current();
     try {

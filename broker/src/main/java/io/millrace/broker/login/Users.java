@@ -24,7 +24,8 @@ public final class Users {
   private final Optional<TokenSecrets> tokens;
   private final Clock clock;
 
-  /// Of the configured users. To make one takes some milliseconds on purpose.
+  /// Caches the credentials of the configured users. Deriving one deliberately takes some
+  /// milliseconds.
   private final Map<Known, ScramCredential> made = new ConcurrentHashMap<>();
 
   private record Known(Scram scram, String user) {}
@@ -37,7 +38,7 @@ public final class Users {
   /// @param admitsStored whether stored users that are not among these can authenticate
   record Configured(
       Map<String, String> passwords, Optional<String> nodeUser, boolean admitsStored) {
-    /// Names no secret.
+    /// Omits secrets.
     @Override
     public String toString() {
       return passwords.size() + " users";
@@ -59,7 +60,7 @@ public final class Users {
     this.clock = clock;
   }
 
-  /// The stored users alone.
+  /// Only the stored users.
   public static Users ofCluster(CommittedMetadata metadata, Host host) {
     return new Users(
         new Configured(Map.of(), Optional.empty(), true),
@@ -85,7 +86,7 @@ public final class Users {
         .map(credential -> new ScramAccount(name, credential, Optional.empty()));
   }
 
-  /// The secret of the token is the password of its owner for a while.
+  /// The token's secret acts as a temporary password of its owner.
   private Optional<ScramAccount> token(Scram scram, String id, TokenSecrets secrets) {
     return metadata
         .committed()
@@ -125,7 +126,7 @@ public final class Users {
         : Optional.empty();
   }
 
-  /// Whether a user has this password. A refusal takes as long whether or not the user exists.
+  /// Whether a user has this password. A failure takes equally long whether or not the user exists.
   public boolean isRight(String user, String given) {
     Optional<String> password = configuredPassword(user);
     if (password.isPresent() && MessageDigest.isEqual(bytes(given), bytes(password.get()))) {

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// A small file behind a `https`, `http` or `file` URL.
+/// A small file at an `https`, `http` or `file` URL.
 ///
 /// @param uri where it is
 /// @param tls for `https`
@@ -23,7 +23,7 @@ record WebFile(Host host, URI uri, TlsSettings tls) {
     return uri.getScheme().equals("file");
   }
 
-  /// Throws `IOException` with a line for people if the stores for TLS cannot be used.
+  /// Throws `IOException` with a message for the operator if the TLS stores are unusable.
   void checkStores() throws IOException {
     if (!isLocal() && !tls.equals(TlsSettings.client())) {
       try {
@@ -34,7 +34,7 @@ record WebFile(Host host, URI uri, TlsSettings tls) {
     }
   }
 
-  /// Reads it. Throws `IOException` with a line for people.
+  /// Reads the file. Throws `IOException` with a message for the operator.
   String read() throws IOException {
     return isLocal()
         ? readFile()

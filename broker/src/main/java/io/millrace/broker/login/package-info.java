@@ -1,4 +1,4 @@
-/// Authentication of clients, by a login or by a certificate. Other clients are anonymous.
+/// Authentication of clients, by SASL or by certificate (mTLS). Other clients are anonymous.
 @NullMarked
 package io.millrace.broker.login;
 

@@ -23,15 +23,14 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this broker tells the controller of its log directories, and what it does about the
-/// answers.
+/// Reports the state of this broker's log directories to the controller, and acts on its responses.
 public final class BrokerDisks {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerDisks.class);
 
-  /// The topics by which a controller recognises a broker that is not registered.
+  /// The maximum number of topics by which a controller recognises an unregistered broker.
   private static final int MAX_HELD_TOPICS = 64;
 
-  /// For how long the node may act on no change of the metadata while a disk hangs.
+  /// How long the node may fail to apply metadata changes while a disk hangs.
   private static final Duration STUCK_LIMIT = Duration.ofSeconds(2);
 
   private final LogDirectories directories;
@@ -39,13 +38,13 @@ public final class BrokerDisks {
   private final ClusterMetadata metadata;
   private final Clock clock;
 
-  /// A lone node with one directory has its metadata in it, so both go back in time together.
+  /// A single node with one directory keeps its metadata there, so both are rolled back together.
   private final boolean usesStamps;
 
   private volatile boolean isRegistered;
   private volatile long registeredEpoch = -1;
 
-  // Used by the task of BrokerLifecycle alone.
+  // Used only by the task of BrokerLifecycle.
   private boolean isTrusted;
   private long offsetInForce;
   private Deadline stuckAt = Deadline.NEVER;
@@ -66,8 +65,8 @@ public final class BrokerDisks {
     return directories;
   }
 
-  /// What a directory that is written to gets as its stamp; negative before the controller has
-  /// checked the old stamps.
+  /// The stamp for a directory that is written to; negative until the controller has checked the
+  /// old stamps.
   public long nextStamp() {
     return usesStamps && isRegistered ? metadata.committed().offset() : DirectoryStatus.NO_STAMP;
   }
@@ -129,7 +128,7 @@ public final class BrokerDisks {
   }
 
   /// Handles the controller's finding that its metadata are older than the data of this broker.
-  /// Returns false unless the operator has allowed the broker to go on.
+  /// Returns false unless the operator has allowed the broker to continue.
   boolean acceptOlderMetadata() {
     if (!config.settings().get(BrokerKeys.ACCEPT_OLDER_METADATA)) {
       return false;
@@ -141,7 +140,7 @@ public final class BrokerDisks {
     return true;
   }
 
-  /// One line for people about metadata that are older than the data.
+  /// The message for the operator when the metadata are older than the data.
   String olderMetadata() {
     return "the metadata of the cluster are older than the data of broker %d in %s, or know nothing of them: the controllers have started with empty directories or from a backup. Nothing was changed here. Give the controllers their volumes back. If those are lost for good, start this broker once with --set accept.older.metadata=true"
         .formatted(config.node().id(), config.storage().directories().getFirst());
@@ -171,8 +170,8 @@ public final class BrokerDisks {
     };
   }
 
-  /// Whether a hanging disk holds up the replicas on the other disks too. Fetchers and the task
-  /// that acts on the metadata serve all disks, and may be stuck in a call of that one.
+  /// Whether a hung disk also blocks the replicas on other disks. Fetchers and the task that
+  /// applies the metadata serve all disks, and may be stuck in a call to the hung one.
   private boolean isStuck() {
     List<DirectoryState> states = directories.all().stream().map(LogDirectory::state).toList();
     long inForce = metadata.inForce().offset();
@@ -185,7 +184,7 @@ public final class BrokerDisks {
     return states.contains(DirectoryState.IO_HANGS) || clock.isPast(stuckAt) || hasStaleMetadata();
   }
 
-  /// Whether this node learns of no change of the metadata, because the disk of its copy hangs.
+  /// Whether this node misses metadata changes because the disk of its metadata log hangs.
   public boolean hasStaleMetadata() {
     QuorumConfig.Membership membership = config.quorum().membership();
     return (membership == QuorumConfig.Membership.VOTER

@@ -36,18 +36,18 @@ import org.slf4j.LoggerFactory;
 ///
 /// [State] goes REGISTERING → FENCED → SERVING → LEAVING → GONE. It goes back to REGISTERING if the
 /// controller does not know this broker any more, and from SERVING to FENCED and back as the
-/// controller says. One task makes all steps except those of [#leave].
+/// controller says. One task performs all transitions except those of [#leave].
 public final class BrokerLifecycle implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
 
   private static final short REGISTRATION_VERSION = 4;
   private static final short HEARTBEAT_VERSION = 1;
 
-  /// The pause before a refused registration is tried again.
+  /// The backoff before a rejected registration is retried.
   private static final Duration REGISTRATION_RETRY = Duration.ofMillis(200);
 
-  /// After this many refusals, which take three seconds, the other broker with this id is not one
-  /// that has just died. What else keeps the controller from registering this one is told as often.
+  /// After this many rejections, which take three seconds, the other broker with this id cannot be
+  /// one that has just died. Other registration failures are logged at the same rate.
   private static final int TELLING_REFUSALS = 15;
 
   /// The pause before the next attempt while another controller is being elected.
@@ -78,20 +78,20 @@ public final class BrokerLifecycle implements ImageListener {
   @GuardedBy("lock")
   private @Nullable IOException refusal;
 
-  /// Whether something must not wait for the next heartbeat.
+  /// Whether the next heartbeat must be sent at once.
   @GuardedBy("lock")
   private boolean isInHurry;
 
   private volatile long brokerEpoch = -1;
 
-  /// The session timeout that the controller named last; before that, the one in this broker's own
-  /// settings. Used by the task alone.
+  /// The session timeout that the controller last reported; initially the one in this broker's
+  /// settings. Used only by the task.
   private HeartbeatTiming timing;
 
-  /// How often in a row the controller did not register this broker. Used by the task alone.
+  /// The number of consecutive failed registrations. Used only by the task.
   private int refusals;
 
-  /// The end of the session that the last heartbeat has begun.
+  /// When the session that the last heartbeat renewed expires.
   private volatile Deadline sessionEnd;
 
   private Tasks.@Nullable Task task;
@@ -115,12 +115,12 @@ public final class BrokerLifecycle implements ImageListener {
     this.sessionEnd = clock.deadlineIn(Duration.ZERO);
   }
 
-  /// Begins to register. [#awaitServing] returns when the broker may serve.
+  /// Starts registering. [#awaitServing] returns once the broker may serve.
   public void start() {
     task = host.tasks().start("broker lifecycle", this::run);
   }
 
-  /// Tells this process from the one before it, in the metadata.
+  /// Distinguishes this process from its predecessor in the metadata.
   public Uuid incarnation() {
     return registration.incarnation();
   }
@@ -130,8 +130,8 @@ public final class BrokerLifecycle implements ImageListener {
     return brokerEpoch;
   }
 
-  /// The epoch of the last registration of this process, -1 if there was none. The answer to it may
-  /// not have arrived.
+  /// The epoch of the last registration of this process, -1 if there was none. Its response may not
+  /// have arrived.
   public long lastEpoch() {
     return metadata
         .committed()
@@ -141,14 +141,14 @@ public final class BrokerLifecycle implements ImageListener {
         .orElse(brokerEpoch);
   }
 
-  /// Whether the controller cannot have fenced this broker for silence. The controller counts the
-  /// session from when it received the last heartbeat, this broker from when it sent it.
+  /// Whether this broker's session is certainly still alive. The controller counts the session from
+  /// when it received the last heartbeat, this broker from when it sent it.
   public boolean isInTouch() {
     return !clock.isPast(sessionEnd);
   }
 
-  /// Sends a heartbeat now, because there is news of a log directory: other brokers may have to
-  /// lead its partitions.
+  /// Sends a heartbeat now, because the state of a log directory has changed: other brokers may
+  /// have to lead its partitions.
   public void hurry() {
     lock.lock();
     try {
@@ -159,10 +159,11 @@ public final class BrokerLifecycle implements ImageListener {
     }
   }
 
-  /// Waits until this broker is registered and not fenced, also in the metadata that are in force
-  /// here.
+  /// Waits until this broker is registered and unfenced, also in the metadata in effect on this
+  /// node.
   ///
-  /// Throws `IOException`, with one line for people, if the controller refuses to register it.
+  /// Throws `IOException` with a one-line message for the operator if the controller rejects the
+  /// registration.
   public void awaitServing() throws IOException, InterruptedException {
     lock.lock();
     try {
@@ -186,7 +187,7 @@ public final class BrokerLifecycle implements ImageListener {
         .isPresent();
   }
 
-  /// To be called when an image is in force.
+  /// To be called once an image is in effect.
   @Override
   public void onImage(ImageDelta delta) {
     lock.lock();
@@ -201,8 +202,9 @@ public final class BrokerLifecycle implements ImageListener {
     }
   }
 
-  /// Has the controller move this broker's leaderships to others. Waits until they are moved, or
-  /// until `deadline`: after that they move when the session ends.
+  /// Asks the controller to move this broker's leaderships to other brokers (controlled shutdown).
+  /// Waits until they have moved, or until `deadline`; after that they move when the session
+  /// expires.
   public void leave(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
@@ -277,7 +279,7 @@ public final class BrokerLifecycle implements ImageListener {
           refusals = 0;
           moveTo(State.REGISTERING, State.FENCED);
         }
-        // The process before this one has not been missed yet, or another controller takes over.
+        // The previous process's session has not expired yet, or another controller is taking over.
         case DUPLICATE_BROKER_REGISTRATION -> {
           if (++refusals == TELLING_REFUSALS) {
             LOG.warn(
@@ -293,7 +295,7 @@ public final class BrokerLifecycle implements ImageListener {
           }
           pause(REGISTRATION_RETRY);
         }
-        // These do not pass before somebody changes something.
+        // These errors persist until an operator intervenes.
         case INCONSISTENT_CLUSTER_ID, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED ->
             refuse("the controller does not register broker " + brokerId + ": " + error);
         default -> {
@@ -313,7 +315,8 @@ public final class BrokerLifecycle implements ImageListener {
         BrokerHeartbeatRequest.builder()
             .brokerId(brokerId)
             .brokerEpoch(brokerEpoch)
-            // The controller unfences this broker once it has acted upon its partitions.
+            // The controller unfences this broker once the broker has applied the metadata to its
+            // partitions.
             .currentMetadataOffset(metadata.inForce().offset())
             .wantFence(false)
             .wantShutDown(isLeaving)
@@ -336,14 +339,14 @@ public final class BrokerLifecycle implements ImageListener {
           heard(response);
         }
         case NOT_CONTROLLER, REQUEST_TIMED_OUT -> pause(QUICK_RETRY);
-        // What this process knows of the metadata cannot be undone.
+        // This process cannot roll back the metadata that it has seen.
         case INVALID_REGISTRATION -> throw new IOException(registration.disks().olderMetadata());
         case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> {
           LOG.warn("The controller does not know this broker any more ({}): it registers", error);
           moveTo(State.FENCED, State.REGISTERING);
           moveTo(State.SERVING, State.REGISTERING);
           moveTo(State.LEAVING, State.GONE);
-          // Pauses in any case: the controller may forget this broker every time.
+          // Always back off: the controller may forget this broker every time.
           clock.sleep(REGISTRATION_RETRY);
         }
         default -> {
@@ -353,7 +356,7 @@ public final class BrokerLifecycle implements ImageListener {
       }
     } catch (ControllerUnavailableException e) {
       LOG.warn("No controller takes this broker's heartbeats: {}", e.getMessage());
-      // Others that stop at the same time may have taken the majority with them.
+      // The quorum may have lost its majority to other nodes that stop at the same time.
       moveTo(State.LEAVING, State.GONE);
     }
   }
@@ -373,8 +376,8 @@ public final class BrokerLifecycle implements ImageListener {
     pause(state() == State.LEAVING ? QUICK_RETRY : timing.pace());
   }
 
-  /// Takes over the session timeout of the controller, which has a settings file of its own. A
-  /// controller of an older version does not tell it.
+  /// Adopts the session timeout of the controller, which has its own settings file. Older
+  /// controllers do not report it.
   private void adapt(BrokerHeartbeatResponse response) {
     long timeoutMs = OwnField.SESSION_TIMEOUT_MS.in(response.unknownTaggedFields());
     boolean isUnlimited = timeoutMs >= Config.FOREVER.toMillis();

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /// The contents of a broker's registration.
 ///
-/// @param incarnation tells this process from the next
+/// @param incarnation distinguishes this process from the next
 /// @param endpoints the addresses for clients, in the order of the listeners
 public record BrokerRegistration(
     BrokerConfig config, BrokerDisks disks, Uuid incarnation, List<Net.Endpoint> endpoints) {

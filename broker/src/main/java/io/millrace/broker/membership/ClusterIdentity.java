@@ -18,12 +18,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out which cluster a new data directory belongs to, so that operators need not format
+/// Determines which cluster a new data directory belongs to, so that operators need not format
 /// directories or hand out ids.
 ///
-/// The id is random, so that controllers which start without their disks never pass for the cluster
-/// that they were. The first voter with the lowest node id chooses it, unless another voter has one
-/// already. All other nodes ask. A node that is alone chooses its own.
+/// The id is random, so that controllers that start without their disks are never mistaken for
+/// their former cluster. The initial voter with the lowest node id chooses it, unless another voter
+/// already has one. All other nodes ask for it. A single node chooses its own.
 public final class ClusterIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
 
@@ -32,13 +32,13 @@ public final class ClusterIdentity {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration QUICK_PAUSE = Duration.ofMillis(50);
 
-  /// The time without an answer after which the log says what may be missing.
+  /// How long to wait for a response before logging what may be missing.
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private static final Duration REMINDER = Duration.ofMinutes(1);
 
-  /// Asks a controller for its cluster, and for no records: all metadata of a large cluster may
-  /// take longer than [#ATTEMPT].
+  /// Asks a controller for its cluster id but no records: fetching all metadata of a large cluster
+  /// may take longer than [#ATTEMPT].
   static final FollowMetadataRequest QUESTION =
       FollowMetadataRequest.builder().clusterId(null).offset(Long.MAX_VALUE).build();
 
@@ -62,7 +62,7 @@ public final class ClusterIdentity {
     };
   }
 
-  /// A voter that has lost its directory gets the id too. The quorum then refuses it.
+  /// A voter that has lost its directory gets the id too. The quorum then rejects it.
   private static Optional<String> askVoters(Host host, BrokerConfig config, ConnectionPool network)
       throws InterruptedException {
     List<Quorum.Voter> voters = config.quorum().voters();
@@ -114,8 +114,8 @@ public final class ClusterIdentity {
     return response;
   }
 
-  /// Throws `IOException` if the node votes in the cluster. It has forgotten its votes, and may
-  /// have held one of only two copies of committed records.
+  /// Throws `IOException` if the node is a voter of the cluster. It has forgotten its votes, and
+  /// may have held one of only two copies of committed records.
   private static String ask(Host host, BrokerConfig config, ConnectionPool network)
       throws IOException, InterruptedException {
     boolean isTold = false;
@@ -152,8 +152,8 @@ public final class ClusterIdentity {
     }
   }
 
-  /// With Kafka, an operator formats the directories and so decides who begins a quorum. Here the
-  /// settings decide. Nodes that only have addresses to ask wait for each other.
+  /// With Kafka, an operator formats the directories and so decides which nodes start a quorum.
+  /// Here the settings decide. Nodes that have only bootstrap servers wait for each other.
   static String whatIsMissing(BrokerConfig config) {
     QuorumConfig quorum = config.quorum();
     String asked =

@@ -9,11 +9,11 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 
-/// Tells a process that has died from one that is slow. The machine of a dead process refuses
-/// connections to its address. A machine that is down or cut off refuses nothing.
+/// Distinguishes a dead process from a slow one. The machine of a dead process refuses connections
+/// to its address. A machine that is down or unreachable refuses nothing.
 ///
-/// Only the address for other brokers tells anything. An address for clients may mean another
-/// machine from here: `localhost`, for example, which containers give to clients outside.
+/// Only the inter-broker address is reliable for this. A client address may lead to another machine
+/// from here: `localhost`, for example, which containers advertise to outside clients.
 public final class ConnectionProbe implements LivenessProbe {
   private static final Duration LIMIT = Duration.ofSeconds(1);
 

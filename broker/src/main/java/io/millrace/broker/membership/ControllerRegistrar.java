@@ -43,7 +43,7 @@ public final class ControllerRegistrar implements Closeable {
   private Tasks.@Nullable Task task;
 
   /// @param self this controller, with the address for other nodes
-  /// @param protocol of that address
+  /// @param protocol the security protocol of that address
   public ControllerRegistrar(
       Host host,
       ClusterMetadata metadata,

@@ -20,7 +20,7 @@ import java.util.List;
 public final class DataDirectories {
   private DataDirectories() {}
 
-  /// Throws `IOException` with one line for people if a directory cannot be used.
+  /// Throws `IOException` with a one-line message for the operator if a directory cannot be used.
   public static LogDirectories open(
       Host host, BrokerConfig config, ConnectionPool network, NodeResources resources)
       throws IOException, InterruptedException {
@@ -40,8 +40,8 @@ public final class DataDirectories {
     return LogDirectories.open(host, storage.metadataDirectory(), storage.directories(), options);
   }
 
-  /// Refuses to start with no topics where the directories are in another order than before, or
-  /// where the settings of the cluster are missing.
+  /// Refuses to start with no topics if the directories were reordered or the cluster settings are
+  /// missing.
   private static void findMetadata(Host host, BrokerConfig config) throws IOException {
     StorageConfig storage = config.storage();
     if (QuorumLogs.areIn(host, storage.metadataDirectory())) {
@@ -66,8 +66,9 @@ public final class DataDirectories {
     }
   }
 
-  /// A directory that cannot be read goes offline when it is opened. Only a node that begins alone
-  /// must not go on: it would start with no topics although its metadata may be there.
+  /// An unreadable directory goes offline when it is opened. Only a node that would start its own
+  /// metadata log must stop: it would have no topics, although its metadata may be in that
+  /// directory.
   private static boolean holdsMetadata(Host host, BrokerConfig config, Path directory)
       throws IOException {
     try {

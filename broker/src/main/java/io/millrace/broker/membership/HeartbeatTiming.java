@@ -4,9 +4,9 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import java.time.Duration;
 
-/// The time between the heartbeats of a broker, and the silence after which the controller ends its
-/// session. The interval is in the broker's settings, the timeout in the controller's. If they do
-/// not fit together, heartbeats are more frequent than the settings say.
+/// The heartbeat interval of a broker, and the session timeout after which the controller fences
+/// it. The interval is in the broker's settings, the timeout in the controller's. If the interval
+/// is too long for the timeout, heartbeats are sent more often than configured.
 ///
 /// @param interval `broker.heartbeat.interval.ms`
 /// @param sessionTimeout `broker.session.timeout.ms`
@@ -32,7 +32,7 @@ public record HeartbeatTiming(Duration interval, Duration sessionTimeout) {
 
   /// The time between two heartbeats.
   public Duration pace() {
-    // Duration.dividedBy needs BigDecimal, which takes 10 ms of the start of a process.
+    // Duration.dividedBy needs BigDecimal, which adds 10 ms to process startup.
     Duration longest = Duration.ofMillis(sessionTimeout.toMillis() / BEATS);
     return interval.compareTo(longest) > 0 ? longest : interval;
   }

@@ -19,8 +19,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes the user that `initial.administrator` names, when a node comes to lead the metadata of a
-/// cluster without users.
+/// Creates the user that `initial.administrator` names, when a node becomes the active controller
+/// of a cluster without users.
 public final class InitialAdministrator implements LeadershipListener {
   private static final Logger LOG = LoggerFactory.getLogger(InitialAdministrator.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives the features of a new cluster their first levels, when a node comes to lead its metadata.
+/// Sets the initial feature levels of a new cluster, when a node becomes its active controller.
 public final class InitialFeatures implements LeadershipListener {
   private static final Logger LOG = LoggerFactory.getLogger(InitialFeatures.class);
 

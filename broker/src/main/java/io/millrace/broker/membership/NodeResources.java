@@ -7,7 +7,7 @@ import io.millrace.storage.segment.SegmentBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The resources that the parts of a node share within its [Budgets]. Connections and segment files
-/// share the file descriptors: files are closed to make room for connections.
+/// share the file descriptors: files are closed to free descriptors for connections.
 public final class NodeResources {
   private final AtomicInteger connections = new AtomicInteger();
   private final OpenFiles openFiles;
@@ -32,7 +32,8 @@ public final class NodeResources {
     return producers;
   }
 
-  /// Notes how many connections there are now, and closes idle files if they have to give way.
+  /// Records the current number of connections, and closes idle files if their descriptors are
+  /// needed.
   public void noteConnections(int count) {
     if (connections.getAndSet(count) < count) {
       openFiles.trim();

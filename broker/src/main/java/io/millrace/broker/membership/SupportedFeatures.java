@@ -55,14 +55,14 @@ public final class SupportedFeatures {
     return Collections.unmodifiableSortedMap(ranges);
   }
 
-  /// What a node registers with: also what its version knows beyond Kafka's features.
+  /// The features that a node registers with, including those that Kafka does not have.
   static SortedMap<String, FeatureRange> registered() {
     TreeMap<String, FeatureRange> ranges = new TreeMap<>(ranges());
     ranges.put(ClientRecords.FEATURE, new FeatureRange((short) 1, (short) 1));
     return ranges;
   }
 
-  /// The supported levels, with those that are in force.
+  /// The supported levels, with the finalized ones.
   public static FeatureLevels levels(ClusterImage image) {
     List<FeatureLevels.Feature> features = new ArrayList<>();
     for (FeatureLevels.Feature feature : SUPPORTED) {

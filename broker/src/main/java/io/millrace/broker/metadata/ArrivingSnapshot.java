@@ -7,19 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A snapshot of which a follower has some parts. None of it counts before all of it is there:
+/// A snapshot that a follower has partly received. None of it is applied until it is complete:
 /// topics that are still to come would look deleted.
 final class ArrivingSnapshot {
   private long id;
   private List<MetadataRecord> records = new ArrayList<>();
 
-  /// Asks for the next part.
+  /// Makes the request ask for the next part.
   void askWith(FollowMetadataRequest.Builder request) {
     request.snapshotId(id).snapshotPosition(records.size());
   }
 
-  /// Adds the records of the part in `response`. Returns all records once they are there. An older
-  /// controller sends them at once.
+  /// Adds the records of the part in `response`. Returns all records once the snapshot is complete.
+  /// An older controller sends it in one piece.
   Optional<List<MetadataRecord>> add(FollowMetadataResponse response, List<MetadataRecord> part) {
     if (response.snapshotId() != id) {
       forget();

@@ -13,10 +13,10 @@ import java.util.function.Predicate;
 
 /// The cluster's metadata in two views.
 ///
-/// The *committed* image is the newest that this node has received. It answers questions about the
-/// cluster, such as the leader of a partition. The image *in force* is the newest that all parts of
-/// this node have acted upon, for example by opening the logs of new partitions. It lags behind
-/// while much changes at once.
+/// The *committed* image is the newest that this node has received. It serves lookups, such as the
+/// leader of a partition. The image *in force* is the newest that all parts of this node have
+/// applied, for example by opening the logs of new partitions. It lags when many changes arrive at
+/// once.
 ///
 /// Safe for use by several tasks.
 public final class ClusterMetadata implements CommittedMetadata, ImageListener {
@@ -38,7 +38,7 @@ public final class ClusterMetadata implements CommittedMetadata, ImageListener {
     return source.committed();
   }
 
-  /// The newest image that all parts of this node have acted upon.
+  /// The newest image that all parts of this node have applied.
   public ClusterImage inForce() {
     lock.lock();
     try {
@@ -64,7 +64,7 @@ public final class ClusterMetadata implements CommittedMetadata, ImageListener {
     }
   }
 
-  /// Puts an image in force. To be called when all parts have acted upon it.
+  /// Puts an image in force. To be called when all parts have applied it.
   @Override
   public void onImage(ImageDelta delta) {
     lock.lock();

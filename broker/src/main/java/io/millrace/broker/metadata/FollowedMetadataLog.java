@@ -32,28 +32,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The metadata log of a node that does not keep it. Fetches new records from a node that keeps the
-/// log, and changes to the next such node if one cannot answer or knows no leader. Stores nothing:
-/// after a start, it fetches everything again. This node never leads.
+/// The metadata log of a node that does not store it. Fetches new records from a node that stores
+/// the log, and switches to the next such node if one does not respond or knows no leader. After a
+/// restart, it fetches everything again. This node never leads.
 ///
-/// The addresses in the settings are only the first to be asked. Each answer names the voters, so
-/// that all of them may be replaced while this node runs.
+/// The configured addresses are only for bootstrapping. Each response lists the voters, so all of
+/// them can be replaced while this node runs.
 public final class FollowedMetadataLog implements MetadataLog, Quorum {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedMetadataLog.class);
 
-  /// How long a node may wait for new records before it answers. Each answer also names the leader,
-  /// so this is how late a change of the leader may be heard of.
+  /// How long a node may wait for new records before it responds. Each response also names the
+  /// leader, so this bounds how late a leader change is noticed.
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /// The time beyond the wait that a large answer may take at first. It doubles each time that a
-  /// node takes the request and does not answer in time: all metadata of a large cluster may take
+  /// The initial timeout for a large response, on top of the wait. It doubles each time a node
+  /// accepts the request and does not respond in time: all metadata of a large cluster may take
   /// longer, over a slow link or while many nodes start.
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private static final Duration LONGEST_PATIENCE = Duration.ofSeconds(30);
 
-  /// The time beyond the wait that an answer may take while this node is up to date. A node that
-  /// takes longer is probably cut off, and cannot name a new leader.
+  /// The timeout for a response, on top of the wait, while this node is caught up. A node that
+  /// takes longer is probably partitioned away, and cannot name a new leader.
   private static final Duration SHORT_PATIENCE = Duration.ofMillis(500);
 
   private static final int MAX_BYTES = 8 << 20;
@@ -75,7 +75,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
       new Description(NOBODY, 0, 0, List.of(), List.of(), List.of());
   private Tasks.@Nullable Task task;
 
-  // Used by the following task alone.
+  // Used only by the task that follows the log.
   private List<Net.Endpoint> controllers;
   private int current;
   private long offset;
@@ -88,13 +88,13 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   /// Sends requests to the nodes that keep the log.
   @FunctionalInterface
   public interface Feed {
-    /// Throws `IOException` if the node cannot be reached or does not answer by the deadline.
+    /// Throws `IOException` if the node cannot be reached or does not respond by the deadline.
     FollowMetadataResponse poll(
         Net.Endpoint controller, FollowMetadataRequest request, Deadline deadline)
         throws IOException, InterruptedException;
   }
 
-  /// @param clusterId the cluster that this node belongs to; null if the first answer decides
+  /// @param clusterId the cluster that this node belongs to; null if the first response decides
   /// @param bootstrap the first nodes to ask, at least one
   public FollowedMetadataLog(
       Host host, @Nullable String clusterId, List<Net.Endpoint> bootstrap, Feed feed) {
@@ -115,7 +115,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
     return Optional.ofNullable(clusterId);
   }
 
-  /// Waits until a node answers that knows the leader, however long that takes.
+  /// Waits until a node that knows the leader responds, however long that takes.
   ///
   /// Throws `IOException` if the node belongs to another cluster, or if [#close] was called.
   @Override
@@ -228,7 +228,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   private void fail(String problem) {
     isUpToDate = false;
     if (stop.isGiven()) {
-      return; // the request was given up
+      return; // the request was cancelled
     }
     if (failures++ % FAILURES_PER_WARNING == 0) {
       LOG.warn("Cannot follow the metadata, trying another controller: {}", problem);
@@ -305,8 +305,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
     }
   }
 
-  /// Throws `IOException` if the log is kept by a node that is alone and takes no requests for
-  /// changes.
+  /// Throws `IOException` if the log belongs to a single node that accepts no requests for changes.
   private static Description describe(FollowMetadataResponse response) throws IOException {
     List<Voter> voters = new ArrayList<>();
     for (FollowMetadataResponse.Voter voter : response.voters()) {
@@ -346,7 +345,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
     return this;
   }
 
-  /// The description in the last answer.
+  /// The description in the last response.
   @Override
   public Description describe() {
     return description;

@@ -28,17 +28,17 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Answers nodes that follow the metadata log without keeping it.
+/// Serves nodes that follow the metadata log without storing it.
 ///
 /// The newest batches are kept in memory. A follower that needs older ones gets a snapshot of the
-/// image, which is never behind the batches. It gets it in parts, because no message could hold the
-/// metadata of every cluster.
+/// image, which is never older than the batches. The snapshot is sent in parts, because a large
+/// cluster's metadata do not fit into one message.
 public final class MetadataFeed implements CommitListener, LeadershipListener {
-  /// The number of records in memory, unless a larger snapshot is being sent. A follower that is
-  /// further behind gets a snapshot.
+  /// The number of records in memory, unless a larger snapshot is being sent. A follower that lags
+  /// further gets a snapshot.
   private static final int MAX_RECORDS = 10_000;
 
-  /// The most records in an answer, however small they are.
+  /// The maximum number of records in a response, however small they are.
   private static final int MAX_ANSWERED = 100_000;
 
   private static final int LONGEST_WAIT_MS = 1_000;
@@ -115,7 +115,7 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
       batches.add(new Batch(baseOffset, epoch, List.copyOf(records)));
       recordCount += records.size();
       endOffset = baseOffset + records.size();
-      // Receiving a snapshot may take long, and whoever has it goes on from there.
+      // Receiving a snapshot may take long, and the follower then resumes from its offset.
       int limit = Math.max(MAX_RECORDS, shared.size());
       while (recordCount > limit && batches.size() > 1) {
         recordCount -= batches.removeFirst().records().size();
@@ -146,7 +146,7 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
     }
   }
 
-  /// Answers all waiting requests. Later ones do not wait.
+  /// Completes all waiting requests. Later ones do not wait.
   public void close() {
     lock.lock();
     try {
@@ -157,8 +157,8 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
     }
   }
 
-  /// The records that the follower lacks. If it lacks none, this waits for new ones, for as long as
-  /// the follower says or until the leader changes.
+  /// Returns the records that the follower lacks. If it lacks none, waits for new ones until the
+  /// request's wait expires or the leader changes.
   public FollowMetadataResponse answer(FollowMetadataRequest request) throws InterruptedException {
     String theirs = request.clusterId();
     if (theirs != null && !theirs.equals(clusterId)) {
@@ -223,7 +223,7 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
     return reached <= offset ? Optional.of(found) : Optional.empty();
   }
 
-  /// Whether a node that has everything up to `offset` needs no snapshot to go on.
+  /// Whether a node that has everything up to `offset` can continue without a snapshot.
   private boolean isFollowed(long offset) {
     lock.lock();
     try {
@@ -253,7 +253,7 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
     return description().snapshotEndOffset(NO_SNAPSHOT).batches(framed).build();
   }
 
-  /// The part of a snapshot that follows those which the sender of the request has.
+  /// Returns the next snapshot part that the sender of the request needs.
   private FollowMetadataResponse part(FollowMetadataRequest request) {
     SharedSnapshot.Made made = shared.get(this::isFollowed);
     MetadataLog.Snapshot snapshot = made.snapshot();

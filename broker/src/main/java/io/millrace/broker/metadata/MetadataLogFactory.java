@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
 /// Opens the metadata log of a node, according to its role in the quorum.
 @FunctionalInterface
 public interface MetadataLogFactory {
-  /// Throws `IOException` with one line for people if the stored log cannot be used.
+  /// Throws `IOException` with a one-line message for the operator if the stored log cannot be
+  /// used.
   Opened open(Host host, BrokerConfig config, LogDirectory directory, ConnectionPool network)
       throws IOException;
 
@@ -34,7 +35,7 @@ public interface MetadataLogFactory {
 
     ByteBuffer answer(ByteBuffer message) throws IOException, InterruptedException;
 
-    /// A connection has closed on which messages came.
+    /// Called when a connection that carried messages has closed.
     void onDisconnected();
   }
 }

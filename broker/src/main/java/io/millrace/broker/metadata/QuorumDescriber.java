@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Describes the metadata quorum for tools. Adds the brokers that only follow the log, whose
-/// heartbeats say how far they are, and shows the leader as up to date at all times.
+/// Describes the metadata quorum for tools. Adds the brokers that only follow the log, with the
+/// offsets from their heartbeats, and always shows the leader as caught up.
 public final class QuorumDescriber {
   private final Quorum quorum;
   private final BrokerSessions sessions;

@@ -24,8 +24,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the metadata log of a real node. A node that is alone has a local file, a voter has the
-/// quorum's log, and other nodes follow the voters.
+/// Opens the metadata log of a real node. A single node has a local file, a voter has the quorum's
+/// log, and other nodes follow the voters.
 public final class QuorumLogs implements MetadataLogFactory {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumLogs.class);
 
@@ -34,7 +34,7 @@ public final class QuorumLogs implements MetadataLogFactory {
 
   private static final Duration LONGEST_ELECTION_TIMEOUT = Duration.ofHours(1);
 
-  /// Whether this directory holds a metadata log, of a voter or of a node that is alone.
+  /// Whether this directory holds a metadata log, of a voter or of a single node.
   public static boolean areIn(Host host, Path directory) throws IOException {
     return LocalMetadataLog.exists(host, directory)
         || host.disk().exists(directory.resolve(QuorumSettings.DIRECTORY));
@@ -59,8 +59,8 @@ public final class QuorumLogs implements MetadataLogFactory {
     };
   }
 
-  /// Refuses a node of a quorum that is started without the settings of its cluster. It would begin
-  /// with no topics.
+  /// Refuses to start a quorum node without the settings of its cluster. It would start with no
+  /// topics.
   private static LocalMetadataLog alone(Host host, BrokerConfig config, LogDirectory directory)
       throws IOException {
     Path kept = directory.path().resolve(QuorumSettings.DIRECTORY);
@@ -126,7 +126,7 @@ public final class QuorumLogs implements MetadataLogFactory {
         });
   }
 
-  /// The election timeout in the settings, raised or lowered to a value that voters can keep.
+  /// The configured election timeout, clamped to a range that voters can meet.
   private static Duration electionTimeout(BrokerConfig config) {
     Duration asked = config.quorum().electionTimeout();
     Duration possible =
@@ -144,9 +144,9 @@ public final class QuorumLogs implements MetadataLogFactory {
     return possible;
   }
 
-  /// Formats the directory of a voter. A node that was alone brings its metadata into the quorum
-  /// that it begins, but only as the first and single voter: several new voters could agree on an
-  /// empty log without it.
+  /// Formats the directory of a voter. A former single node brings its metadata into the quorum
+  /// that it starts, but only as the sole initial voter: several new voters could agree on an empty
+  /// log without it.
   private static void format(
       Host host, BrokerConfig config, LogDirectory directory, QuorumSettings settings)
       throws IOException {

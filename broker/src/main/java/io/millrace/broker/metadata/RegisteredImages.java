@@ -8,19 +8,19 @@ import io.millrace.protocol.Uuid;
 import java.util.Optional;
 
 /// Withholds the metadata from a listener until they show that this process is registered. Then the
-/// listener is told everything at once.
+/// listener gets everything at once.
 ///
 /// The metadata that a node knows when it starts may be long out of date. According to them it
-/// might lead partitions in an epoch that is over, and append records that cannot be told from
-/// those of the real leader. It might also delete a replica that was taken away and given back
-/// since. When the controller registers a process, it ends all roles of the process before.
+/// might lead partitions in an epoch that is over, and append records that are indistinguishable
+/// from those of the real leader. It might also delete a replica that was taken away and given back
+/// since. When the controller registers a process, it ends all roles of the previous process.
 public final class RegisteredImages implements ImageListener {
   private final int brokerId;
   private final Uuid incarnation;
   private final ImageListener listener;
   private boolean isRegistered;
 
-  /// @param incarnation with which this process registers
+  /// @param incarnation the id with which this process registers
   public RegisteredImages(int brokerId, Uuid incarnation, ImageListener listener) {
     this.brokerId = brokerId;
     this.incarnation = incarnation;

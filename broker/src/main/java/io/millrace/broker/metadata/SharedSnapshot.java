@@ -10,22 +10,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The snapshot that followers receive in parts. There is one at a time, for all who need one:
-/// after a failure all brokers of a large cluster may start at once.
+/// The snapshot that followers receive in parts. All of them share one at a time, because after a
+/// failure all brokers of a large cluster may start at once.
 final class SharedSnapshot {
-  /// How long the records are kept after somebody has asked for a part of them.
+  /// How long the records are kept after the last request for a part.
   private static final Duration KEPT = Duration.ofSeconds(30);
 
   private final Host host;
   private final CommittedMetadata metadata;
 
-  /// Held while a snapshot is made. Whoever comes meanwhile waits, and gets the same.
+  /// Held while a snapshot is built. Concurrent callers wait, and get the same snapshot.
   private final ReentrantLock making = new ReentrantLock();
 
   private volatile @Nullable Made made;
   private volatile Deadline end = Deadline.NEVER;
 
-  /// A snapshot with a number that tells it from all others, also from those of other nodes.
+  /// A snapshot with an id that is unique, also across nodes.
   record Made(long id, Snapshot snapshot) {}
 
   SharedSnapshot(Host host, CommittedMetadata metadata) {
@@ -33,10 +33,10 @@ final class SharedSnapshot {
     this.metadata = metadata;
   }
 
-  /// The snapshot to send from.
+  /// Returns the snapshot to send from.
   ///
-  /// @param isFollowed whether a node that has everything up to an offset can go on from there. If
-  ///   it cannot with the last snapshot, there is a new one
+  /// @param isFollowed whether a node that has everything up to an offset can resume from there. If
+  ///   it cannot from the last snapshot, a new one is built
   Made get(LongPredicate isFollowed) {
     making.lock();
     try {
@@ -62,7 +62,7 @@ final class SharedSnapshot {
     return current == null ? 0 : current.snapshot().records().size();
   }
 
-  /// Drops the records if nobody has asked for them lately. Does not wait.
+  /// Drops the records if no follower has requested them lately. Does not wait.
   void dropUnused() {
     if (made != null && making.tryLock()) {
       try {

@@ -1,5 +1,5 @@
-/// The metadata log of a node and the images made from it: opening the log, following it, passing
-/// it on, and two views for the rest of the node.
+/// The metadata log of a node and the images built from it: opening the log, following it, serving
+/// it to other nodes, and two views for the rest of the node.
 @NullMarked
 package io.millrace.broker.metadata;
 

@@ -11,12 +11,12 @@ import java.util.OptionalDouble;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The records of a partition that a reader at some offset has yet to read.
+/// The records of a partition that a consumer at some offset has yet to read.
 ///
-/// @param end after the last record that can be read
-/// @param stable the same for readers of committed records, which an open transaction holds back
-/// @param timeMs of the next record, or of a later one in its batch; -1 if there is none, or it has
-///   no time
+/// @param end the offset after the last readable record
+/// @param stable the last stable offset, which an open transaction holds back
+/// @param timeMs the timestamp of the next record, or of a later one in its batch; -1 if there is
+///   no record or no timestamp
 /// @param recordsPerBatch in the next batches; 0 if there are none
 public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
   private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
@@ -43,12 +43,12 @@ public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
     return new LogSlice.Heads(-1, 0, 0);
   }
 
-  /// The age of the next record in seconds; empty if there is none, or it has no time.
+  /// The age of the next record in seconds; empty if there is none, or it has no timestamp.
   OptionalDouble age(Clock clock) {
     return Waiting.age(timeMs, clock.wallMs());
   }
 
-  /// What waits for a group that has come to `offset`.
+  /// Returns the backlog of a group at `offset`.
   Waiting from(long offset, Clock clock) {
     return Waiting.at(clock.wallMs(), offset, end, stable, timeMs, recordsPerBatch);
   }

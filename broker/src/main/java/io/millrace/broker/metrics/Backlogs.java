@@ -31,14 +31,15 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out what waits for groups: from the replicas on this broker, else from their leaders.
+/// Looks up the backlogs of groups: from the replicas on this broker, or else from the partition
+/// leaders.
 public final class Backlogs {
   private static final Logger LOG = LoggerFactory.getLogger(Backlogs.class);
 
   /// How long a page waits for all other brokers together.
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
-  /// How long a broker is not asked again that has not answered.
+  /// How long a broker that did not respond is skipped.
   private static final Duration REST = Duration.ofMinutes(1);
 
   private static final short VERSION = 0;
@@ -49,7 +50,7 @@ public final class Backlogs {
   private final Clock clock;
   private final Map<Integer, Deadline> silent = new ConcurrentHashMap<>();
 
-  /// @param replicas finds those on this broker
+  /// @param replicas finds the replicas on this broker
   public Backlogs(
       Function<PartitionKey, Optional<HostedPartition>> replicas,
       CommittedMetadata metadata,
@@ -61,10 +62,10 @@ public final class Backlogs {
     this.clock = clock;
   }
 
-  /// A partition, and the offset that a reader has come to in it.
+  /// A partition and a consumer's offset in it.
   public record Position(TopicPartition partition, long offset) {}
 
-  /// What waits from these positions on, without those whose leaders do not answer in time.
+  /// Returns the backlogs at these positions, omitting those whose leaders do not respond in time.
   Map<Position, Backlog> of(Collection<Position> positions) throws InterruptedException {
     Map<Position, Backlog> found = new HashMap<>();
     Map<Integer, List<Position>> elsewhere = new TreeMap<>();
@@ -119,7 +120,7 @@ public final class Backlogs {
         }
       }
     } catch (IOException e) {
-      // It may be older than this request, and logs it every time.
+      // The broker may be too old to know this request, and would log it every time.
       silent.put(leader, clock.deadlineIn(REST));
       LOG.debug("Broker {} does not say what waits in its partitions: {}", leader, e.toString());
     }

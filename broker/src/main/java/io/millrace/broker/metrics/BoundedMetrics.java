@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /// The metrics of several sources, with at most `metrics.max.series` series that are not totals.
-/// Each [DetailedSource] gets an equal share, and what one does not need goes to the others: many
+/// Each [DetailedSource] gets an equal share, and unused shares go to the others, so many
 /// partitions do not hide the groups.
 public record BoundedMetrics(List<MetricSource> sources, long maxSeries) implements MetricSource {
   @Override

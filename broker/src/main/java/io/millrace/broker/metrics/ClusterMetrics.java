@@ -34,10 +34,10 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
   @GuardedBy("this")
   private final LookBack<Changes> changes = new LookBack<>();
 
-  /// @param offset after the last committed change
+  /// @param offset the offset after the last committed change
   private record Changes(long offset, CommitTimes commits) {}
 
-  /// @param commits those that this node has led
+  /// @param commits the commits that this node has led
   public ClusterMetrics(
       int nodeId,
       CommittedMetadata metadata,
@@ -51,7 +51,7 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
     this.quorum = quorum;
   }
 
-  /// Counts unclean elections, if this node has made them.
+  /// Counts the unclean elections that this node has performed.
   @Override
   public void onImage(ImageDelta delta) {
     if (quorum.get().leaderId() != nodeId) {
@@ -144,7 +144,7 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
     writeRates(page, prefix, description);
   }
 
-  /// The rates since an earlier page: of the leader as appends, of others as fetches.
+  /// Writes the rates since an earlier page: as appends on the leader, as fetches on other nodes.
   private void writeRates(Exposition page, String prefix, Quorum.Description description)
       throws IOException {
     Changes now = new Changes(description.highWatermark(), commits.get());

@@ -2,8 +2,8 @@ package io.millrace.broker.metrics;
 
 import java.io.IOException;
 
-/// A source with series about single partitions, topics, groups or clients, of which there may be
-/// more than a page should have. Its totals are written in any case.
+/// A source with per-partition, per-topic, per-group or per-client series, which may be too many
+/// for a page. Its totals are always written.
 public interface DetailedSource extends MetricSource {
   /// Returns how many such series there are, or a little more.
   long countSeries(Exposition page) throws InterruptedException;

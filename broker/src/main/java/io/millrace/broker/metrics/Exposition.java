@@ -3,14 +3,15 @@ package io.millrace.broker.metrics;
 import java.io.IOException;
 import java.util.List;
 
-/// Takes metrics: a name with its type first, then the samples of it.
+/// Receives metrics: first a name and type, then its samples.
 ///
 /// ```java
 /// page.gauge("kafka_topic_partitions", "Number of partitions of a topic.");
 /// page.sample(Labels.of("topic", "fruit"), 3);
 /// ```
 public interface Exposition {
-  /// Begins a metric that only grows while the process runs. By custom its name ends in `_total`.
+  /// Begins a metric that only grows while the process runs. By convention its name ends in
+  /// `_total`.
   void counter(String metric, String help) throws IOException;
 
   /// Begins a metric that goes up and down.

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Writes some metrics twice, also under the names that the dashboards of Grafana's own integration
-/// ask for. The samples of a small metric are kept until it ends. The source of a large one writes
+/// expect. The samples of a small metric are kept until it ends. The source of a large one writes
 /// it twice by itself ([#namesOf]).
 public final class GrafanaNames implements Exposition {
   private static final List<String> PER_SECOND =

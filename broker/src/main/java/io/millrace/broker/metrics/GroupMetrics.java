@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The groups that this broker coordinates: their members, how far behind they are, and why.
+/// The groups that this broker coordinates: their members, their lag, and its cause.
 ///
 /// A page lists each metric for all groups before the next one, so the values have to be kept while
-/// it is written. All pages share the latest [GroupSurvey] for that, and keep only their place in
-/// it: a client that takes its page slowly holds no memory.
+/// it is written. All pages share the latest [GroupSurvey] for that, and keep only their position
+/// in it: a client that reads its page slowly holds no memory.
 public final class GroupMetrics implements DetailedSource {
   private static final String OFFSET = "kafka_consumergroup_current_offset";
   private static final String LAG = "kafka_consumergroup_lag";

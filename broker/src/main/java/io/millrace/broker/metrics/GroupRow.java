@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What the metrics show of one group at one moment. It takes less heap than the group does.
+/// A snapshot of the metrics of one group. It takes less heap than the group does.
 final class GroupRow {
-  /// The series of a partition, and those of a topic.
+  /// The number of series per partition, and per topic.
   static final int OF_PARTITION = 3;
 
   static final int OF_TOPIC = 2;
 
-  /// In place of a lag that the leader of the partition has not told.
+  /// Stands for a lag that the partition leader has not reported.
   static final long UNKNOWN = -1;
 
   /// How many positions are looked up together.
@@ -34,7 +34,7 @@ final class GroupRow {
 
   /// The offsets of the group in a topic.
   ///
-  /// @param lag [#UNKNOWN] if it is known of no partition
+  /// @param lag [#UNKNOWN] if no partition's lag is known
   /// @param cells empty if only the sums are shown
   record TopicRow(String name, long committed, long lag, Cells cells) {}
 
@@ -79,9 +79,9 @@ final class GroupRow {
     }
   }
 
-  /// How far the partitions of the group and the group itself have come, for their speed.
+  /// The summed end offsets and committed offsets of the group, from which rates are computed.
   ///
-  /// @param partitions a hash of the partitions that are in the sums
+  /// @param partitions a hash of the partitions in the sums
   private record Progress(long partitions, long end, long committed) {}
 
   final String id;
@@ -91,13 +91,13 @@ final class GroupRow {
   private LagVerdict.Cause cause = LagVerdict.Cause.NOT_KNOWN_YET;
   private @Nullable LookBack<Progress> progress;
 
-  /// Finds what waits from positions on.
+  /// Looks up the backlogs at positions.
   interface LookUp {
     Map<Backlogs.Position, Backlog> of(Collection<Backlogs.Position> positions)
         throws InterruptedException;
   }
 
-  /// @param isDetailed whether single partitions and the cause of the lag are shown
+  /// @param isDetailed whether individual partitions and the cause of the lag are shown
   /// @param before the row of the group at an earlier moment
   GroupRow(
       GroupStanding group,
@@ -124,7 +124,7 @@ final class GroupRow {
     }
   }
 
-  /// The most series that a group has without its single partitions.
+  /// The maximum number of series of a group, excluding per-partition series.
   static long summarySeries(GroupStanding group) {
     return 1L + group.history().counts().size() + (long) OF_TOPIC * group.offsets().size();
   }

@@ -21,19 +21,19 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at the groups of this broker once, a few at a time, and makes the rows of those that fit
-/// into a number of series.
+/// Scans the groups of this broker once, a few at a time, and builds the rows of those that fit
+/// into a series limit.
 ///
-/// The sums of all groups come before the single partitions of any, and groups with members before
-/// the others.
+/// The sums of all groups take priority over any per-partition series, and groups with members over
+/// empty ones.
 final class GroupSurvey {
   private static final Logger LOG = LoggerFactory.getLogger(GroupSurvey.class);
 
-  /// How long a survey waits for what is not committed yet, for all groups together. What a group
-  /// shows must not be lost with a leadership.
+  /// How long a survey waits for uncommitted state, for all groups together. It must not show state
+  /// that a leader change could lose.
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(2);
 
-  /// The offsets up to which a group shares a look-up with others.
+  /// Groups with up to this many offsets share a lookup.
   private static final int SMALL_GROUP = 2_000;
 
   private final Coordinator<GroupMachine> groups;
@@ -72,7 +72,7 @@ final class GroupSurvey {
     return all;
   }
 
-  /// The most series that groups with these counts have.
+  /// The maximum number of series for groups with these counts.
   long series(GroupCounts counts) {
     return summarySeries(counts) + counts.groups() + seriesOfPartition * counts.offsets();
   }
@@ -83,7 +83,7 @@ final class GroupSurvey {
 
   Result run(long maxSeries, Map<String, GroupRow> before) throws InterruptedException {
     GroupCounts counts = count();
-    // What is to spare is for groups that have grown since they were counted.
+    // The slack is for groups that have grown since they were counted.
     detailRoom =
         Math.max(
             0, maxSeries - summarySeries(counts) - Math.max(0, maxSeries - series(counts)) / 2);

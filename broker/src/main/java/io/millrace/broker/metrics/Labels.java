@@ -3,14 +3,14 @@ package io.millrace.broker.metrics;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The labels of a sample. Their text is made once, since a partition has a dozen samples.
+/// The labels of a sample. Their text is built once, since a partition has a dozen samples.
 ///
-/// @param namesAndValues in turns
-/// @param text as it follows the name of the metric in the format of Prometheus
+/// @param namesAndValues alternating names and values
+/// @param text what follows the metric name in the Prometheus format
 public record Labels(List<String> namesAndValues, String text) {
   public static final Labels NONE = new Labels(List.of(), "");
 
-  /// Labels from names, which are fixed, and values, which may be any text, in turns.
+  /// Builds labels from alternating names, which are fixed, and values, which may be any text.
   public static Labels of(String... namesAndValues) {
     return NONE.and(namesAndValues);
   }

@@ -11,7 +11,7 @@ final class LookBack<T> {
 
   private @Nullable Look<T> base;
 
-  /// Takes the place of the base when it is old enough.
+  /// Replaces the base once it is old enough.
   private @Nullable Look<T> next;
 
   record Look<T>(long atNs, T value) {
@@ -20,10 +20,10 @@ final class LookBack<T> {
     }
   }
 
-  /// How it was earlier.
+  /// An earlier value and its age.
   record Earlier<T>(T value, double seconds) {}
 
-  /// Stores the value of now. Returns a value that is at least ten seconds old; empty if there is
+  /// Stores the current value. Returns a value that is at least ten seconds old; empty if there is
   /// none yet.
   Optional<Earlier<T>> look(long nowNs, T value) {
     Look<T> now = new Look<>(nowNs, value);

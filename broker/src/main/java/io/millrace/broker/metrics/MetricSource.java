@@ -2,9 +2,9 @@ package io.millrace.broker.metrics;
 
 import java.io.IOException;
 
-/// Something that has numbers to show.
+/// A source of metrics.
 @FunctionalInterface
 public interface MetricSource {
-  /// Writes the numbers of this moment. No two sources write metrics of the same name.
+  /// Writes the current values. No two sources write metrics of the same name.
   void writeTo(Exposition page) throws IOException, InterruptedException;
 }

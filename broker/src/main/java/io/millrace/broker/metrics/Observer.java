@@ -4,7 +4,7 @@ import io.millrace.broker.request.ApiHandler;
 import io.millrace.host.Clock;
 import io.millrace.protocol.ApiMessage;
 
-/// Puts before handlers what counts and times requests.
+/// Wraps handlers to count and time their requests.
 ///
 /// @param traffic what clients write and read
 /// @param times how long requests take

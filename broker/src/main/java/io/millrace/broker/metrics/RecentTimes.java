@@ -3,12 +3,12 @@ package io.millrace.broker.metrics;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Counts how long something took during the last one to two minutes, to tell quantiles. They are
-/// exact to a sixteenth.
+/// A histogram of the durations in the last one to two minutes, for quantiles. They are accurate to
+/// a sixteenth.
 final class RecentTimes {
   private static final long WINDOW_NANOS = 60_000_000_000L;
 
-  /// Each power of two is divided into so many equal steps.
+  /// Each power of two is divided into this many equal steps.
   private static final int STEPS = 8;
 
   /// Times are counted in microseconds, up to 2^36: 19 hours.
@@ -52,8 +52,7 @@ final class RecentTimes {
     }
   }
 
-  /// The times in milliseconds that these shares of all did not exceed, in the order of `shares`;
-  /// NaN if there were none.
+  /// Returns the quantiles in milliseconds, in the order of `shares`; NaN if there are no samples.
   double[] quantiles(long nowNanos, double... shares) {
     Window recent = at(nowNanos);
     long[] counts = new long[BUCKETS];

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// The metrics of the replicas on this broker. Metrics of a whole partition are written by its
 /// leader only, so that sums over all brokers are right.
 public final class ReplicaMetrics implements DetailedSource, ImageListener {
-  /// The series of each replica, and those that only its leader has.
+  /// The number of series of each replica, and of those that only a leader has.
   private static final int OF_REPLICA = 3;
 
   private static final int OF_LEADER = 11;
@@ -50,7 +50,7 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
     this.clock = clock;
   }
 
-  /// Counts the changes of the in-sync replicas of the partitions that this broker leads.
+  /// Counts the ISR changes of the partitions that this broker leads.
   @Override
   public void onImage(ImageDelta delta) {
     for (String name : delta.changedTopics()) {
@@ -124,7 +124,7 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
       long led, long hosted, long underReplicated, long underMinIsr, long bytes) {}
 
   /// A partition has all of its series or none. Open transactions come first, because no total
-  /// tells of them, then the partitions that are led here, by name.
+  /// reveals them, then the partitions that are led here, by name.
   private Shown choose(long maxSeries) {
     List<LedPartition> led = partitions.led();
     List<FollowedPartition> followed = partitions.followed();
@@ -223,7 +223,7 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
     page.sample(work.checkedBytes());
   }
 
-  /// The leader of the first partition writes what is known of its topic.
+  /// The leader of a topic's first partition writes the metrics of the topic.
   private void writeTopics(Exposition page, List<LedPartition> led) throws IOException {
     page.gauge("kafka_topic_partitions", "Partitions of a topic, from the leader of the first.");
     for (LedPartition each : led) {

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// How long requests take, by their kind: Kafka's `RequestMetrics`. There are no queues between a
-/// connection and its handler, so there are no times of queues.
+/// Request latencies by request type: Kafka's `RequestMetrics`. There are no queues between a
+/// connection and its handler, so there are no queue times.
 public final class RequestTimes implements MetricSource {
   private static final double[] SHARES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
 
@@ -41,12 +41,13 @@ public final class RequestTimes implements MetricSource {
             request, _ -> new Times(Durations.from(nowNanos), Durations.from(nowNanos)));
   }
 
-  /// Notes that a request was handled. Its answer may have to wait, for example for a flush.
+  /// Records that a request was handled. Its response may still have to wait, for example for a
+  /// flush.
   void noteHandled(String request, long beginNanos, long nowNanos) {
     of(request, nowNanos).local.add(nowNanos - beginNanos, nowNanos);
   }
 
-  /// Notes that the answer to a request is there.
+  /// Records that the response to a request is ready.
   void noteAnswered(String request, long beginNanos, long nowNanos) {
     of(request, nowNanos).total.add(nowNanos - beginNanos, nowNanos);
   }

@@ -9,10 +9,10 @@ import io.millrace.protocol.message.ProduceResponse;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The sizes of what a producer has sent, which are counted once it is known what was appended. The
-/// records themselves are gone by then.
+/// The sizes of the batches in a produce request. They are counted once it is known which were
+/// appended, and by then the records have been released.
 final class SentBatches {
-  /// Where the header of a batch has the number of its records.
+  /// The position of the record count in a batch header.
   private static final int RECORD_COUNT = 57;
 
   private final ProduceRequest request;
@@ -50,7 +50,7 @@ final class SentBatches {
 
   /// Counts what was appended.
   ///
-  /// @param response null if the producer wanted none; then everything was appended
+  /// @param response null with `acks=0`; then everything was appended
   void note(Traffic traffic, @Nullable ProduceResponse response) {
     long allBytes = 0;
     long allMessages = 0;

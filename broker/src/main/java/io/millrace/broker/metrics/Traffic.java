@@ -59,7 +59,7 @@ public final class Traffic implements DetailedSource {
     return all;
   }
 
-  /// The counts of a topic. For a topic that does not exist they are counts that nobody reads.
+  /// The counts of a topic. An unknown topic gets throwaway counts.
   ///
   /// @param name empty if the request names the topic by its id
   Counts of(String name, Uuid id) {
@@ -77,7 +77,7 @@ public final class Traffic implements DetailedSource {
         : new Counts();
   }
 
-  /// Topics come and go also where nobody asks for the metrics.
+  /// Topics are created and deleted even if the metrics are never scraped.
   private void forgetDeletedIfMany() {
     if (byName.size() + byId.size() > 4L * metadata.committed().topics().names().size() + 100) {
       forgetDeleted();

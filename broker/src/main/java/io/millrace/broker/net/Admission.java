@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the connections of a broker and decides which ones are let in. Guarded by the lock of
+/// Counts the connections of a broker and decides which to accept. Guarded by the lock of
 /// [SocketServer], except for [#addresses].
 final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
   /// Other nodes may exceed the capacity by this many, so that clients cannot lock them out. The
-  /// reserve of descriptors has room for that.
+  /// reserve of descriptors covers that.
   private static final int FOR_NODES = 48;
 
   private final Map<String, Integer> countByAddress = new HashMap<>();
@@ -40,8 +40,8 @@ final class Admission {
     this.maxByAddress = maxByAddress;
   }
 
-  /// The overrides by the addresses of their hosts. Looks up host names, which may take a while. An
-  /// override with an unknown host is logged and left out.
+  /// Returns the overrides by IP address. Resolves host names, which may take a while. An override
+  /// with an unknown host is logged and left out.
   static Map<String, Integer> addresses(Net net, AdmissionLimits limits) {
     Map<String, Integer> byAddress = new HashMap<>();
     limits
@@ -78,7 +78,7 @@ final class Admission {
     capacity = value;
   }
 
-  /// Lets a connection in and counts it. Otherwise returns the reason for a refusal.
+  /// Admits and counts a connection, or returns the reason for rejecting it.
   Optional<String> enter(String listener, String address) {
     int allowance = limits.exempt().contains(listener) ? FOR_NODES : 0;
     if (total - allowance >= capacity.count()) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /// @param maxByListener `listener.name.<listener>.max.connections`, by the name of the listener
 /// @param maxPerAddress `max.connections.per.ip`
 /// @param overrides `max.connections.per.ip.overrides`, by host name or address
-/// @param exempt listeners for other nodes, which `max` does not keep out
+/// @param exempt listeners for other nodes, to which `max` does not apply
 public record AdmissionLimits(
     int max,
     SortedMap<String, Integer> maxByListener,

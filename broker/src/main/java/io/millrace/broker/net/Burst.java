@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.Predicate;
 
-/// Requests that write to logs and have arrived together. They share one flush. If no more is
+/// Requests that write to logs and have arrived together. They share one flush. If nothing more is
 /// arriving, the reading task runs the flush itself, and sends the responses that wait for nothing
 /// else with one write. Waking the flusher and the writing task costs more processor time than the
-/// requests do. Requests that arrive meanwhile wait in the socket, and make the next burst.
+/// requests do. Requests that arrive meanwhile wait in the socket, and form the next burst.
 ///
 /// A burst begins with a request that defers a flush. Other requests are answered one by one.
 ///
@@ -23,7 +23,7 @@ final class Burst {
 
   /// A reply that waits for the end of the burst.
   interface Held {
-    /// Passes the reply to the [ResponseQueue]. Returns false if the connection is to end.
+    /// Passes the reply to the [ResponseQueue]. Returns false if the connection must close.
     boolean send() throws IOException, InterruptedException;
 
     Reply reply();
@@ -54,12 +54,12 @@ final class Burst {
     return isOpen() && held.size() < ResponseQueue.MAX_OWED && frames.hasArrived(apiId);
   }
 
-  /// Whether the reading task has nothing else to do than to wait for the current reply.
+  /// Whether the reading task has nothing to do but wait for the current reply.
   boolean isAlone() {
     return frames.isDrained() && responses.isIdle();
   }
 
-  /// Has the logs flushed, and passes the replies on. Returns false if the connection is to end.
+  /// Flushes the logs and passes the replies on. Returns false if the connection must close.
   boolean end() throws IOException, InterruptedException {
     if (!isOpen()) {
       return true;
@@ -71,8 +71,8 @@ final class Burst {
       return sendHeld();
     }
     if (mayFlush && countHeld(_ -> true) == held.size()) {
-      // The writing task gets the replies first: if the disk hangs, it can still tell the client of
-      // a new leader.
+      // The writing task gets the replies first: if the disk hangs, it can still notify the client
+      // of a new leader.
       boolean goOn = sendHeld();
       flushes.run();
       return goOn;
@@ -107,7 +107,7 @@ final class Burst {
     return goOn;
   }
 
-  /// Ends a burst whose connection is gone. Its records are flushed all the same.
+  /// Ends a burst whose connection is gone. Its records are still flushed.
   void abandon() {
     flushes.handOver();
     responses.dropCorked();

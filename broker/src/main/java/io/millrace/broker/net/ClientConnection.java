@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection: reads requests and has them handled one after the other by a
-/// [RequestDispatcher], in [Burst]s. A [ResponseQueue] sends the replies in the same order.
+/// One client's connection: reads requests and passes them one at a time to a [RequestDispatcher],
+/// in [Burst]s. A [ResponseQueue] sends the replies in the same order.
 ///
 /// [#run] is the connection's reading task. Closing, from any task, ends it.
 public final class ClientConnection {
@@ -45,19 +45,19 @@ public final class ClientConnection {
   private final int maxRequestBytes;
   private final long openedNanos;
 
-  /// Run when the connection has closed. Used by the reading task alone.
+  /// Run when the connection has closed. Used only by the reading task.
   private final TreeMap<String, Runnable> closeActions = new TreeMap<>();
 
-  /// Given when the connection closes.
+  /// Signalled when the connection closes.
   private final StopSignal closed;
 
-  /// Up to when requests wait, because the client took more than it may.
+  /// Requests are throttled until this deadline, because the client exceeded its quota.
   private volatile Deadline pause = Deadline.NEVER;
 
-  /// What the client has said of itself. Used by the reading task alone.
+  /// The software name and version that the client reported. Used only by the reading task.
   private Caller.Software software = Caller.Software.UNKNOWN;
 
-  /// Whether the last inspection found the credential deleted. Used by the inspecting task alone.
+  /// Whether the last inspection found the credential deleted. Used only by the inspecting task.
   private boolean wasRevoked;
 
   /// When the last complete request arrived.
@@ -140,7 +140,7 @@ public final class ClientConnection {
     };
   }
 
-  /// Lets the next request wait.
+  /// Delays the next request.
   void pauseFor(Duration time) {
     pause = host.clock().deadlineIn(time);
   }
@@ -157,7 +157,7 @@ public final class ClientConnection {
         lastRequestNanos = host.clock().nanos();
         boolean goOn;
         try {
-          // A response may have been sent meanwhile that asks for a pause.
+          // A response sent meanwhile may have started a pause.
           goOn = awaitEndOfPause() && answer(frame);
         } finally {
           frames.release();
@@ -180,7 +180,7 @@ public final class ClientConnection {
     } catch (BrokenStateError e) {
       throw e;
     } catch (RuntimeException | Error e) {
-      // For example a request that finds no memory, although no other holds any.
+      // For example a request that gets no memory, although no other request holds any.
       failures.log("Closed the connection from " + remote(), e);
     } finally {
       burst.abandon();
@@ -198,12 +198,12 @@ public final class ClientConnection {
       return true;
     }
     pause = Deadline.NEVER;
-    // The requests before the pause are not held up by it.
+    // The pause does not delay earlier requests.
     return host.clock().isPast(until) || (burst.end() && !closed.await(until));
   }
 
-  /// Waits for the next request. A pause comes before that, if it is known by now: a large request
-  /// would hold memory meanwhile that others need.
+  /// Waits for the next request. A known pause is served first, because a large request would
+  /// otherwise hold memory during the pause.
   private @Nullable ByteBuffer next() throws IOException, InterruptedException {
     if (!awaitEndOfPause()) {
       return null;
@@ -227,7 +227,7 @@ public final class ClientConnection {
     return burst.end() && goOn;
   }
 
-  /// Writes directly to the socket, since no response is outstanding before a login.
+  /// Writes directly to the socket, since no response is outstanding before authentication.
   private boolean answerBare(ByteBuffer frame) throws IOException, InterruptedException {
     ByteBuffer answer = bareLogin.answer(frame).orElse(null);
     if (answer == null) {
@@ -288,7 +288,7 @@ public final class ClientConnection {
   /// The reason for closing the connection now, if it makes no progress.
   ///
   /// `maxIdleNanos`: how long a client may send nothing after its last response. `stallNanos`: how
-  /// long a request, or a response without records, may stop in the middle.
+  /// long a request, or a response without records, may stall midway.
   Optional<String> overdue(long now, long maxIdleNanos, long stallNanos) {
     if (frames.isStalled(now, stallNanos)) {
       return Optional.of("a request began to arrive and does not go on");
@@ -299,7 +299,8 @@ public final class ClientConnection {
     if (!login.isOpen() && now - openedNanos > stallNanos) {
       return Optional.of("it did not log in");
     }
-    // Not at first sight: a user that deletes itself gets the response. Requests end at once.
+    // Not on the first inspection, so that a user who deletes itself gets the response. Further
+    // requests fail at once.
     if (wasRevoked && login.isRevoked()) {
       return Optional.of("its user or delegation token was deleted");
     }

@@ -3,7 +3,7 @@ package io.millrace.broker.net;
 import io.millrace.broker.config.Budgets;
 import java.util.Set;
 
-/// How many connections a node has room for, whatever its settings allow.
+/// How many connections a node has resources for, whatever its settings allow.
 ///
 /// @param count what the file descriptors allow
 /// @param heapBytes the heap for connections

@@ -6,15 +6,15 @@ import java.time.Duration;
 ///
 /// `maxRequestBytes`: the largest frame (`socket.request.max.bytes`). `admission`: the number of
 /// connections; further ones are closed at once. `maxIdle`: a client is disconnected when it has
-/// sent nothing for so long after its last response (`connections.max.idle.ms`). `stall`: how long
-/// a request may stop in the middle, or a response without records.
+/// sent nothing for this long after its last response (`connections.max.idle.ms`). `stall`: how
+/// long a request or a response without records may stall midway.
 public record ConnectionLimits(
     int maxRequestBytes, AdmissionLimits admission, Duration maxIdle, Duration stall) {
   /// Voters send each other up to 8 MB of metadata at once.
   private static final int LEAST_FOR_NODES = 16 << 20;
 
-  /// The largest frame on a listener. The setting is meant for clients: what other nodes send, they
-  /// cannot make smaller.
+  /// The largest frame on a listener. The setting is meant for clients: other nodes cannot make
+  /// their requests smaller.
   int maxRequestBytes(String listener) {
     return admission.exempt().contains(listener)
         ? Math.max(maxRequestBytes, LEAST_FOR_NODES)

@@ -12,7 +12,7 @@ final class ForeignProtocol {
   private static final int TLS_ALERT = 0x1503;
   private static final int PROXY_V2 = 0x0d0a0d0a;
 
-  /// An alert of TLS. Without it a client only sees that the connection is closed, and tries again.
+  /// A TLS alert. Without it a client only sees a closed connection, and retries.
   private static final byte[] HANDSHAKE_FAILURE = {0x15, 0x03, 0x01, 0x00, 0x02, 0x02, 0x28};
 
   private static final String NO_HTTP =
@@ -47,7 +47,7 @@ final class ForeignProtocol {
     };
   }
 
-  /// What a client speaks that did not begin with TLS, and advice for its user.
+  /// The protocol of a client that did not start with TLS, and advice for its user.
   static String describeWithoutTls(int firstBytes) {
     return switch (firstBytes >>> 24) {
       case 0 ->
@@ -57,7 +57,7 @@ final class ForeignProtocol {
     };
   }
 
-  /// What clients of another protocol understand as "not here", if there is something.
+  /// Returns a rejection in the client's own protocol, if there is one.
   ///
   /// @param isTls whether the connection should have begun with TLS
   static Optional<ByteBuffer> goodbye(int firstBytes, boolean isTls) {

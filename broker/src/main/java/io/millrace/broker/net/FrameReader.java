@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts the bytes of a connection into frames: a length of four bytes, and as many bytes.
+/// Splits the bytes of a connection into frames, each prefixed with a four-byte length.
 ///
 /// Small frames stay in the read buffer, which also takes the bytes after them, so that a burst of
-/// small frames costs one read. The first frame of middle size replaces that buffer with one of the
+/// small frames costs one read. The first medium-sized frame replaces that buffer with one of the
 /// [ReadBuffers], if the connection may have one. A large frame gets a buffer of its own, which
 /// grows with the bytes that have arrived. So a false length costs little memory.
 ///
@@ -88,7 +88,7 @@ final class FrameReader {
     return frame;
   }
 
-  /// Whether the last frame is in the read buffer, and no bytes had arrived behind it when it was
+  /// Whether the last frame is in the read buffer, and no bytes had arrived after it when it was
   /// read.
   boolean isDrained() {
     return owned == null && !input.hasRemaining();
@@ -107,7 +107,7 @@ final class FrameReader {
         && input.getShort(at + Integer.BYTES) == apiId;
   }
 
-  /// Gives back all memory. Nothing is read after this.
+  /// Releases all memory. Nothing is read after this.
   void close() {
     release();
     if (readBuffers != null && input.capacity() == ReadBuffers.BYTES) {
@@ -117,16 +117,16 @@ final class FrameReader {
     }
   }
 
-  /// Ends the use of the last frame.
+  /// Releases the last frame.
   void release() {
     ByteBuffer used = owned;
     if (used != null) {
-      owned = null; // first: a buffer that is given back twice would serve two requests at once
+      owned = null; // first: a buffer that is released twice would serve two requests at once
       memory.release(used);
     }
   }
 
-  /// Whether a frame has stopped in the middle for longer than `stallNanos`.
+  /// Whether a frame has stalled midway for longer than `stallNanos`.
   boolean isStalled(long now, long stallNanos) {
     return arrival.isStalled(now, stallNanos);
   }
@@ -141,7 +141,7 @@ final class FrameReader {
   }
 
   private ByteBuffer large(int size) throws IOException, InterruptedException {
-    arrival.end(); // it is not the client that is waited for
+    arrival.end(); // waiting for memory is not the client's fault
     ByteBuffer buffer = memory.acquire(Math.min(size, FIRST_ALLOCATION));
     owned = buffer;
     arrival.begin();

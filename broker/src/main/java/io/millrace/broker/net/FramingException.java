@@ -2,7 +2,7 @@ package io.millrace.broker.net;
 
 import java.io.IOException;
 
-/// The bytes of a connection are not a sequence of frames. The connection cannot go on.
+/// The bytes of a connection are not a sequence of frames. The connection must be closed.
 public final class FramingException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles requests that take much of the heap one at a time.
 ///
-/// Decoded, a request may take thirty times its size, and its response as much again. Nearly all
-/// requests are small all the same: record batches stay outside the heap. The few large ones wait
-/// for each other, so that together they cannot use up the heap.
+/// Decoded, a request may take thirty times its size, and its response as much again. Still, nearly
+/// all requests are small: record batches stay outside the heap. The few large ones wait for each
+/// other, so that together they cannot use up the heap.
 ///
 /// A turn includes the sending of the response, but a slow client makes the others wait for
 /// [#SENDING] at most.
@@ -86,7 +86,7 @@ final class LargeRequests {
   void end(Turn turn) {
     lock.lock();
     try {
-      if (current == turn) { // or another one did not wait for the response to be sent
+      if (current == turn) { // unless another request has taken over without waiting for the response to be sent
         current = null;
         changed.signalAll();
       }

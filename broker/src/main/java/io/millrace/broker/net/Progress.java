@@ -7,8 +7,8 @@ import io.millrace.host.Clock;
 /// A slow client is allowed: only a transfer that stops counts, not one that takes long. Written by
 /// the task that transfers the bytes, read by any.
 final class Progress {
-  /// A transfer has to move so many bytes in the time that a client may stall. With a byte now and
-  /// then, a client could hold the memory of a request for ever.
+  /// A transfer must move this many bytes within the stall timeout. Otherwise a client that
+  /// trickles bytes could hold the memory of a request forever.
   private static final int STEP_BYTES = 16 * 1024;
 
   private final Clock clock;
@@ -24,7 +24,7 @@ final class Progress {
     this.stepNanos = clock.nanos();
   }
 
-  /// Begins to measure.
+  /// Starts measuring.
   void begin() {
     sinceLastStep = 0;
     stepNanos = clock.nanos();
@@ -38,7 +38,7 @@ final class Progress {
     }
   }
 
-  /// Ends measuring: the transfer is over, or waits for the broker.
+  /// Stops measuring: the transfer is over, or waits for the broker.
   void end() {
     isUnderWay = false;
   }
@@ -51,7 +51,7 @@ final class Progress {
     return isUnderWay && now - stepNanos > stallNanos;
   }
 
-  /// For how long nothing was transferred.
+  /// The time since the last progress.
   long restNanos(long now) {
     return isUnderWay ? 0 : now - stepNanos;
   }

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Takes each request of a connection from its bytes to its reply: finds the handler, decodes the
-/// request within its share of the heap, has it handled, and passes the reply to the
+/// request within its share of the heap, calls the handler, and passes the reply to the
 /// [ResponseQueue].
 ///
 /// After a failure the client gets an error, or the connection is closed. Only a [BrokenStateError]
@@ -64,7 +64,7 @@ final class RequestDispatcher {
       return handler.api();
     }
 
-    /// The reply with `error` and nothing else.
+    /// A reply that carries only `error`.
     Reply failure(ErrorCode error) {
       Optional<ApiMessage> response = handler.failure(error, slot.version());
       return response.isPresent()
@@ -73,7 +73,7 @@ final class RequestDispatcher {
     }
   }
 
-  /// Has a request handled and answered. Returns false if the connection is to end.
+  /// Handles a request and queues its reply. Returns false if the connection must close.
   boolean dispatch(ByteBuffer frame) throws IOException, InterruptedException {
     short apiId = frame.getShort(0);
     short version = frame.getShort(2);
@@ -101,7 +101,7 @@ final class RequestDispatcher {
     try {
       reply = handle(request, LargeRequests.SMALL_BYTES, true);
     } catch (LargeMessageException _) {
-      // Earlier requests do not wait for the turn of this one.
+      // Earlier requests must not wait while this one waits for its turn.
       return burst.end() && dispatchLarge(request);
     }
     return answer(request, reply);
@@ -130,7 +130,7 @@ final class RequestDispatcher {
     }
   }
 
-  /// @param mayWait whether a quota may let the request wait
+  /// @param mayWait whether a quota may delay the request
   /// @throws LargeMessageException if the request takes more than `heapLimit` bytes of the heap; it
   ///   was not handled then
   private Reply handle(Request request, long heapLimit, boolean mayWait)
@@ -140,9 +140,9 @@ final class RequestDispatcher {
     short version = request.slot().version();
     MessageReader reader =
         new MessageReader(request.frame(), MessageReader.DEFAULT_ELEMENT_LIMIT, heapLimit);
-    // Some clients have a name in another encoding, for example that of their machine.
+    // Some clients send their id in another encoding, such as their platform's default.
     reader.replaceInvalidText(true);
-    // A malformed header ends the connection, because the form of the response is unknown.
+    // A malformed header closes the connection, because the response format is unknown.
     RequestHeader header = RequestHeader.read(reader, api.requestHeaderVersion(version));
     reader.replaceInvalidText(false);
     String clientId = Objects.requireNonNullElse(header.clientId(), "");

@@ -15,7 +15,7 @@ final class RequestFailures {
 
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// The place and class of each kind of failure.
+  /// The code location and exception class of each kind of failure.
   @GuardedBy("lock")
   private final Set<String> seen = new HashSet<>();
 

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs a line for each request at the level DEBUG, in place of Kafka's `kafka.request.logger`. It
-/// has the header and the sender but not the body, which may hold passwords and records.
+/// Logs a line for each request at DEBUG level, in place of Kafka's `kafka.request.logger`. It has
+/// the header and the sender but not the body, which may hold passwords and records.
 record RequestLog(ApiRegistry apis, Caller caller) {
   private static final Logger LOG = LoggerFactory.getLogger(RequestLog.class);
 

@@ -10,21 +10,21 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The memory for the requests in flight, outside the heap. Buffers are used again.
+/// The off-heap memory for requests in flight. Buffers are reused.
 ///
-/// While it is used up, [#acquire] waits: the connection is not read from, and TCP holds the client
-/// back. A request that is larger than the whole capacity is let through when no other is in
-/// memory. One request at a time may grow beyond the capacity: if all growing requests waited, none
-/// would ever be complete.
+/// While it is used up, [#acquire] waits: the connection is not read, and TCP applies backpressure
+/// to the client. A request larger than the whole capacity is admitted when no other is in memory.
+/// One request at a time may grow beyond the capacity: if all growing requests waited, none would
+/// ever complete.
 ///
-/// The JVM may have less memory than the capacity, because other buffers are outside the heap, too.
-/// An allocation that fails waits for memory, too. If no other request will give memory back,
-/// because there is none or all of them wait to grow, the request gets an `OutOfMemoryError`: its
-/// connection ends, and the others go on.
+/// The JVM may have less memory than the capacity, because there are other off-heap buffers. A
+/// failed allocation also waits for memory. If no other request will release any, because there is
+/// none or all are waiting to grow, the request gets an `OutOfMemoryError`: its connection is
+/// closed, and the others continue.
 ///
-/// Small buffers have sizes that are powers of two, and up to [#KEPT_BYTES] of them are kept for
-/// later requests. All others are freed at once. If the garbage collector freed them, they would
-/// take memory that is counted as free.
+/// Small buffers have power-of-two sizes, and up to [#KEPT_BYTES] of them are pooled for later
+/// requests. All others are freed at once. Left to the garbage collector, they would occupy memory
+/// that is counted as free.
 public final class RequestMemory {
   private static final int SMALLEST = 16 * 1024;
   private static final int LARGEST_KEPT = 2 * 1024 * 1024;
@@ -51,7 +51,7 @@ public final class RequestMemory {
   @GuardedBy("lock")
   private long heldBytes;
 
-  /// Held by requests that have waited in [#grow] since memory was last given back.
+  /// Held by requests that have waited in [#grow] since memory was last released.
   @GuardedBy("lock")
   private long stuckBytes;
 
@@ -71,8 +71,7 @@ public final class RequestMemory {
     this(capacity, (arena, bytes) -> arena.allocate(bytes).asByteBuffer());
   }
 
-  /// Gets its buffers from `allocator`, which throws an `OutOfMemoryError` where there is no
-  /// memory.
+  /// Gets its buffers from `allocator`, which throws an `OutOfMemoryError` if there is no memory.
   @SuppressWarnings({"unchecked", "rawtypes"}) // an array of generics
   RequestMemory(long capacity, Allocator allocator) {
     this.capacity = capacity;
@@ -105,7 +104,7 @@ public final class RequestMemory {
 
   /// Exchanges a full buffer for one of at least `size` bytes that begins with the same bytes;
   /// waits if memory is used up and another request is growing already.
-  @SuppressWarnings("ReferenceEquality") // which buffer it is matters, not what is in it
+  @SuppressWarnings("ReferenceEquality") // buffers are compared by identity, not by content
   public ByteBuffer grow(ByteBuffer full, int size) throws InterruptedException {
     int bytes = capacityFor(size);
     ByteBuffer larger = null;
@@ -131,7 +130,8 @@ public final class RequestMemory {
     return larger;
   }
 
-  /// Gives back a buffer from [#acquire] or [#grow]. Nobody may use it, or a slice of it, any more.
+  /// Releases a buffer from [#acquire] or [#grow]. Neither it nor its slices may be used
+  /// afterwards.
   @SuppressWarnings("ReferenceEquality") // as in grow
   public void release(ByteBuffer buffer) {
     int bytes = buffer.capacity();
@@ -155,7 +155,7 @@ public final class RequestMemory {
     }
   }
 
-  /// Waits until a request gives memory back. The caller's holds `ownBytes` meanwhile.
+  /// Waits until a request releases memory. The caller's request holds `ownBytes` meanwhile.
   @GuardedBy("lock")
   private void awaitRelease(int ownBytes) throws InterruptedException {
     if (ownBytes > 0 && stuckBytes + ownBytes == heldBytes) {
@@ -178,7 +178,7 @@ public final class RequestMemory {
   }
 
   /// A buffer of exactly `bytes` bytes. Null if there is no memory and a request other than the
-  /// caller's, which holds `ownBytes`, will give some back.
+  /// caller's, which holds `ownBytes`, will release some.
   @GuardedBy("lock")
   private @Nullable ByteBuffer take(int bytes, int ownBytes) {
     ByteBuffer buffer = bytes <= LARGEST_KEPT ? kept[sizeClass(bytes)].poll() : null;

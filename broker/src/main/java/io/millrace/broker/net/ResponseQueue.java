@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// While no reply is outstanding, the reading task writes a finished response itself. The first
 /// reply that has to be waited for starts a writing task, which then waits for and writes all
 /// replies until none is left. At most [#MAX_OWED] replies may be outstanding. Then the reading
-/// task waits, and the client has to take its responses before it is read from again.
+/// task waits, and the client has to read its responses before it is read from again.
 ///
 /// The queue closes all responses, sent or not.
 final class ResponseQueue {
@@ -70,13 +70,13 @@ final class ResponseQueue {
     this.writer = new ResponseWriter(socket, host.clock());
   }
 
-  /// Sends a finished response in its turn. Returns false if the connection is closed.
+  /// Sends a finished response in request order. Returns false if the connection is closed.
   ///
   /// @throws UnsendableException if the response cannot be encoded; another may be sent in its
   ///   place
   boolean send(ResponseSlot slot, ApiMessage response) throws IOException, InterruptedException {
     if (isIdle()) {
-      // Only the reading task, which runs this, adds replies. So nobody else writes now.
+      // Only the reading task, which runs this, adds replies. So no other task is writing now.
       if (isCorked) {
         corked.add(ResponseWriter.encode(slot, response));
       } else {
@@ -93,7 +93,7 @@ final class ResponseQueue {
     }
   }
 
-  /// Sends a response in its turn when it is there. Returns false if the connection is closed.
+  /// Sends a response in request order once it is ready. Returns false if the connection is closed.
   boolean sendLater(ResponseSlot slot, Reply.Answer answer)
       throws IOException, InterruptedException {
     try {
@@ -154,7 +154,7 @@ final class ResponseQueue {
     }
   }
 
-  /// For how long no response was sent, if none is outstanding.
+  /// The time since the last response was sent, if none is outstanding.
   long restNanos(long now) {
     return isIdle() ? writer.restNanos(now) : 0;
   }
@@ -169,8 +169,8 @@ final class ResponseQueue {
     }
   }
 
-  /// Whether the client has taken nothing of a response for longer than `stallNanos`, or
-  /// `maxIdleNanos` if that has records.
+  /// Whether the client has read nothing of a response for longer than `stallNanos`, or
+  /// `maxIdleNanos` if the response has records.
   boolean isStalled(long now, long stallNanos, long maxIdleNanos) {
     return writer.isStalled(now, stallNanos, maxIdleNanos);
   }
@@ -202,7 +202,7 @@ final class ResponseQueue {
   }
 
   /// The writing task. It removes a reply from the queue only after sending it, so an empty queue
-  /// means that nobody writes.
+  /// means that no write is in progress.
   private void writeAll() throws InterruptedException {
     try {
       for (Owed next = first(); next != null; next = first()) {

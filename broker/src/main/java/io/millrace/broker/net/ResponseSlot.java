@@ -3,8 +3,8 @@ package io.millrace.broker.net;
 import io.millrace.protocol.message.ApiKey;
 import java.nio.ByteBuffer;
 
-/// The place of a response among those of its connection: the request that it answers, and its
-/// form. Created when the request arrives, and dropped when the response is sent.
+/// The slot of a response on its connection: the request that it belongs to, and its format.
+/// Created when the request arrives, and dropped when the response is sent.
 record ResponseSlot(int correlationId, short headerVersion, short version) {
   private static final int CORRELATION_ID_POSITION = 4;
 

@@ -20,9 +20,8 @@ import java.util.List;
 final class ResponseWriter {
   private static final ByteBuffer[] NO_BUFFERS = {};
 
-  /// The size of the pieces that are given to the socket. Each piece that the client takes counts
-  /// as progress. The size also limits the memory outside the heap to which the JDK copies each
-  /// piece.
+  /// The size of the pieces written to the socket. Each piece that the client reads counts as
+  /// progress. The size also bounds the off-heap memory into which the JDK copies each piece.
   private static final int PIECE_BYTES = 128 * 1024;
 
   private final Net.Connection socket;
@@ -37,17 +36,17 @@ final class ResponseWriter {
     this.progress = new Progress(clock);
   }
 
-  /// Whether the client takes nothing of a response for longer than `stallNanos`.
+  /// Whether the client has read nothing of a response for longer than `stallNanos`.
   ///
-  /// A consumer asks for more records before it works on the last ones, and many read nothing until
-  /// that is done. Records that wait in their file take no memory, so they may wait for
-  /// `maxIdleNanos`. To be encrypted they have to be copied, and the memory for that is for all.
+  /// A consumer prefetches records before it processes the previous ones, and many read nothing
+  /// until they are done. Records that wait in their file take no memory, so they may wait for
+  /// `maxIdleNanos`. For encryption they must be copied, into memory that all connections share.
   boolean isStalled(long now, long stallNanos, long maxIdleNanos) {
     return progress.isStalled(
         now, hasRecords && !socket.copiesFiles() ? Math.max(stallNanos, maxIdleNanos) : stallNanos);
   }
 
-  /// For how long nothing was sent.
+  /// The time since anything was sent.
   long restNanos(long now) {
     return progress.restNanos(now);
   }

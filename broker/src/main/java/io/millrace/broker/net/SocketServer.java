@@ -48,7 +48,7 @@ public final class SocketServer {
   private final List<Net.Listener> listeners = new ArrayList<>();
   private final List<Tasks.Task> acceptors = new ArrayList<>();
 
-  /// Given before the connections are closed: none is let in after it.
+  /// Signalled before the connections are closed: none is accepted afterwards.
   private final StopSignal stop;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -56,7 +56,7 @@ public final class SocketServer {
   @GuardedBy("lock")
   private final Map<ClientConnection, Served> connections = new LinkedHashMap<>();
 
-  /// Is told the number of connections whenever it changes.
+  /// Notified of the number of connections whenever it changes.
   private volatile IntConsumer onCount = _ -> {};
 
   @GuardedBy("lock")
@@ -64,7 +64,7 @@ public final class SocketServer {
 
   private record Served(String listener, Tasks.Task task) {}
 
-  /// Says for how long a new connection to a listener has to wait.
+  /// Decides how long a new connection to a listener must wait.
   @FunctionalInterface
   public interface Welcome {
     Duration pauseFor(String listener, String address);
@@ -86,7 +86,7 @@ public final class SocketServer {
   /// Sets how many connections the node has descriptors and memory for, whatever the settings
   /// allow.
   ///
-  /// @param onCount is told the number of connections whenever it changes
+  /// @param onCount is notified of the number of connections whenever it changes
   public void limitTo(ConnectionCapacity capacity, IntConsumer onCount) {
     this.onCount = onCount;
     lock.lock();
@@ -143,9 +143,9 @@ public final class SocketServer {
     }
   }
 
-  /// Starts to accept connections on a listener, under the name that the settings give it.
+  /// Starts accepting connections on a listener, under its configured name.
   ///
-  /// @param logins how its clients say who they are
+  /// @param logins authenticates its clients
   public void serve(String name, Net.Listener listener, ListenerLogins logins, ApiRegistry apis) {
     listeners.add(listener);
     if (acceptors.isEmpty()) {
@@ -178,7 +178,7 @@ public final class SocketServer {
     }
   }
 
-  /// The name, logins and APIs that all connections of a listener share.
+  /// The name, authentication and APIs that all connections of a listener share.
   private record Entrance(String name, ListenerLogins logins, ApiRegistry apis) {}
 
   private void accept(Net.Listener listener, Entrance entrance) throws InterruptedException {
@@ -188,7 +188,7 @@ public final class SocketServer {
         try {
           admit(socket, entrance);
         } catch (OutOfMemoryError e) {
-          // Memory or threads are used up. Existing connections go on.
+          // Memory or threads are used up. Existing connections continue.
           failures.log("Refused a connection from " + socket.remote(), e);
           socket.close();
           host.clock().sleep(ACCEPT_RETRY);
@@ -291,7 +291,7 @@ public final class SocketServer {
   @GuardedBy("lock")
   private void closeOverdue() {
     long now = host.clock().nanos();
-    // Unlike Duration.toNanos, this is limited to the largest number.
+    // Unlike Duration.toNanos, this saturates instead of overflowing.
     long maxIdle = TimeUnit.NANOSECONDS.convert(limits.maxIdle());
     long stall = TimeUnit.NANOSECONDS.convert(limits.stall());
     for (ClientConnection connection : connections.keySet()) {

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The pages of a node: its metrics and its health. They are there before the node serves clients,
-/// since it may have much data to recover.
+/// The HTTP pages of a node: metrics and health. They are served before the node serves clients,
+/// since recovery may take long.
 public final class NodePages implements Pages, MetricSource {
   private static final String INDEX =
       """
@@ -33,11 +33,11 @@ public final class NodePages implements Pages, MetricSource {
   /// Present while the parts of the node run.
   private volatile Optional<Serving> serving = Optional.empty();
 
-  /// @param obstacle why the node does not serve, if it does not
+  /// @param obstacle the reason why the node is not serving, if any
   private record Serving(
       List<MetricSource> metrics, PageAccess access, Supplier<Optional<String>> obstacle) {}
 
-  /// Pages with any number of series.
+  /// Pages without a limit on the number of series.
   public NodePages(MetricSource process, boolean hasGrafanaNames) {
     this(process, hasGrafanaNames, Integer.MAX_VALUE);
   }
@@ -62,7 +62,7 @@ public final class NodePages implements Pages, MetricSource {
     serving = Optional.empty();
   }
 
-  /// These pages, and `others` for the rest.
+  /// Serves these pages, and `others` for all other paths.
   public Pages and(Pages others) {
     return (request, reply) ->
         (PATHS.contains(request.path()) ? this : others).answer(request, reply);

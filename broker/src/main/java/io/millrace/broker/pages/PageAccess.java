@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 
-/// Guards the page of metrics. With access rules, a user needs the right to describe the cluster. A
-/// certificate, or a name and a password, identifies the user.
+/// Controls access to the metrics page. With ACLs on, a user needs DESCRIBE on the cluster. Users
+/// authenticate with a certificate, or with a name and password.
 public final class PageAccess {
   private static final String SCHEME = "basic ";
 
@@ -28,7 +28,7 @@ public final class PageAccess {
   private final NodeCredentials nodes;
   private final Duration failureDelay;
 
-  /// @param failureDelay how long a client waits to hear that a password is wrong
+  /// @param failureDelay how long the response to a wrong password is delayed
   public PageAccess(
       Host host,
       Optional<Authorizer> authorizer,
@@ -86,7 +86,7 @@ public final class PageAccess {
           ? Optional.of(nodes.principal(pair.substring(0, colon), pair.substring(colon + 1)))
           : Optional.empty();
     } catch (IllegalArgumentException e) {
-      return Optional.empty(); // no Base64
+      return Optional.empty(); // not Base64
     }
   }
 }

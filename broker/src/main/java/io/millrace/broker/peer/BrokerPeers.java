@@ -17,7 +17,7 @@ public final class BrokerPeers implements PeerConnections {
   private final CommittedMetadata metadata;
   private final String listener;
 
-  /// @param listener the name of the listener that brokers use among themselves
+  /// @param listener the name of the inter-broker listener
   public BrokerPeers(ConnectionPool pool, CommittedMetadata metadata, String listener) {
     this.pool = pool;
     this.metadata = metadata;
@@ -31,7 +31,7 @@ public final class BrokerPeers implements PeerConnections {
     return pool.call(address(brokerId), api, version, request, deadline);
   }
 
-  /// A connection to a broker for the caller alone, which reuses one buffer for the responses.
+  /// Opens a dedicated connection to a broker, which reuses one buffer for its responses.
   public ApiConnection connect(int brokerId, Deadline deadline) throws IOException {
     return pool.connectWithOneBuffer(address(brokerId), deadline);
   }

@@ -30,12 +30,12 @@ import io.millrace.protocol.message.WriteDelegationTokenResponse;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/// Reads from the responses of controllers whether they came from one.
+/// Detects from a response whether it came from the active controller.
 public final class ControllerAnswers {
   private ControllerAnswers() {}
 
-  /// Whether the node that gave this response is not, or not any more, the controller: the request
-  /// has to be sent to another.
+  /// Whether the responding node is not, or no longer, the active controller, so that the request
+  /// must be sent to another.
   public static boolean isNotController(ApiMessage response) {
     return switch (response) {
       case CreateTopicsResponse topics -> any(topics.topics(), each -> each.errorCode());

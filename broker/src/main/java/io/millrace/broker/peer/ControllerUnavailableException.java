@@ -1,6 +1,6 @@
 package io.millrace.broker.peer;
 
-/// No controller answered in time.
+/// No controller responded in time.
 public final class ControllerUnavailableException extends Exception {
   private static final long serialVersionUID = 1L;
 

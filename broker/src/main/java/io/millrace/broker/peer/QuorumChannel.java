@@ -19,20 +19,20 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// [ControllerChannel] to whom the metadata quorum says that it follows. A request to this node
-/// itself does not leave it.
+/// A [ControllerChannel] to the leader of the metadata quorum. Requests to this node itself stay
+/// in-process.
 public final class QuorumChannel implements ControllerChannel {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumChannel.class);
 
-  /// How long to wait before a controller is looked for again.
+  /// The backoff before looking for the controller again.
   private static final Duration RETRY = Duration.ofMillis(30);
 
-  /// One attempt at what may be done twice: a controller that takes longer is probably none any
-  /// more.
+  /// The timeout of one attempt at an idempotent request: a controller that takes longer has
+  /// probably been replaced.
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
 
-  /// The same for a heartbeat, which is little work and has to reach the next controller before
-  /// that one misses this broker.
+  /// The same for a heartbeat, which is cheap and must reach the next controller before this
+  /// broker's session expires there.
   private static final Duration HEARTBEAT_ATTEMPT = Duration.ofMillis(500);
 
   private final Clock clock;
@@ -44,10 +44,10 @@ public final class QuorumChannel implements ControllerChannel {
   /// The voters, as of the last heartbeat before the view became stale.
   private volatile List<Net.Endpoint> voters = List.of();
 
-  /// Counts the voters that were asked in vain.
+  /// Counts the voters that were tried without success.
   private final AtomicInteger guesses = new AtomicInteger();
 
-  /// Carries out requests on this node, as its controller listener would.
+  /// Handles requests on this node, as its controller listener would.
   @FunctionalInterface
   public interface LocalController {
     ApiMessage handle(ApiKey api, short version, ApiMessage request)
@@ -55,7 +55,7 @@ public final class QuorumChannel implements ControllerChannel {
   }
 
   /// @param isViewStale whether this node's part of the quorum is stuck on a disk, and so may not
-  ///   know who leads
+  ///   know the leader
   public QuorumChannel(
       Clock clock,
       ConnectionPool pool,
@@ -127,7 +127,7 @@ public final class QuorumChannel implements ControllerChannel {
     return ((BrokerHeartbeatResponse) response).errorCode() == ErrorCode.NOT_CONTROLLER.code();
   }
 
-  /// Heartbeats have to go on, or the partitions that only this broker has would lose their leader.
+  /// Heartbeats must continue, or the partitions that only this broker has would lose their leader.
   private ApiMessage beatAtAnyVoter(short version, ApiMessage request, Deadline deadline)
       throws IOException {
     List<Net.Endpoint> all = voters;
@@ -144,8 +144,7 @@ public final class QuorumChannel implements ControllerChannel {
     }
   }
 
-  /// How long one attempt may take. Only what is answered the same when it comes again is tried
-  /// more than once.
+  /// The timeout of one attempt. Only idempotent requests are retried.
   private Deadline attempt(ApiKey api) {
     return switch (api) {
       case BROKER_HEARTBEAT -> clock.deadlineIn(HEARTBEAT_ATTEMPT);

@@ -26,7 +26,7 @@ public record ClusterProducer(
     implements NodeProducer {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /// The last version that names topics instead of their ids.
+  /// The last version that identifies topics by name instead of id.
   private static final short VERSION = 12;
 
   @Override

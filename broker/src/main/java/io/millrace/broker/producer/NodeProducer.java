@@ -9,6 +9,6 @@ public interface NodeProducer {
   /// Appends one batch to a partition chosen at random, and returns when all in-sync replicas have
   /// it. Creates the topic with the default settings if it is missing.
   ///
-  /// @throws IOException if the batch is not acknowledged. It may have been stored all the same
+  /// @throws IOException if the batch is not acknowledged. It may still have been stored
   void produce(String topic, ByteBuffer batch) throws IOException, InterruptedException;
 }

@@ -1,4 +1,4 @@
-/// Writes records that a node makes itself, such as those of the audit topic.
+/// Produces a node's own records, such as those of the audit topic.
 @NullMarked
 package io.millrace.broker.producer;
 

@@ -7,9 +7,9 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.protocol.message.MetadataRequest;
 import java.io.IOException;
 
-/// Applies `controller_mutation_rate` to topics that are created because a client asks for their
-/// metadata. A topic that comes too early is unknown for now, and clients ask again. The connection
-/// is not paused, because it also carries the records of other topics.
+/// Applies `controller_mutation_rate` to topics that a Metadata request auto-creates. A topic over
+/// the quota is reported as unknown for now, and clients retry. The connection is not paused,
+/// because it also carries the records of other topics.
 record AutoCreationLimit(
     ApiHandler<MetadataRequest> handler, ClientQuotas quotas, Mutations mutations)
     implements HandlerDecorator<MetadataRequest> {

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the quota of a client, and keeps the [Meter] of the clients that share it.
 ///
-/// The quota for both its user and its client id comes first, then that for its user, then that for
-/// its client id; each time one by name before the default. Clients that match the same quota by
-/// the same names share it.
+/// Precedence: the quota for both user and client id, then for the user, then for the client id; at
+/// each level a named entity beats the default. Clients that match the same quota by the same names
+/// share it.
 public final class ClientQuotas implements MetricSource {
   private static final Optional<String> DEFAULT = Optional.of(QuotaOwner.DEFAULT);
   private static final Optional<String> NONE = Optional.empty();
 
-  /// The most meters, of some 400 bytes each. Beyond that, clients without one share a meter with
-  /// all others that fall under the same default, so that new names gain nothing.
+  /// The maximum number of meters, about 400 bytes each. Beyond that, clients without a meter share
+  /// one with all others under the same default, so that new names gain nothing.
   static final int MAX_METERS = 10_000;
 
   /// Longer names are kept as a hash.
@@ -40,7 +40,7 @@ public final class ClientQuotas implements MetricSource {
 
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-  /// The longest wait of a connection that comes too early. Some clients give up after ten seconds.
+  /// The maximum delay of a connection over the rate limit. Some clients give up after ten seconds.
   private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(5);
 
   private final CommittedMetadata metadata;
@@ -54,12 +54,12 @@ public final class ClientQuotas implements MetricSource {
   /// The clients that share a quota. A change of the quota resets their debt, which was measured
   /// against the old one.
   ///
-  /// @param first the user or address that stands for a default of the owner, else empty
-  /// @param second the client id that does
+  /// @param first the user or address if the quota matches it by a default, else empty
+  /// @param second likewise, the client id
   private record Subject(
       QuotaKey key, QuotaOwner owner, double perSecond, String first, String second) {}
 
-  /// Quotas for addresses count only as they are spelled.
+  /// Quotas for addresses match only as they are spelled.
   public ClientQuotas(CommittedMetadata metadata, Clock clock) {
     this(metadata, clock, new QuotaAddresses(clock, List::of, Runnable::run));
   }
@@ -82,7 +82,7 @@ public final class ClientQuotas implements MetricSource {
     this.nextSweep = clock.deadlineIn(Duration.ZERO);
   }
 
-  /// Whether nobody has a quota.
+  /// Whether no quota is configured.
   public boolean areNone() {
     return metadata.committed().quotas().byOwner().isEmpty();
   }
@@ -120,7 +120,7 @@ public final class ClientQuotas implements MetricSource {
     return null;
   }
 
-  /// Charges a new connection from an address. Returns for how long it has to wait, or
+  /// Charges a new connection from an address. Returns how long it must wait, or
   /// [ConnectionRate#REFUSED].
   public Duration chargeConnection(String ip) {
     Quotas quotas = metadata.committed().quotas();
@@ -183,7 +183,7 @@ public final class ClientQuotas implements MetricSource {
     return throttled.computeIfAbsent(key, _ -> new LongAdder());
   }
 
-  /// Logs a refusal of which the client may not learn the reason.
+  /// Logs a rejection whose reason the client may not learn.
   void noteRefused(QuotaKey key, String address, String what, double perSecond) {
     noteThrottled(key);
     notices.log(

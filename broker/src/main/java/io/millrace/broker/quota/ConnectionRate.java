@@ -5,11 +5,11 @@ import io.millrace.host.Clock;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
-/// Limits how many connections come a second, all clients together
-/// (`max.connection.creation.rate`). Connections that come too early are accepted, and their first
-/// requests wait. Those that would wait longer than clients do are closed.
+/// Limits the rate of new connections across all clients (`max.connection.creation.rate`).
+/// Connections over the rate are accepted, and their first requests are delayed. Those that would
+/// wait longer than clients do are closed.
 public final class ConnectionRate {
-  /// In place of a wait: the connection is to be closed. It is longer than every wait.
+  /// A sentinel that means "close the connection". It is longer than any real wait.
   public static final Duration REFUSED = Duration.ofDays(365);
 
   private static final Duration BURST = Duration.ofSeconds(1);
@@ -20,7 +20,7 @@ public final class ConnectionRate {
   private final Notices notices;
   private volatile Meter meter;
 
-  /// @param perSecond the limit of the moment
+  /// @param perSecond supplies the current limit
   public ConnectionRate(IntSupplier perSecond, Clock clock) {
     this.perSecond = perSecond;
     this.clock = clock;
@@ -28,9 +28,9 @@ public final class ConnectionRate {
     this.meter = new Meter(clock, Integer.MAX_VALUE, BURST);
   }
 
-  /// Notes a new connection. Returns for how long it has to wait, or [#REFUSED].
+  /// Charges a new connection. Returns how long it must wait, or [#REFUSED].
   public Duration charge() {
-    // As in Kafka, 0 does not keep out the administrator who wants to change it.
+    // As in Kafka, 0 does not lock out the operator who wants to change it.
     int limit = Math.max(1, perSecond.getAsInt());
     if (limit == Integer.MAX_VALUE) {
       return Duration.ZERO;
@@ -46,8 +46,7 @@ public final class ConnectionRate {
     return wait;
   }
 
-  /// A connection that is refused does not count, so that clients that try again get in at the
-  /// rate.
+  /// A rejected connection is not charged, so that clients that retry are admitted at the rate.
   static Duration charge(Meter meter, Duration maxWait) {
     if (meter.tryTake(1, maxWait).isEmpty()) {
       return REFUSED;

@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The consumers of one quota whose last fetch went without its records, in the order of their
-/// first refusal. A fetch is served only if the quota also has room for those ahead of it. Without
-/// that, consumers fall into a rhythm in which the same one always comes too late. Safe for use by
+/// The consumers of one quota whose last fetch was returned without records, in the order in which
+/// they were first throttled. A fetch is served only if the quota also covers the consumers ahead
+/// of it. Otherwise consumers fall into a rhythm that always starves the same one. Safe for use by
 /// several tasks.
 final class FetchQueue {
   /// Further consumers wait behind these, in no order.
   private static final int MAX_WAITING = 1_000;
 
-  /// How long a consumer keeps its place after it should have come back.
+  /// How long a consumer keeps its position in the queue after it was due to fetch again.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   private final Clock clock;
@@ -30,7 +30,7 @@ final class FetchQueue {
     this.clock = clock;
   }
 
-  /// Charges a fetch if it is the turn of its connection. Otherwise returns when to come back.
+  /// Charges a fetch if it is its connection's turn. Otherwise returns when to retry.
   ///
   /// @param tolerance the debt up to which fetches are served
   Optional<Duration> take(
@@ -46,7 +46,7 @@ final class FetchQueue {
         meter.take((double) bytes);
         return Optional.empty();
       }
-      // In the middle of the time in which only this consumer, or one ahead of it, is served.
+      // Aim at the middle of the window in which only this consumer, or one ahead of it, is served.
       Duration pause = turn.minus(tolerance.dividedBy(2));
       pause = pause.compareTo(maxPause) < 0 ? pause : maxPause;
       if (waiting.size() < MAX_WAITING || waiting.containsKey(connection)) {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Refuses to set a quota for an `ip` that is neither an address nor a known host, because it would
-/// never count. Such a quota may still be removed.
+/// Rejects a quota for an `ip` that is neither an address nor a resolvable host, because it would
+/// never apply. Such a quota can still be removed.
 record KnownHosts(ApiHandler<AlterClientQuotasRequest> handler, QuotaAddresses addresses)
     implements HandlerDecorator<AlterClientQuotasRequest> {
   @Override

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A token bucket: measures how far a client is ahead of a rate. What it takes too early is its
+/// A token bucket: measures how far a client is ahead of a rate. Usage beyond the rate becomes
 /// debt, which is never forgiven.
 final class Meter {
   /// The longest debt that is counted, so that sums do not overflow.
@@ -15,12 +15,12 @@ final class Meter {
   private final double perSecond;
   private final long burstNanos;
 
-  /// When all that was taken so far is earned, at the rate.
+  /// The time at which the rate will have covered all usage so far.
   private final AtomicLong earnedNanos;
 
   private final FetchQueue fetches;
 
-  /// @param burst for how long what was not taken is saved up
+  /// @param burst how long unused allowance accumulates
   Meter(Clock clock, double perSecond, Duration burst) {
     this.clock = clock;
     this.perSecond = perSecond;
@@ -47,7 +47,7 @@ final class Meter {
     return Math.clamp((long) (amount / perSecond * 1e9), -MAX_NANOS, MAX_NANOS);
   }
 
-  /// Takes an amount whatever the debt is. A negative one is given back.
+  /// Takes an amount regardless of the debt. A negative amount is a refund.
   void take(double amount) {
     long now = clock.nanos();
     earnedNanos.updateAndGet(before -> after(before, amount, now));
@@ -69,12 +69,12 @@ final class Meter {
     return now + Math.clamp(Math.max(before - now, -burstNanos) + cost, -burstNanos, MAX_NANOS);
   }
 
-  /// How long it takes until all that was taken is earned.
+  /// The time until the rate has covered all usage so far.
   Duration debt() {
     return Duration.ofNanos(Math.max(0, earnedNanos.get() - clock.nanos()));
   }
 
-  /// Whether the meter is as good as a new one.
+  /// Whether the bucket is full, like that of a new meter.
   boolean isFull() {
     return earnedNanos.get() - clock.nanos() <= -burstNanos;
   }

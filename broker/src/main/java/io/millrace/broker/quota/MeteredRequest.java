@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /// Measures the bytes and the time that one request takes (KIP-13, 124, 219).
 ///
-/// A client that is beyond a quota gets its response at once, with a throttle time, and its
+/// A client that exceeds a quota gets its response at once, with a throttle time, and its
 /// connection is not read for that time. That alone would let each further connection take one more
 /// request. So while the debt is above [#TOLERANCE], requests wait before they are handled, and
 /// fetches get no records.
@@ -36,30 +36,30 @@ final class MeteredRequest implements Usage {
   /// The debt up to which requests are served. Clients that share a quota take turns within it.
   private static final Duration TOLERANCE = Duration.ofSeconds(5);
 
-  /// The longest wait for a turn. Clients give a request up after 30 s.
+  /// The maximum wait for a turn. Clients time out a request after 30 s.
   private static final Duration MAX_WAIT = Duration.ofSeconds(25);
 
-  /// The wait of a request whose turn is further away.
+  /// The wait of a request whose turn is further away than that.
   private static final Duration BRAKE = Duration.ofSeconds(10);
 
-  /// The longest pause after a request that cannot be refused: members have to send heartbeats, and
-  /// consumers would take the broker for dead.
+  /// The maximum pause after a request that cannot be rejected: group members must send heartbeats,
+  /// and consumers would consider the broker dead.
   private static final Duration SHORT_PAUSE = Duration.ofSeconds(15);
 
   private static final Duration MAX_PAUSE = Duration.ofMinutes(5);
 
-  /// The most bytes of requests that wait, because all clients share the memory for requests.
+  /// The maximum total size of waiting requests, because all clients share the request memory.
   private static final long MAX_WAITING_BYTES = 16 << 20;
 
-  /// How much longer than its encoding the sending of a response counts. The rest is the wait for a
-  /// slow client or for earlier responses.
+  /// How much send time is charged beyond the encoding time of a response. The rest is spent
+  /// waiting for a slow client or for earlier responses.
   private static final long SEND_NANOS = 100_000;
 
-  /// The most time that the handling of a request counts. One that takes longer waits for
-  /// something, such as the controller, and that is not the fault of its client.
+  /// The maximum handling time charged for a request. A longer one is waiting for something, such
+  /// as the controller, which is not its client's fault.
   private static final long MAX_HANDLING_NANOS = 1_000_000_000;
 
-  /// About what it takes to wake a task and read a request, which ends before its time is measured.
+  /// The approximate time to wake a task and read a request, which passes before measuring starts.
   private static final long RECEIVE_NANOS = 10_000;
 
   /// A pause after each small request would take more time than the requests do.
@@ -78,7 +78,7 @@ final class MeteredRequest implements Usage {
   private @Nullable Meter fetched;
   private long fetchedBytes;
 
-  /// When the client may go on; null if it is not throttled.
+  /// When the client may resume; null if it is not throttled.
   private volatile @Nullable Deadline release;
 
   MeteredRequest(
@@ -102,7 +102,7 @@ final class MeteredRequest implements Usage {
     return quotas.meter(key, principal, context.clientId());
   }
 
-  /// A quota for all users is also one for the user as which brokers log in.
+  /// A default user quota also matches the user that brokers authenticate as.
   private boolean isOfBroker(ApiMessage request) {
     return switch (request) {
       case FetchRequest fetch -> Followers.idOf(fetch) >= 0;
@@ -126,7 +126,7 @@ final class MeteredRequest implements Usage {
     if (meter == null) {
       return await(wait, sizeInBytes, mayWait) ? Optional.empty() : Optional.of(new Reply.Silent());
     }
-    // Partitions are charged when it is known which are created.
+    // Partitions are charged once it is known which are created.
     int amount = request instanceof ProduceRequest ? sizeInBytes : 0;
     Optional<Duration> debt = meter.tryTake(amount, TOLERANCE.plus(MAX_WAIT));
     boolean isRefused =
@@ -148,7 +148,8 @@ final class MeteredRequest implements Usage {
     return Optional.empty();
   }
 
-  /// The quota for which a request waits its turn, because its response cannot make it smaller.
+  /// The quota for which a request must wait its turn, because a smaller response would not reduce
+  /// its cost.
   private Optional<QuotaKey> keyWithTurns(ApiMessage request) {
     if (request instanceof ProduceRequest) {
       return Optional.of(QuotaKey.PRODUCER_BYTE_RATE);
@@ -158,8 +159,8 @@ final class MeteredRequest implements Usage {
         : Optional.empty();
   }
 
-  /// REQUEST_TIMED_OUT is what every client retries. The connection ends, so that the requests
-  /// behind this one do not overtake it.
+  /// Every client retries REQUEST_TIMED_OUT. The connection is closed, so that later requests do
+  /// not overtake this one.
   private Reply refuse(ApiMessage request, QuotaKey key, Meter meter) {
     quotas.noteRefused(key, context.caller().address().host(), "a request", meter.perSecond());
     throttle(meter.debt());
@@ -189,7 +190,7 @@ final class MeteredRequest implements Usage {
     }
   }
 
-  /// What is earned in a second, and less while other consumers of the same quota are waiting.
+  /// One second's worth of the quota, and less while other consumers of the same quota are waiting.
   @Override
   public int maxFetchBytes() {
     Meter meter = fetched;

@@ -33,7 +33,7 @@ public final class Metering implements Usage.Source {
 
   @Override
   public Usage begin(ApiKey api, short version, String clientId, Caller caller, boolean isFirst) {
-    // Nobody is kept from logging in, and before that the user is not known.
+    // Authentication is never throttled, and the user is unknown until it is done.
     boolean isLogin = api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE;
     if (quotas.areNone() || isLogin || !caller.login().isOpen()) {
       return Usage.UNLIMITED;
@@ -49,7 +49,7 @@ public final class Metering implements Usage.Source {
         mayPause);
   }
 
-  /// Adds what the quotas have to know of a request that is authorized.
+  /// Wraps a handler with the quota checks that apply after authorization.
   public <Q extends ApiMessage> ApiHandler<?> over(ApiHandler<Q> handler) {
     return switch (handler.api()) {
       case CREATE_TOPICS, CREATE_PARTITIONS, DELETE_TOPICS ->

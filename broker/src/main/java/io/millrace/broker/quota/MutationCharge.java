@@ -9,7 +9,7 @@ import java.util.Set;
 /// The topics of a request that `controller_mutation_rate` admits. They are charged in advance, so
 /// that concurrent requests see them.
 ///
-/// @param admitted their expected numbers of partitions, by name
+/// @param admitted the expected partition counts, by topic name
 /// @param refused the names of the other topics that would be changed
 record MutationCharge(Meter meter, Map<String, Integer> admitted, Set<String> refused) {
   /// Admits topics one by one until the client is in debt, or all of them.

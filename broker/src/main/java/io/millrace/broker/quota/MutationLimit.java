@@ -8,9 +8,9 @@ import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 
-/// Limits how fast clients create and delete partitions (KIP-599). Each topic that comes too early
-/// is refused, and Kafka's clients send it again by themselves. Versions without an error for that
-/// are carried out whole, and the next request waits.
+/// Limits how fast clients create and delete partitions (KIP-599). Each topic over the quota is
+/// rejected, and Kafka's clients retry it automatically. Requests of versions without an error for
+/// that are executed in full, and the next request is delayed.
 record MutationLimit<Q extends ApiMessage>(
     ApiHandler<Q> handler, ClientQuotas quotas, Mutations mutations)
     implements HandlerDecorator<Q> {

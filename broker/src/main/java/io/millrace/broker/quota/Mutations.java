@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Knows how many partitions the requests for topics create or delete (KIP-599).
+/// Counts the partitions that topic requests create or delete (KIP-599).
 final class Mutations {
   /// The controller refuses to create more with one request.
   private static final int MAX_PARTITIONS = 10_000;
@@ -32,8 +32,8 @@ final class Mutations {
   private final CommittedMetadata metadata;
   private final boolean areTopicsAutomatic;
 
-  /// The size of the last topic that was left to the controller, whose `num.partitions` may differ
-  /// from that of this node.
+  /// The partition count of the last topic that used the controller's default, since its
+  /// `num.partitions` may differ from this node's.
   private volatile int defaultPartitions;
 
   Mutations(CommittedMetadata metadata, TopicDefaults defaults) {
@@ -42,7 +42,7 @@ final class Mutations {
     this.defaultPartitions = Math.max(1, defaults.partitions());
   }
 
-  /// Whether the request changes partitions, in a version that cannot answer
+  /// Whether the request changes partitions, in a version that cannot return
   /// THROTTLING_QUOTA_EXCEEDED.
   static boolean lacksError(ApiMessage request, short version) {
     return switch (request) {
@@ -114,7 +114,7 @@ final class Mutations {
 
   /// Returns the partitions that were created or deleted, according to the response.
   ///
-  /// @param expected of the topics that were passed on to the controller
+  /// @param expected the partition counts of the topics that were passed on to the controller
   long done(ApiMessage request, ApiMessage response, Map<String, Integer> expected) {
     return switch (response) {
       case CreateTopicsResponse created ->
@@ -134,7 +134,7 @@ final class Mutations {
     };
   }
 
-  /// Returns the partitions of those of the topics that exist by now.
+  /// Returns the total partition count of the named topics that exist by now.
   long createdOnFirstUse(Set<String> names) {
     return names.stream().mapToLong(name -> noteDefault(count(name))).sum();
   }
@@ -190,7 +190,7 @@ final class Mutations {
     };
   }
 
-  /// Returns the response that refuses all topics of a request.
+  /// Returns the response that rejects all topics of a request.
   static ApiMessage refusal(ApiMessage request, ErrorCode error) {
     return switch (request) {
       case CreateTopicsRequest create ->
@@ -219,7 +219,7 @@ final class Mutations {
     };
   }
 
-  /// Returns one response with the topics of two of the same API.
+  /// Merges the topics of two responses of the same API.
   static ApiMessage joined(ApiMessage one, ApiMessage other) {
     return switch (one) {
       case CreateTopicsResponse created ->

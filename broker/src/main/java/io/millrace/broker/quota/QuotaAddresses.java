@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Knows which addresses the quotas for hosts stand for. A quota may name a host, or spell an
-/// address in another way than the node does, such as `::1`.
+/// Resolves the hosts in `ip` quotas to addresses. A quota may name a host, or spell an address
+/// differently than the node does, such as `::1`.
 ///
-/// Names are looked up in the background, because no connection should wait for a name server.
+/// Names are resolved in the background, because no connection should wait for DNS.
 final class QuotaAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(QuotaAddresses.class);
 
-  /// How long the result of a look-up is used.
+  /// How long the result of a lookup is used.
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   /// Looks up the addresses of a host.
@@ -58,7 +58,7 @@ final class QuotaAddresses {
     }
   }
 
-  /// Begins a look-up if the quotas have changed or the last one is old.
+  /// Starts a lookup if the quotas have changed or the last one is old.
   @SuppressWarnings("ReferenceEquality") // unchanged quotas are the same object
   void refresh(Quotas quotas) {
     Resolved last = resolved;

@@ -7,16 +7,15 @@ import java.util.stream.Stream;
 
 /// The quantity that a quota limits.
 public enum QuotaKey {
-  /// Bytes a second of produce requests.
+  /// Bytes per second of produce requests.
   PRODUCER_BYTE_RATE(1),
-  /// Bytes a second of fetch responses.
+  /// Bytes per second of fetch responses.
   CONSUMER_BYTE_RATE(1),
   /// The time that requests take, in percent of one thread.
   REQUEST_PERCENTAGE(1),
-  /// Partitions a second that are created or deleted. A topic may have many, so they are saved up
-  /// for longer.
+  /// Partitions created or deleted per second. A topic may have many, so the burst is longer.
   CONTROLLER_MUTATION_RATE(6),
-  /// Connections a second from an address.
+  /// Connections per second from an address.
   CONNECTION_CREATION_RATE(1);
 
   private final int burstSeconds;
@@ -35,7 +34,7 @@ public enum QuotaKey {
     return Stream.of(values()).filter(key -> key.text().equals(text)).findFirst();
   }
 
-  /// For how long what was not taken is saved up.
+  /// How long unused allowance accumulates.
   Duration burst() {
     return Duration.ofSeconds(burstSeconds);
   }

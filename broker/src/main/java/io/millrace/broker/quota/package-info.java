@@ -1,4 +1,4 @@
-/// How much clients may take: measures it, and makes those wait who take more.
+/// Client quotas: measures usage, and throttles clients that exceed their quota.
 @NullMarked
 package io.millrace.broker.quota;
 

@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends the leaders' proposals of in-sync replicas to the controller. One AlterPartition request
-/// is under way at a time, with all proposals that came up during the one before.
+/// Sends the ISR changes that leaders propose to the controller. One AlterPartition request is in
+/// flight at a time, with all proposals that arose during the previous one.
 public final class ControllerIsrChanges implements IsrChanges, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerIsrChanges.class);
 
@@ -66,7 +66,7 @@ public final class ControllerIsrChanges implements IsrChanges, Closeable {
     }
   }
 
-  /// The controller's answer for each partition. Partitions without an answer are missing.
+  /// Returns the controller's outcome for each partition. Partitions without one are omitted.
   private Map<TopicPartition, Outcome> send(List<Waiting> batch) throws InterruptedException {
     Map<TopicPartition, Outcome> outcomes = new HashMap<>();
     AlterPartitionResponse response;

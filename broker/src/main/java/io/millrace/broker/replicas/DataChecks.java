@@ -10,8 +10,8 @@ import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.repair.OtherReplicas;
 import io.millrace.storage.repair.ScrubOptions;
 
-/// Has the data of this broker checked in the background, as fast as its settings say, and repaired
-/// from other replicas. Used by the task that announces images.
+/// Runs the background checks of this broker's data at the configured rate, with repairs from other
+/// replicas. Used by the task that announces images.
 public final class DataChecks implements ImageListener {
   private final LogDirectories directories;
   private final BrokerSettings settings;

@@ -20,9 +20,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the controller which log directory holds a replica, where the metadata name another
-/// (KIP-858). One AssignReplicasToDirs request is under way at a time, with all changes that came
-/// up during the one before. The controller writes the directories into the metadata.
+/// Reports to the controller which log directory holds a replica, if the metadata name another
+/// (KIP-858). One AssignReplicasToDirs request is in flight at a time, with all changes that arose
+/// during the previous one. The controller writes the directories into the metadata.
 public final class DirectoryAssignments implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryAssignments.class);
 
@@ -66,8 +66,8 @@ public final class DirectoryAssignments implements Closeable {
     }
   }
 
-  /// Returns whether the controller has taken the reports. Its errors for single replicas are
-  /// final: these replicas do not belong to this broker any more.
+  /// Returns whether the controller has accepted the reports. Errors for individual replicas are
+  /// final: those replicas no longer belong to this broker.
   private boolean send(Map<TopicPartition, Assignment> batch) throws InterruptedException {
     try {
       AssignReplicasToDirsResponse response =

@@ -35,8 +35,8 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out the metadata for the replicas on this broker: opens their logs, has [ReplicaRoles]
-/// make them leaders or followers, changes their settings, and deletes the replicas that were moved
+/// Applies the metadata to the replicas on this broker: opens their logs, has [ReplicaRoles] make
+/// them leaders or followers, changes their settings, and deletes the replicas that were moved
 /// away.
 ///
 /// The log of a replica is opened for its first role and stays open through all later ones. Used by
@@ -53,19 +53,19 @@ public final class LocalPartitions implements ImageListener {
 
   private boolean isCompacting;
 
-  /// Replicas whose logs cannot be opened. They are not tried again before a restart as long as
-  /// other replicas have all committed records.
+  /// Replicas whose logs cannot be opened. They are not retried before a restart as long as other
+  /// replicas have all committed records.
   private final Set<TopicPartition> unreadable = new HashSet<>();
 
   /// Other replicas whose logs could not be opened, because the disk is full, or because it has
-  /// errors and nobody else has all committed records. They are tried again with the next image.
+  /// errors and no other replica has all committed records. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
 
   private volatile boolean hasUnopened;
 
   /// The storage of replicas.
   ///
-  /// @param assignments tells the controller about replicas that are not where the metadata say
+  /// @param assignments notifies the controller of replicas that are not where the metadata say
   /// @param moves replicas that are being moved to another directory
   public record Storage(
       LogDirectories directories, DirectoryAssignments assignments, ReplicaMoves moves) {}
@@ -78,7 +78,7 @@ public final class LocalPartitions implements ImageListener {
   }
 
   /// Once this broker serves, the logs of all its partitions with a leader are open. All other logs
-  /// are strays. They are looked for by this task, because it also opens logs and swaps moved ones.
+  /// are strays. This task looks for them, because it also opens logs and swaps moved ones.
   @Override
   public void onImage(ImageDelta delta) {
     follow(delta);
@@ -96,7 +96,7 @@ public final class LocalPartitions implements ImageListener {
     }
   }
 
-  /// Whether there are replicas that another image would give a new try.
+  /// Whether there are replicas that the next image would retry.
   public boolean hasUnopened() {
     return hasUnopened;
   }
@@ -230,7 +230,7 @@ public final class LocalPartitions implements ImageListener {
     }
   }
 
-  /// Whether there is a log here of a replica that was moved away while this broker was down.
+  /// Whether this broker has the log of a replica that was moved away while it was down.
   private boolean isLeftOver(TopicPartition name, Uuid topicId) {
     try {
       return storage.directories().has(name, topicId);
@@ -288,9 +288,9 @@ public final class LocalPartitions implements ImageListener {
     }
   }
 
-  /// Tells the controller that the log of a replica cannot be opened, so that another one can lead.
-  /// If others have all committed records, they do so at once. If not, the controller waits for
-  /// this replica, or until somebody asks for an unclean election.
+  /// Reports to the controller that the log of a replica cannot be opened, so that another replica
+  /// can lead. If others have all committed records, one takes over at once. If not, the controller
+  /// waits for this replica, or for an operator to request an unclean election.
   private void reportUnopened(TopicPartition name, Uuid topicId, Partition placement) {
     Uuid assigned = placement.directory(brokerId);
     if (isOneOfSeveral(placement)) {
@@ -314,7 +314,7 @@ public final class LocalPartitions implements ImageListener {
   }
 
   /// Whether a replica may lead or follow. A log that has lost acknowledged records must not do so
-  /// while other replicas have them: the controller has to hear of the loss first. If no other
+  /// while other replicas have them: the controller must learn of the loss first. If no other
   /// replica has them, this log is accepted as it is.
   private boolean isFitForARole(TopicPartition name, Replica replica, Partition placement)
       throws IOException {
@@ -328,11 +328,11 @@ public final class LocalPartitions implements ImageListener {
       }
       return false;
     }
-    // What its present role still appends would land behind the cut.
+    // Otherwise its current role could still append records after the truncation point.
     roles.end(name);
     boolean isEmpty = log.logStartOffset() == log.logEndOffset();
     if ((isEmpty || log.damage().isAtBeginning()) && placement.leader() != brokerId) {
-      // The log begins too late. A follower needs the records before, too.
+      // The log starts too late. A follower also needs the earlier records.
       replica.resetTo(0);
     } else if (placement.leader() != brokerId) {
       replica.truncateTo(log.damage().lostFrom());
@@ -349,8 +349,8 @@ public final class LocalPartitions implements ImageListener {
     if (replica != null && replica.log().isOffline()) {
       roles.end(name);
       if (!storage.directories().isOffline(assigned)) {
-        // The replica was being moved there when its old directory failed. It is whole if that
-        // comes back.
+        // The replica was being moved there when its old directory failed. The complete log is in
+        // the old directory, which may come back.
         Uuid failed = storage.directories().directoryOf(replica.log()).directoryId();
         storage.assignments().assign(topic.id(), name, failed);
       }

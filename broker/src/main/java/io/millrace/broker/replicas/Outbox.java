@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects reports to the controller. A task sends all that are waiting in one request, while more
-/// come up.
+/// Batches reports to the controller. A task sends all queued reports in one request, while more
+/// accumulate.
 final class Outbox<T> implements Closeable {
   private final Tasks tasks;
   private final Mailbox<T> waiting = new Mailbox<>();
   private Tasks.@Nullable Task task;
 
-  /// Sends a batch, and returns when it has been answered or given up.
+  /// Sends a batch, and returns once it has a response or gives up.
   interface Sender<T> {
     void send(List<T> batch) throws InterruptedException;
   }
@@ -34,12 +34,12 @@ final class Outbox<T> implements Closeable {
             });
   }
 
-  /// Has one more report sent; nothing happens once the outbox is closed.
+  /// Queues a report; does nothing once the outbox is closed.
   void add(T item) {
     waiting.put(item);
   }
 
-  /// Has a batch sent again, before the reports that have come up since.
+  /// Requeues a batch, ahead of the reports that were added since.
   void putBack(List<T> batch) {
     waiting.putFirst(batch);
   }

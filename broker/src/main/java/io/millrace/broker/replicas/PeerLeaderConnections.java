@@ -12,7 +12,7 @@ import io.millrace.replication.LeaderConnections;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Connects followers to leaders, at the listener for brokers.
+/// Connects followers to leaders, at the inter-broker listener.
 public final class PeerLeaderConnections implements LeaderConnections {
   /// The version with topic ids, the follower's broker epoch, and its high watermark (KIP-1166).
   private static final short FETCH_VERSION = 18;

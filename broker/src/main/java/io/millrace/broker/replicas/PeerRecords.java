@@ -31,7 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Asks the other replicas of a partition for records that the log of this broker has lost. It
-/// reads them as a consumer does, so the leader does not take this replica for one that lags.
+/// reads them as a consumer does, so that the leader does not mistake this replica for a lagging
+/// one.
 public final class PeerRecords implements OtherReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRecords.class);
 
@@ -41,8 +42,8 @@ public final class PeerRecords implements OtherReplicas {
   private static final int FETCH_BYTES = 1 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /// How long consumers wait for a replica that may have a record, but is not there. After that the
-  /// record counts as lost.
+  /// How long consumers wait for a replica that may have a record, but is unavailable. After that
+  /// the record counts as lost.
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   private final Clock clock;
@@ -51,7 +52,7 @@ public final class PeerRecords implements OtherReplicas {
   private final PeerConnections peers;
   private final DirectoryAssignments assignments;
 
-  /// Until when to wait for replicas that are not there.
+  /// Until when to wait for unavailable replicas.
   private final Map<TopicPartition, Deadline> waiting = new ConcurrentHashMap<>();
 
   public PeerRecords(

@@ -30,19 +30,19 @@ import org.slf4j.LoggerFactory;
 /// Moves replicas between the log directories of this broker (KIP-113, KIP-858).
 ///
 /// One task copies the logs, a piece of each in turn. When a copy has caught up, the controller is
-/// told that the replica is in the new directory. When the metadata say the same, [LocalPartitions]
-/// ends the role of the replica and puts the copy in the place of the log ([#finish]). So the
-/// metadata never name a directory without the log or a copy of it. The change also gives the
-/// partition a new epoch, which voids older proposals of its leader.
+/// notified that the replica is in the new directory. When the metadata say the same,
+/// [LocalPartitions] ends the role of the replica and replaces the log with the copy ([#finish]).
+/// So the metadata never name a directory without the log or a copy of it. The change also gives
+/// the partition a new epoch, which invalidates older proposals of its leader.
 public final class ReplicaMoves implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaMoves.class);
 
   private static final int PIECE_BYTES = 1 << 20;
 
-  /// How long a complete copy may fall behind the log.
+  /// How long a caught-up copy may lag the log.
   private static final Duration IDLE = Duration.ofMillis(20);
 
-  /// How long the controller may take before it is told again.
+  /// How long to wait for the controller before notifying it again.
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final Host host;
@@ -71,7 +71,7 @@ public final class ReplicaMoves implements Closeable {
     /// Null until the replica is open.
     @Nullable LogMove log;
 
-    /// The time to tell the controller again. Null until it was told.
+    /// When to notify the controller again. Null until the first notification.
     @Nullable Deadline tellAgain;
 
     Move(LogDirectory target) {
@@ -108,9 +108,9 @@ public final class ReplicaMoves implements Closeable {
 
   // --- Requests
 
-  /// Begins to move a replica to the directory with this path, in place of any other that it was on
-  /// its way to. Answers `REPLICA_NOT_AVAILABLE` if the replica is not here yet: then it moves as
-  /// soon as it is.
+  /// Starts moving a replica to the directory with this path, replacing any move in progress.
+  /// Returns `REPLICA_NOT_AVAILABLE` if the replica is not here yet; it then moves as soon as it
+  /// is.
   public ErrorCode move(TopicPartition partition, String path) {
     Optional<LogDirectory> target =
         directories.opened().stream()
@@ -139,7 +139,7 @@ public final class ReplicaMoves implements Closeable {
           moves.put(partition, move);
           if (log.isPresent()) {
             // The copy's directory marks the move for the next start, so it has to exist before the
-            // answer.
+            // response.
             begin(log.get(), move);
           }
           changed.signalAll();
@@ -193,8 +193,8 @@ public final class ReplicaMoves implements Closeable {
     }
   }
 
-  /// Notes that the log of a replica was opened. The copying task may wait for it. It is not woken
-  /// for nothing: a start opens thousands of logs.
+  /// Notes that the log of a replica was opened. The copying task may wait for it. It is woken only
+  /// if needed: startup opens thousands of logs.
   void noteHosted() {
     lock.lock();
     try {
@@ -289,7 +289,7 @@ public final class ReplicaMoves implements Closeable {
     try {
       @Nullable Move move = moves.get(partition);
       Optional<PartitionLog> source = directories.log(partition);
-      // A copy would hide the damage. The controller has to hear of it first.
+      // A copy would hide the damage. The controller must learn of it first.
       if (move == null || source.isEmpty() || source.get().damage().isOpen()) {
         return false;
       }
@@ -313,7 +313,7 @@ public final class ReplicaMoves implements Closeable {
     }
   }
 
-  /// Tells the controller about the new directory of a replica. Only a change of the metadata
+  /// Notifies the controller of the new directory of a replica. Only a change of the metadata
   /// finishes the move. After an aborted move they may name the new directory already: then they
   /// have to name the old one first.
   @GuardedBy("lock")

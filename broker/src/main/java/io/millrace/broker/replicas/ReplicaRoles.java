@@ -23,7 +23,7 @@ public final class ReplicaRoles {
   private final Partitions partitions;
   private final LeadershipListener listener;
 
-  /// Is told which partitions this broker leads.
+  /// Notified of the partitions that this broker leads.
   public interface LeadershipListener {
     /// The partition is open, and clients can find it.
     void onLeading(LedPartition partition);
@@ -48,7 +48,7 @@ public final class ReplicaRoles {
     return context.brokerId();
   }
 
-  /// Makes a replica the leader of its partition, or tells a leader of changes in its epoch.
+  /// Makes a replica the leader of its partition, or notifies a leader of changes within its epoch.
   void lead(
       TopicPartition name,
       Replica replica,
@@ -73,8 +73,8 @@ public final class ReplicaRoles {
     listener.onLeading(partition);
   }
 
-  /// Makes a replica follow the leader of its partition, or tells a follower of changes in its
-  /// epoch.
+  /// Makes a replica follow the leader of its partition, or notifies a follower of changes within
+  /// its epoch.
   void follow(TopicPartition name, Replica replica, PartitionRegistration registration) {
     Optional<FollowedPartition> followed = partitions.findFollowed(name);
     if (followed.isPresent() && followed.get().leaderEpoch() == registration.leaderEpoch()) {
@@ -96,12 +96,12 @@ public final class ReplicaRoles {
     partitions.removeFollowed(name).ifPresent(fetchers::unfollow);
   }
 
-  /// Tells the leader of a partition, if that is here, the new `min.insync.replicas`.
+  /// Passes the new `min.insync.replicas` to the leader of a partition, if it is on this broker.
   void updateMinInsyncReplicas(TopicPartition name, int count) {
     partitions.find(name).ifPresent(led -> led.updateMinInsyncReplicas(count));
   }
 
-  /// Has all leaders look at their followers: a broker has come or gone.
+  /// Makes all leaders review their followers, after a broker has joined or left.
   void reviewFollowers() {
     partitions.led().forEach(LedPartition::reviewReplicas);
   }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replication between this broker and others: the fetchers of its followers, and a regular check
-/// for followers that have fallen behind.
+/// Replication between this broker and others: the fetchers of its followers, and a periodic check
+/// for lagging followers.
 public final class Replication implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
 
@@ -33,7 +33,7 @@ public final class Replication implements Closeable {
   private static final String RACK_AWARE =
       "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
-  /// The longest time between two checks of the in-sync replicas.
+  /// The maximum interval between ISR checks.
   private static final Duration REVIEW = Duration.ofMillis(500);
 
   private final Partitions partitions;
@@ -45,7 +45,7 @@ public final class Replication implements Closeable {
 
   /// Connections to other nodes.
   ///
-  /// @param brokerEpoch of this broker, -1 before it has registered
+  /// @param brokerEpoch the epoch of this broker, -1 before it has registered
   /// @param inTouch whether the controller has received a heartbeat of this broker lately
   public record Ways(
       LeaderConnections leaders,
@@ -86,9 +86,9 @@ public final class Replication implements Closeable {
                 config.get(BrokerKeys.REPLICA_FETCH_BACKOFF_MS)));
   }
 
-  /// The lag after which a follower is out of sync. A follower that is up to date fetches again
-  /// only when its wait for records is over. With a lower limit, no follower would be in sync while
-  /// nothing is written.
+  /// The lag after which a follower is out of sync. A caught-up follower fetches again only when
+  /// its fetch wait expires. With a lower limit, no follower would be in sync while nothing is
+  /// written.
   private static Duration maxLag(Config config) {
     Duration limit = config.get(BrokerKeys.REPLICA_LAG_TIME_MAX_MS);
     Duration wait = config.get(BrokerKeys.REPLICA_FETCH_WAIT_MAX_MS);

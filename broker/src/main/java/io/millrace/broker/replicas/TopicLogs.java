@@ -47,7 +47,7 @@ final class TopicLogs {
   static CompactionOptions compaction(Config broker) {
     return new CompactionOptions(
         broker.get(BrokerKeys.LOG_CLEANER_ENABLE),
-        // All logs are looked at each time.
+        // Each pass scans all logs.
         longer(broker.get(BrokerKeys.LOG_CLEANER_BACKOFF_MS), LEAST_PAUSE),
         (int) Math.clamp(broker.get(BrokerKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE), 0, MOST_KEY_BYTES),
         broker.get(BrokerKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND));

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Has replicas tried again whose logs could not be opened. A quiet cluster may have no change of
-/// the metadata for a long time, with which they would be tried anyway.
+/// Periodically retries the replicas whose logs could not be opened. Every metadata change retries
+/// them anyway, but a quiet cluster may have none for a long time.
 public final class UnopenedReview implements Closeable {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 

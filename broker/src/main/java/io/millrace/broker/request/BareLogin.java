@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// Passes login messages without headers (KIP-43) to the handler of SaslAuthenticate. Used by the
+/// Passes SASL messages without headers (KIP-43) to the handler of SaslAuthenticate. Used by the
 /// reading task of a connection.
 public final class BareLogin {
   private static final short ANY_VERSION = 0;
@@ -22,7 +22,8 @@ public final class BareLogin {
     this.caller = caller;
   }
 
-  /// Returns the answer to a message. Empty if the login is refused: the connection is to end.
+  /// Returns the response to a message. Empty if authentication has failed and the connection must
+  /// close.
   public Optional<ByteBuffer> answer(ByteBuffer message) throws IOException, InterruptedException {
     ApiHandler<ApiMessage> handler = apis.find(ApiKey.SASL_AUTHENTICATE.id()).orElseThrow();
     Reply reply =

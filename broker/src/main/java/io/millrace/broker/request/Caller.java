@@ -8,21 +8,21 @@ import java.time.Duration;
 
 /// The sender of requests, at the other end of a connection.
 ///
-/// @param listener the name of the listener that the connection came in at
+/// @param listener the name of the listener that the connection arrived on
 /// @param address the address of the sender
 /// @param connection its connection
-/// @param login who it is
+/// @param login its authentication state
 public record Caller(
     String listener, Net.Endpoint address, Connection connection, LoginSession login) {
 
-  /// Who sends the request.
+  /// The principal that sends the request.
   public Principal principal() {
     return login.principal();
   }
 
   /// The operations of a connection that handlers may use.
   public interface Connection {
-    /// One that does not exist.
+    /// For callers without a connection.
     Connection NONE =
         new Connection() {
           @Override
@@ -40,7 +40,7 @@ public record Caller(
           }
         };
 
-    /// Has `action` run when the connection has closed. The action replaces an earlier one for the
+    /// Runs `action` when the connection has closed. The action replaces an earlier one for the
     /// same subject.
     void whenClosed(String subject, Runnable action);
 
@@ -50,7 +50,7 @@ public record Caller(
       return FlushGroup.NONE;
     }
 
-    /// Lets the next request wait.
+    /// Delays the next request.
     void pauseFor(Duration time);
 
     /// Waits out the pause now, on the reading task. Returns false if the connection was closed.
@@ -58,10 +58,10 @@ public record Caller(
       return true;
     }
 
-    /// Notes what the client has said of itself.
+    /// Records the software name and version that the client reported.
     void identify(Software software);
 
-    /// What the client has said of itself.
+    /// The software name and version that the client reported.
     Software software();
   }
 

@@ -2,12 +2,12 @@ package io.millrace.broker.request;
 
 import io.millrace.protocol.message.FetchRequest;
 
-/// Tells the fetches of followers from those of consumers.
+/// Distinguishes follower fetches from consumer fetches.
 public final class Followers {
   private Followers() {}
 
-  /// The broker that follows with this fetch; negative for a consumer. Which field has it depends
-  /// on the version, and the other one is negative.
+  /// Returns the replica id of a fetch; negative for a consumer. The field that holds it depends on
+  /// the version, and the other field is negative.
   public static int idOf(FetchRequest request) {
     return Math.max(request.replicaId(), request.replicaState().replicaId());
   }

@@ -5,9 +5,9 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.Optional;
 
-/// A handler that stands before another one of the same API.
+/// A handler that wraps another one of the same API.
 public interface HandlerDecorator<Q extends ApiMessage> extends ApiHandler<Q> {
-  /// The handler behind this one.
+  /// The wrapped handler.
   ApiHandler<Q> handler();
 
   @Override

@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs what clients do wrong. They try again all the time, and some mean it: each kind of mistake
-/// has a line a minute, which says how often it was made since the line before.
+/// Logs client errors with a rate limit, because clients retry constantly and some are hostile.
+/// Each kind of error gets one line a minute, which says how often it occurred since the previous
+/// line.
 public final class Notices {
   private static final Logger LOG = LoggerFactory.getLogger(Notices.class);
   private static final Duration REST = Duration.ofMinutes(1);
 
-  /// Whoever makes up mistakes must not fill the memory.
+  /// A client that provokes ever new kinds of errors must not exhaust memory.
   private static final int MAX_KINDS = 1000;
 
   private final Clock clock;

@@ -4,14 +4,14 @@ import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import java.io.IOException;
 
-/// Answers this node's requests to itself, as if they had come in at one of its listeners.
+/// Handles this node's requests to itself, as if they had arrived on one of its listeners.
 ///
 /// @param apis the handlers of the listener
 /// @param listener its name
 public record OwnRequests(ApiRegistry apis, String listener) {
   private static final String CLIENT_ID = "this node";
 
-  /// Has a request handled, and waits for the response.
+  /// Handles a request and waits for the response.
   public ApiMessage answer(ApiKey api, short version, ApiMessage request)
       throws IOException, InterruptedException {
     RequestContext context = new RequestContext(version, CLIENT_ID, Caller.unconnected(listener));

@@ -29,7 +29,7 @@ public sealed interface Reply {
     return this instanceof Close || (this instanceof Now now && now.isLast());
   }
 
-  /// The same with another response, made of this one.
+  /// Returns this reply with its response transformed.
   default Reply map(UnaryOperator<ApiMessage> change) {
     return switch (this) {
       case Now now -> new Now(change.apply(now.response()), now.isLast());
@@ -38,7 +38,7 @@ public sealed interface Reply {
     };
   }
 
-  /// An answer that is changed before it is sent.
+  /// A pending response that is transformed before it is sent.
   record Changed(Answer answer, UnaryOperator<ApiMessage> change) implements Answer {
     @Override
     public ApiMessage await() throws IOException, InterruptedException {
@@ -61,7 +61,7 @@ public sealed interface Reply {
     }
   }
 
-  /// A response that is still to come.
+  /// A pending response.
   interface Answer {
     /// Waits for the response, on the task that writes the responses of the connection. The caller
     /// closes it.

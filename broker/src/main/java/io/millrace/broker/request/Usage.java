@@ -6,8 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// What one request takes of the quotas of its client. The defaults are those of a client without
-/// quotas.
+/// One request's usage of its client's quotas. The default methods are for a client without quotas.
 public interface Usage {
   Usage UNLIMITED = new Usage() {};
 
@@ -20,26 +19,26 @@ public interface Usage {
     Usage begin(ApiKey api, short version, String clientId, Caller caller, boolean isFirst);
   }
 
-  /// Lets the request wait if its client is far beyond a quota. Returns the reply if the request is
-  /// not to be handled.
+  /// Delays the request if its client is far over a quota. Returns a reply if the request must not
+  /// be handled.
   ///
-  /// @param mayWait false if other clients would have to wait with it
+  /// @param mayWait false if the delay would also block other clients
   default Optional<Reply> admit(ApiMessage request, int sizeInBytes, boolean mayWait)
       throws IOException, InterruptedException {
     return Optional.empty();
   }
 
-  /// The most bytes of records for a fetch, unless its first batch is larger.
+  /// The maximum bytes of records for a fetch, unless its first batch is larger.
   default int maxFetchBytes() {
     return Integer.MAX_VALUE;
   }
 
-  /// Charges the response to a fetch. Returns false if it has to go without its records.
+  /// Charges the response to a fetch. Returns false if it must be sent without its records.
   default boolean takeFetched(long bytes) {
     return true;
   }
 
-  /// Has the response tell the client to wait, and lets the next request wait.
+  /// Sets the throttle time of the response, and delays the next request.
   default void throttle(Duration time) {}
 
   /// Ends the measurement. Returns the reply with its throttle time.

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The settings in force for this broker, for topics and for groups. A setting of the topic or
-/// group comes before one that was made for this broker or for all brokers while they run
-/// (KIP-226), and that before the settings at the start. Safe for use by several tasks.
+/// The effective settings of this broker, of topics and of groups. A topic or group setting
+/// overrides a dynamic per-broker or cluster-wide setting (KIP-226), which overrides the static
+/// settings. Safe for use by several tasks.
 public final class BrokerSettings {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSettings.class);
 
@@ -53,18 +53,17 @@ public final class BrokerSettings {
     return nodeId;
   }
 
-  /// The settings at the start.
+  /// The static settings, as read at startup.
   public Config started() {
     return started;
   }
 
-  /// The settings in force for the broker, according to an image.
+  /// The effective settings of the broker in an image.
   public Config effective(ClusterImage image) {
     return known(image).broker();
   }
 
-  /// Warns of settings at the start that are not in force, because the cluster has another value
-  /// for all brokers.
+  /// Warns about static settings that a cluster-wide value overrides.
   public void warnOfOverridden(ClusterImage image) {
     for (Map.Entry<String, String> each : image.config(ConfigResource.ALL_BROKERS).entrySet()) {
       String name = each.getKey();
@@ -79,14 +78,14 @@ public final class BrokerSettings {
     }
   }
 
-  /// The settings in force for a topic, whether or not it exists.
+  /// The effective settings of a topic, whether or not it exists.
   public Config topic(ClusterImage image, String name) {
     Known now = known(image);
     SortedMap<String, String> own = image.config(ConfigResource.topic(name));
     return own.isEmpty() ? now.topic() : TopicConfigs.effective(now.broker(), own);
   }
 
-  /// The settings in force for a group, whether or not it exists.
+  /// The effective settings of a group, whether or not it exists.
   public Config group(ClusterImage image, String id) {
     Known now = known(image);
     SortedMap<String, String> own = image.config(new ConfigResource(ConfigResource.Type.GROUP, id));

@@ -22,7 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The limits of connections: those at the start, and those that are changed while the broker runs.
+/// The connection limits, static and dynamic.
 public final class ConnectionSettings {
   private static final ConfigKey<Integer> MAX = BrokerKeys.MAX_CONNECTIONS;
 
@@ -33,14 +33,14 @@ public final class ConnectionSettings {
   /// requests of clients.
   private static final int FOR_BROKER = 8;
 
-  /// How long a client may take to accept a response without records, or may pause in the middle of
-  /// a request.
+  /// How long a client may take to read a response without records, or may pause in the middle of a
+  /// request.
   private static final Duration STALL = Duration.ofSeconds(30);
 
   private final NetworkConfig network;
   private final BrokerSettings settings;
 
-  /// The settings of single listeners that are in force; the last one counts.
+  /// The effective per-listener settings; the last one wins.
   private volatile List<SortedMap<String, String>> ofListeners;
 
   public ConnectionSettings(NetworkConfig network, BrokerSettings settings) {
@@ -49,7 +49,7 @@ public final class ConnectionSettings {
     this.ofListeners = List.of(network.connections().ofListeners());
   }
 
-  /// The limits at the start.
+  /// The limits at startup.
   public ConnectionLimits limits() {
     return new ConnectionLimits(
         network.requests().maxBytes(),
@@ -63,7 +63,7 @@ public final class ConnectionSettings {
     return ms < 0 || ms > longest.toMillis() ? longest : Duration.ofMillis(ms);
   }
 
-  /// Gives the server new limits if a change of the metadata concerns them.
+  /// Updates the server's limits if a metadata change affects them.
   public void follow(ImageDelta delta, SocketServer server) {
     boolean isConcerned =
         delta.changedConfigs().stream()
@@ -116,14 +116,13 @@ public final class ConnectionSettings {
     return usable;
   }
 
-  /// Raises a limit that was set while the broker runs, so that a tool can still connect and take
-  /// it back. A limit from the settings file can be changed there, and 0 is meant to keep everybody
-  /// out.
+  /// Raises a dynamic limit so that a tool can still connect and revert it. A static limit can be
+  /// changed in the settings file, and there 0 is meant to block all clients.
   private static int withRoom(int limit, int started, int least) {
     return limit == 0 || limit == started ? limit : Math.max(limit, least);
   }
 
-  /// @param given settings of single listeners; the last one counts
+  /// @param given per-listener settings; the last one wins
   private AdmissionLimits limits(Config now, List<SortedMap<String, String>> given) {
     TreeMap<String, Integer> maxByListener = new TreeMap<>();
     for (Listener listener : network.listeners()) {
@@ -149,8 +148,8 @@ public final class ConnectionSettings {
         .findFirst();
   }
 
-  /// The listeners where the limits do not keep other nodes out: that of the controller, and that
-  /// of the brokers if clients have another one.
+  /// The listeners that are exempt from the limits for the sake of other nodes: the controller
+  /// listener, and the inter-broker listener if clients have another one.
   private SortedSet<String> forOtherNodes() {
     TreeSet<String> names = new TreeSet<>();
     network.controller().ifPresent(listener -> names.add(listener.name()));

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The level of the root logger at the start, which cannot be changed.
+/// The root logger's level at startup, which cannot be changed.
 final class FixedLogLevels implements LogLevels {
   @Override
   public SortedMap<String, String> levels() {

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Warns of settings in the metadata that are not valid, when they appear and after a start. They
-/// are left out everywhere.
+/// Warns about invalid settings in the metadata, when they appear and at startup. They are ignored
+/// everywhere.
 public final class UnusableSettings implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(UnusableSettings.class);
 
@@ -19,7 +19,7 @@ public final class UnusableSettings implements ImageListener {
 
   private final Config started;
 
-  /// @param started the settings at the start of the node
+  /// @param started the static settings of the node
   public UnusableSettings(Config started) {
     this.started = started;
   }

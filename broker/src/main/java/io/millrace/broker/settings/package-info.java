@@ -1,4 +1,4 @@
-/// The settings in force on this node: those at the start, and the changes in the metadata.
+/// The effective settings of this node: the static ones, and the dynamic ones in the metadata.
 @NullMarked
 package io.millrace.broker.settings;
 

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The latest metrics that each client has pushed. They are shown until the client ends, or misses
-/// its next pushes. If there is no room for all, the client goes that has pushed longest ago.
+/// The latest metrics that each client has pushed. They are shown until the client terminates or
+/// misses its next pushes. If space runs out, the client with the oldest push is evicted.
 final class ClientMetrics implements DetailedSource {
   private static final int MOST_CLIENTS = 1_000;
 
@@ -28,14 +28,14 @@ final class ClientMetrics implements DetailedSource {
   /// How many pushes a client may miss.
   private static final int MISSED = 3;
 
-  /// Metrics of Kafka's clients begin with this, which says nothing here.
+  /// The common prefix of Kafka's client metrics, which adds nothing here.
   private static final String COMMON = "org.apache.kafka.";
 
   private static final String HELP = "Pushed by clients.";
 
   private final Clock clock;
 
-  /// The one that has pushed last is at the end.
+  /// Ordered by last push, the most recent last.
   private final Map<Uuid, Pushed> clients = new LinkedHashMap<>();
 
   /// The samples of each client by the name of their metric, as a page lists them.
@@ -49,7 +49,7 @@ final class ClientMetrics implements DetailedSource {
   private long count;
 
   /// @param metrics the names of its metrics
-  /// @param endNs when it is not shown any more
+  /// @param endNs when it expires
   private record Pushed(
       String clientId, List<String> metrics, int count, long heapBytes, long atNs, long endNs) {}
 
@@ -160,7 +160,7 @@ final class ClientMetrics implements DetailedSource {
     return count;
   }
 
-  /// The clients all of whose samples fit, and the number of the samples of the others.
+  /// The clients whose samples all fit, and the number of samples omitted.
   private record Shown(Set<Uuid> clients, long leftOut) {}
 
   /// Chooses by id, so that the same clients are shown each time.
@@ -237,7 +237,7 @@ final class ClientMetrics implements DetailedSource {
     List<String> namesAndValues = new ArrayList<>();
     all.forEach(
         (name, value) -> {
-          // Prometheus keeps names with two underscores for itself.
+          // Prometheus reserves names that start with two underscores.
           boolean isName = !name.isEmpty() && !Character.isDigit(name.charAt(0));
           if (isName && !name.startsWith("__")) {
             namesAndValues.add(name);

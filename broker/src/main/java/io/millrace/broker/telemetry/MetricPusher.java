@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Pushes the metrics of this node to a collector of OpenTelemetry, again and again.
+/// Periodically pushes the metrics of this node to an OpenTelemetry collector.
 public final class MetricPusher {
   private static final Logger LOG = LoggerFactory.getLogger(MetricPusher.class);
 
@@ -24,7 +24,7 @@ public final class MetricPusher {
   private final StopSignal stopping;
   private boolean hasFailed;
 
-  /// @param nodeId names this node among others
+  /// @param nodeId identifies this node to the collector
   public MetricPusher(Host host, PushSettings settings, int nodeId, MetricSource metrics) {
     this.host = host;
     this.settings = settings;
@@ -53,7 +53,7 @@ public final class MetricPusher {
       } catch (BrokenStateError e) {
         throw e;
       } catch (RuntimeException | Error e) {
-        note(e.toString()); // a node goes on without its metrics
+        note(e.toString()); // a failed push must not stop the node
       }
     }
   }

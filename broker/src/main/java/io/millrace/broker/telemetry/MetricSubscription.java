@@ -17,7 +17,7 @@ record MetricSubscription(List<String> metrics, int intervalMs) {
   private static final String ALL = "*";
   private static final int DEFAULT_INTERVAL_MS = 300_000;
 
-  /// @param traits of the client, by the names that patterns give them
+  /// @param traits the client's attributes, by the names that patterns use
   static MetricSubscription of(ClusterImage image, Map<String, String> traits) {
     TreeSet<String> metrics = new TreeSet<>();
     int intervalMs = Integer.MAX_VALUE;
@@ -38,7 +38,7 @@ record MetricSubscription(List<String> metrics, int intervalMs) {
         metrics.contains(ALL) ? List.of(ALL) : List.copyOf(metrics), intervalMs);
   }
 
-  /// Whether all patterns, as `client_id=batch-.*`, match.
+  /// Whether all patterns, such as `client_id=batch-.*`, match.
   private static boolean matches(List<String> patterns, Map<String, String> traits) {
     return patterns.stream()
         .map(pattern -> pattern.split("=", 2))
@@ -47,7 +47,7 @@ record MetricSubscription(List<String> metrics, int intervalMs) {
                 Pattern.matches(pattern[1].strip(), traits.getOrDefault(pattern[0].strip(), "")));
   }
 
-  /// The same on all brokers, and another one after a change.
+  /// The subscription id: the same on all brokers, and different after a change.
   int id() {
     return (intervalMs + " " + String.join(",", metrics)).hashCode();
   }

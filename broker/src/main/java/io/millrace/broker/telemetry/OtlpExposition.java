@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Metrics as a collector of OpenTelemetry takes them: as messages `ExportMetricsServiceRequest`. A
-/// message is sent as soon as it is large.
+/// Encodes metrics for an OpenTelemetry collector, as `ExportMetricsServiceRequest` messages. A
+/// message is sent as soon as it is large enough.
 final class OtlpExposition implements Exposition {
   // Fields of the messages.
   private static final int RESOURCE_METRICS = 1;
@@ -35,10 +35,10 @@ final class OtlpExposition implements Exposition {
 
   private static final int CUMULATIVE = 2;
 
-  /// The size from which on a message is sent.
+  /// The size at which a message is sent.
   private static final int MESSAGE_BYTES = 512 << 10;
 
-  /// Takes the messages.
+  /// Receives the messages.
   interface Collector {
     void send(byte[] message) throws IOException;
   }
@@ -60,7 +60,7 @@ final class OtlpExposition implements Exposition {
       ProtoWriter sums,
       ProtoWriter counts) {}
 
-  /// @param resource who pushes
+  /// @param resource the attributes that identify this node
   /// @param startMs when counters began at 0, in milliseconds since the epoch
   OtlpExposition(Map<String, String> resource, long startMs, long nowMs, Collector collector) {
     this.collector = collector;
@@ -83,7 +83,7 @@ final class OtlpExposition implements Exposition {
     begin(metric, help, false);
   }
 
-  /// As Prometheus has it: a gauge with the quantiles, and two counters.
+  /// As in Prometheus: a gauge with the quantiles, and two counters.
   @Override
   public void summary(String metric, String help) {
     begin(metric, help, false);
@@ -134,7 +134,7 @@ final class OtlpExposition implements Exposition {
     return new ProtoWriter().text(KEY, key).message(VALUE, new ProtoWriter().text(STRING, value));
   }
 
-  /// The metric for the next sample. It goes on in another message if this one is large.
+  /// The metric for the next sample. It continues in another message if this one is large.
   private Metric open() throws IOException {
     Metric metric = open;
     if (metric == null) {

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/// Reads the fields of a message in the format of Protocol Buffers, one after the other. A field
-/// that the caller does not ask for is skipped.
+/// Reads the fields of a Protocol Buffers message, one after the other. A field that the caller
+/// does not ask for is skipped.
 ///
 /// ```java
 /// while (reader.next()) {
@@ -33,7 +33,8 @@ final class ProtoReader {
 
   /// Moves to the next field. Returns false at the end.
   ///
-  /// @throws IllegalArgumentException from this and all other methods if the bytes are no message
+  /// @throws IllegalArgumentException from this and all other methods if the bytes are not a valid
+  ///   message
   boolean next() {
     if (!isRead) {
       skip();

@@ -11,21 +11,21 @@ final class PushedMetrics {
   private static final int MOST_SAMPLES = 2_000;
   private static final int MOST_LABELS = 30;
 
-  /// Longer names and values are cut: a common label is repeated in each line of its client.
+  /// Longer names and values are truncated: a common label is repeated in each line of its client.
   private static final int LONGEST_TEXT = 256;
 
   private final List<Sample> samples = new ArrayList<>();
 
   private PushedMetrics() {}
 
-  /// A number with its labels.
+  /// A value with its labels.
   ///
-  /// @param common those that all numbers of a client have
+  /// @param common the labels that all samples of a client share
   record Sample(String name, Map<String, String> common, Map<String, String> own, double value) {}
 
-  /// Histograms are left out: no client of Kafka sends one.
+  /// Skips histograms: no Kafka client sends them.
   ///
-  /// @throws IllegalArgumentException if that is no such message
+  /// @throws IllegalArgumentException if the message is malformed
   static List<Sample> read(ByteBuffer message) {
     PushedMetrics metrics = new PushedMetrics();
     ProtoReader all = new ProtoReader(message);

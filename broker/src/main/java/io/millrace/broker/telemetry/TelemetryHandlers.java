@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks clients for their metrics, and takes them (KIP-714).
+/// Requests and receives client metrics (KIP-714).
 public final class TelemetryHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryHandlers.class);
 
@@ -37,7 +37,7 @@ public final class TelemetryHandlers {
   private final int maxBytes;
   private final ClientMetrics received;
 
-  /// @param maxBytes the most that a push may have, also when it is decompressed
+  /// @param maxBytes the maximum size of a push, also after decompression
   public TelemetryHandlers(Host host, ClusterMetadata metadata, int maxBytes) {
     this.host = host;
     this.metadata = metadata;
@@ -51,7 +51,7 @@ public final class TelemetryHandlers {
         new Route<>(new Subscriptions(), Guard.none()), new Route<>(new Push(), Guard.none()));
   }
 
-  /// What clients have pushed.
+  /// The metrics that clients have pushed.
   public MetricSource metrics() {
     return received;
   }
@@ -141,7 +141,7 @@ public final class TelemetryHandlers {
         received.put(client, context.clientId(), PushedMetrics.read(metrics), wanted.intervalMs());
         return ErrorCode.NONE;
       } catch (InvalidBatchException e) {
-        // Clients stop to push after INVALID_RECORD, and push less after TELEMETRY_TOO_LARGE.
+        // Clients stop pushing after INVALID_RECORD, and push less after TELEMETRY_TOO_LARGE.
         return switch (e.errorCode()) {
           case MESSAGE_TOO_LARGE -> ErrorCode.TELEMETRY_TOO_LARGE;
           case UNSUPPORTED_COMPRESSION_TYPE -> ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;

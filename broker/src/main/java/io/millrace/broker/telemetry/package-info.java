@@ -1,5 +1,5 @@
-/// Metrics in the format of OpenTelemetry: those that clients push to the broker (KIP-714), and
-/// those that the node pushes to a collector.
+/// OpenTelemetry metrics: those that clients push to the broker (KIP-714), and those that the node
+/// pushes to a collector.
 @NullMarked
 package io.millrace.broker.telemetry;
 

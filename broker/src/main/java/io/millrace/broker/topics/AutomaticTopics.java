@@ -11,7 +11,7 @@ public interface AutomaticTopics {
   /// does not exist then, by name.
   Map<String, ErrorCode> create(List<String> names) throws InterruptedException;
 
-  /// The answer where topics are not created automatically: all of them are unknown.
+  /// The result if auto-creation is off: all topics are unknown.
   static Map<String, ErrorCode> unknown(List<String> names) {
     Map<String, ErrorCode> errors = new TreeMap<>();
     for (String name : names) {

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the controller create topics on first use, with the broker's defaults.
+/// Asks the controller to create topics on first use, with the broker's defaults.
 ///
-/// The client is answered when the topic exists. Kafka answers with an error first, and the client
-/// has to ask again.
+/// The client gets its response once the topic exists. Kafka returns an error first, and the client
+/// has to retry.
 public final class ControllerTopics implements AutomaticTopics {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerTopics.class);
 
@@ -66,7 +66,7 @@ public final class ControllerTopics implements AutomaticTopics {
         }
       }
     } catch (ControllerUnavailableException e) {
-      // The client asks again, as for any topic whose leader is not known yet.
+      // The client retries, as for any topic whose leader is not known yet.
       LOG.warn("Cannot create topics now: {}", e.getMessage());
       wanted.forEach(topic -> errors.put(topic.name(), ErrorCode.LEADER_NOT_AVAILABLE));
     }

@@ -70,7 +70,7 @@ public final class StateTopics {
   private final IntSupplier controllers;
   private final Clock clock;
 
-  /// The time until which a topic waits for more brokers.
+  /// The deadline until which each topic waits for more brokers.
   private final ConcurrentMap<String, Deadline> waiting = new ConcurrentHashMap<>();
 
   /// @param controllers the number of nodes that keep the metadata, as far as it is known
@@ -121,7 +121,7 @@ public final class StateTopics {
 
   private CreatableTopic newTopic(String topic, Shape shape) {
     List<CreatableTopicConfig> settings = new ArrayList<>();
-    // This may be more than there are brokers yet. It counts once there are enough.
+    // This may exceed the current number of brokers. It takes effect once there are enough.
     shape
         .minIsr()
         .ifPresent(
@@ -164,8 +164,8 @@ public final class StateTopics {
     return !clock.isPast(deadline);
   }
 
-  /// The replication factor in the settings. Its default is made for clusters, so it is lowered to
-  /// the number of brokers. Brokers that are down count: they catch up later.
+  /// The configured replication factor. Its default is meant for clusters, so it is lowered to the
+  /// number of brokers. Brokers that are down count: they catch up later.
   private short replicationFactor(ConfigKey<Integer> setting) {
     int wanted = config.get(setting);
     return (short)

@@ -15,7 +15,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 
-/// Has the controller create topics for this broker itself.
+/// Asks the controller to create topics on behalf of this broker.
 public final class TopicRequests {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -30,10 +30,10 @@ public final class TopicRequests {
     this.clock = clock;
   }
 
-  /// Creates topics, and waits until those that exist now are in force on this broker.
+  /// Creates topics, and waits until those that now exist are in effect on this broker.
   ///
-  /// Throws [ControllerUnavailableException] if there is no answer of the controller, or the topics
-  /// are not in force here, after about ten seconds.
+  /// Throws [ControllerUnavailableException] if, after about ten seconds, the controller has not
+  /// responded or the topics are not in effect here.
   public List<CreatableTopicResult> create(List<CreatableTopic> topics)
       throws ControllerUnavailableException, InterruptedException {
     Deadline deadline = clock.deadlineIn(TIMEOUT);

@@ -30,15 +30,15 @@ import org.slf4j.LoggerFactory;
 /// Asks the coordinator of a transaction, on this broker or on another. Other brokers are asked by
 /// AddPartitionsToTxn in its version for brokers (KIP-890).
 ///
-/// While a coordinator moves to another broker, this tries again for a short time. Then the
-/// producer is told to try again.
+/// While a coordinator moves to another broker, this retries for a short time. Then the producer
+/// gets a retriable error.
 public final class ClusterCoordinatorVerification implements CoordinatorVerification {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterCoordinatorVerification.class);
 
   private static final int MAX_ATTEMPTS = 5;
   private static final Duration PAUSE = Duration.ofMillis(40);
 
-  /// The producer is waiting, and tries again on its own.
+  /// The producer is waiting, and retries on its own.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final int nodeId;

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// Writes transaction markers into partitions on all brokers. This broker writes to the partitions
 /// that it leads, and sends WriteTxnMarkers (KIP-98) to the leaders of all others at the same time.
 ///
-/// Nothing is tried twice: the caller looks up the leaders again before its next attempt.
+/// Nothing is retried here: the caller looks up the leaders again before its next attempt.
 public final class ClusterTransactionMarkers implements TransactionMarkers {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterTransactionMarkers.class);
 
@@ -181,7 +181,7 @@ public final class ClusterTransactionMarkers implements TransactionMarkers {
                                             error(ErrorCode.forCode(each.errorCode()))))));
   }
 
-  /// The error of another broker. A partition that is unknown only to its leader is new there, not
+  /// Maps another broker's error. A partition that only its leader does not know is new there, not
   /// deleted.
   private static ErrorCode error(ErrorCode answered) {
     return answered == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION

@@ -32,7 +32,7 @@ public final class ControllerProducerIds implements ProducerIds.BlockSource {
     this.clock = clock;
   }
 
-  /// Every failure becomes the error that makes clients ask again soon.
+  /// Every failure becomes the error that makes clients retry soon.
   @Override
   public ProducerIds.Reserved reserve() throws InterruptedException {
     AllocateProducerIdsRequest request =

@@ -9,8 +9,8 @@ import java.util.List;
 ///
 /// Errors are meant for the producer: `INVALID_PRODUCER_EPOCH` if it was fenced,
 /// `INVALID_PRODUCER_ID_MAPPING`, `CONCURRENT_TRANSACTIONS` if its last transaction takes long to
-/// end, `TRANSACTION_ABORTABLE` for partitions outside the transaction, and those of a coordinator
-/// that cannot be reached. Methods wait for the answer.
+/// end, `TRANSACTION_ABORTABLE` for partitions outside the transaction, and the errors for an
+/// unreachable coordinator. Methods wait for the response.
 public interface CoordinatorVerification {
   /// Adds partitions to the producer's transaction, for clients that leave that to the broker.
   ///

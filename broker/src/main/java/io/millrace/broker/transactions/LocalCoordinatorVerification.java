@@ -13,7 +13,7 @@ import java.util.List;
 
 /// Asks the transaction coordinator on this broker.
 public final class LocalCoordinatorVerification implements CoordinatorVerification {
-  /// The producer is waiting, and tries again on its own.
+  /// The producer is waiting, and retries on its own.
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
   private final Coordinator<TransactionMachine> transactions;
@@ -60,7 +60,7 @@ public final class LocalCoordinatorVerification implements CoordinatorVerificati
     }
   }
 
-  /// The error for a producer that was fenced. In an answer to Produce, clients know only this one.
+  /// The error for a fenced producer. In a Produce response, clients know only this one.
   static ErrorCode forProducer(ErrorCode error) {
     return error == ErrorCode.PRODUCER_FENCED ? ErrorCode.INVALID_PRODUCER_EPOCH : error;
   }

@@ -71,7 +71,7 @@ public final class LocalTransactionMarkers implements TransactionMarkers {
       throws InterruptedException {
     boolean isOfGroups = name.topic().equals(groups.topic());
     if (TopicNames.isInternal(name.topic()) && !isOfGroups) {
-      // No transaction can have written there: only the coordinator of the topic does.
+      // No transaction can have written there: only the topic's coordinator does.
       return () -> ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
     PartitionKey key = PartitionKey.byName(name.topic(), name.partition());
@@ -131,7 +131,8 @@ public final class LocalTransactionMarkers implements TransactionMarkers {
     }
   }
 
-  /// Looks for a marker in the log, which itself checks no marker that a coordinator writes.
+  /// Looks for a marker in the log, because the log itself does not check markers that a
+  /// coordinator writes.
   private static GroupCommand.MarkerInLog find(
       LedPartition partition, Machine.EndMarker marker, short transactionVersion) {
     try {

@@ -21,16 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Aborts transactions whose end marker was lost with a part of a log. Their coordinator has
-/// written the marker and does not write it again, so readers of committed records would wait for
-/// ever.
+/// written the marker and does not write it again, so `read_committed` consumers would wait
+/// forever.
 ///
-/// An ongoing transaction, or one whose marker is still to come, looks the same. Both have ended
-/// after twice the longest time that a transaction may take, if all coordinators were at work
-/// meanwhile.
+/// An ongoing transaction, or one whose marker is still to come, looks the same. Both will have
+/// ended after twice the maximum transaction timeout, if all coordinators were available meanwhile.
 public final class LostMarkers {
   private static final Logger LOG = LoggerFactory.getLogger(LostMarkers.class);
 
-  /// How often to look whether the coordinators are at work.
+  /// How often to check whether the coordinators are available.
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(10);
 
   private final Host host;
@@ -92,9 +91,9 @@ public final class LostMarkers {
     }
   }
 
-  /// Waits until every transaction has ended that is open now, or until this broker does not lead
-  /// the partition any more. The timeout restarts whenever a coordinator is not at work: a
-  /// transaction that is to be committed has to wait for it.
+  /// Waits until every currently open transaction has ended, or until this broker no longer leads
+  /// the partition. The timeout restarts whenever a coordinator is unavailable, because a pending
+  /// commit has to wait for it.
   private void awaitEnds(LedPartition partition) throws InterruptedException {
     Clock clock = host.clock();
     Deadline end = clock.deadlineIn(patience());

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Hands out producer ids from blocks that the controller reserves for this broker. So no id is
-/// used twice, whatever crashes. The rest of a block is lost with the process.
+/// used twice, even after a crash. The rest of a block is lost with the process.
 public final class ProducerIds {
   private final BlockSource source;
   private final ReentrantLock lock = new ReentrantLock();
@@ -57,7 +57,7 @@ public final class ProducerIds {
     }
   }
 
-  /// Requests a block. Gives up the lock meanwhile.
+  /// Requests a block. Releases the lock meanwhile.
   @GuardedBy("lock")
   private void reserve() throws InterruptedException {
     isReserving = true;

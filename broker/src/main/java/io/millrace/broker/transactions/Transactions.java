@@ -17,14 +17,14 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.TopicKeys;
 import java.util.OptionalLong;
 
-/// The transaction coordinator of a broker, with its ways to the partitions of a transaction.
+/// The transaction coordinator of a broker, with its channels to the partitions of a transaction.
 public final class Transactions {
   private final Coordinator<TransactionMachine> coordinator;
   private final TransactionMarkers ownMarkers;
   private final LostMarkers lostMarkers;
   private final CoordinatorVerification verification;
 
-  /// @param partitions those that this broker leads
+  /// @param partitions the partitions that this broker leads
   /// @param groups writes the markers into `__consumer_offsets`
   public Transactions(
       Host host,

@@ -71,7 +71,7 @@ public final class AccessRoutes {
     return changes.stream().<Route<?>>map(route -> link.forwardAndEnforce(route)).toList();
   }
 
-  /// The routes that a broker answers from its own metadata.
+  /// The routes that a broker serves from its own metadata.
   public List<Route<?>> atBroker() {
     List<Route<?>> all = new ArrayList<>(aclQueries);
     all.add(
@@ -93,7 +93,7 @@ public final class AccessRoutes {
         .all().stream().<Route<?>>map(AccessRoutes::open).toList();
   }
 
-  /// The route by which a broker has the controller store a delegation token.
+  /// The route through which a broker asks the controller to store a delegation token.
   public Route<WriteDelegationTokenRequest> forwardTokenWrites(ControllerLink link) {
     return link.forward(
         writeToken,

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Answers requests about access rules (ACLs).
+/// Handles the ACL APIs.
 public final class AccessRuleHandlers {
   private static final byte LITERAL = 3;
   private static final byte PREFIXED = 4;
@@ -39,7 +39,7 @@ public final class AccessRuleHandlers {
 
   private AccessRuleHandlers() {}
 
-  /// Lists the rules that fit a filter.
+  /// Lists the ACLs that match a filter.
   public record Describe(ClusterMetadata metadata) implements ApiHandler<DescribeAclsRequest> {
     private record Resource(byte type, String name, byte patternType)
         implements Comparable<Resource> {
@@ -104,7 +104,7 @@ public final class AccessRuleHandlers {
     }
   }
 
-  /// Adds rules; each is taken or refused by itself.
+  /// Creates ACLs; each succeeds or fails on its own.
   static final class Create implements ApiHandler<CreateAclsRequest> {
     private final ControllerReply replies;
 
@@ -188,7 +188,7 @@ public final class AccessRuleHandlers {
     }
   }
 
-  /// Removes the rules that fit filters.
+  /// Deletes the ACLs that match filters.
   static final class Delete implements ApiHandler<DeleteAclsRequest> {
     private final ControllerReply replies;
 

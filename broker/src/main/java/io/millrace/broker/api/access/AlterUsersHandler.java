@@ -28,8 +28,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Adds, changes and removes users with their passwords (KIP-554). The client sends what it has
-/// made of a password; only what can check a password is kept.
+/// Adds, changes and removes users and their SCRAM credentials (KIP-554). The client sends a salted
+/// password; only the keys needed to verify it are stored.
 final class AlterUsersHandler implements ApiHandler<AlterUserScramCredentialsRequest> {
   private final ControllerReply replies;
 

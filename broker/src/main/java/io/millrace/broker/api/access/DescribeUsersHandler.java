@@ -19,8 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
-/// Lists the users of the cluster, and how they can log in (KIP-554). Nothing of a password is
-/// told.
+/// Lists the users of the cluster and their SCRAM mechanisms (KIP-554). Reveals nothing about
+/// passwords.
 public final class DescribeUsersHandler implements ApiHandler<DescribeUserScramCredentialsRequest> {
   private final ClusterMetadata metadata;
 

@@ -13,8 +13,8 @@ import io.millrace.protocol.message.ErrorCode;
 import java.util.Collections;
 import java.util.List;
 
-/// Answers requests about access rules (ACLs) as Kafka does without an authorizer: security is
-/// disabled. Tools that read the rules, as MirrorMaker does all the time, go on without them.
+/// Handles the ACL APIs as Kafka does without an authorizer: security is disabled. Tools that read
+/// ACLs, as MirrorMaker constantly does, continue without them.
 final class NoAccessRules {
   private static final String WHY = "there is no access control: everybody may do everything";
 

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Refuses to store another password for a user that the nodes authenticate as. If it counted, the
-/// nodes would lock each other out, and with them whoever could undo the change.
+/// Rejects a different password for a user that the nodes authenticate as. Otherwise the nodes
+/// would lock each other out, along with any operator who could undo the change.
 public final class NodeUserCheck implements HandlerDecorator<AlterUserScramCredentialsRequest> {
   private final ApiHandler<AlterUserScramCredentialsRequest> handler;
   private final Map<String, String> passwords;
@@ -30,9 +30,9 @@ public final class NodeUserCheck implements HandlerDecorator<AlterUserScramCrede
     this.passwords = passwords;
   }
 
-  /// The handler behind the check; any other handler as it is.
+  /// Wraps the handler of this API in the check. Returns any other handler unchanged.
   ///
-  /// @param passwords of the nodes' users
+  /// @param passwords the passwords of the nodes' users
   @SuppressWarnings("unchecked") // the requests of a handler are of the class of its API
   public static ApiHandler<?> over(ApiHandler<?> handler, Map<String, String> passwords) {
     return handler.api() == ApiKey.ALTER_USER_SCRAM_CREDENTIALS && !passwords.isEmpty()
@@ -79,7 +79,7 @@ public final class NodeUserCheck implements HandlerDecorator<AlterUserScramCrede
             });
   }
 
-  /// Leaves unknown mechanisms and iteration counts to the handler, which refuses them.
+  /// Leaves unknown mechanisms and iteration counts to the handler, which rejects them.
   private boolean differs(ScramCredentialUpsertion change) {
     String password = passwords.get(change.name());
     Optional<Scram> scram = Scram.forId(change.mechanism());

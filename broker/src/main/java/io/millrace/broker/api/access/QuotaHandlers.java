@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Answers requests about the quotas of clients (KIP-546).
+/// Handles the client quota APIs (KIP-546).
 public final class QuotaHandlers {
   private static final List<String> ENTITY_TYPES = List.of("user", "client-id", "ip");
 
   private QuotaHandlers() {}
 
-  /// Lists the quotas that fit a filter.
+  /// Lists the quotas that match a filter.
   public record Describe(ClusterMetadata metadata)
       implements ApiHandler<DescribeClientQuotasRequest> {
     private static final byte MATCH_EXACT = 0;
@@ -162,7 +162,7 @@ public final class QuotaHandlers {
     }
   }
 
-  /// Sets and removes quotas. What concerns one entity is done as a whole or not at all.
+  /// Sets and removes quotas. The changes to one entity are atomic.
   static final class Alter implements ApiHandler<AlterClientQuotasRequest> {
     private final ControllerReply replies;
 

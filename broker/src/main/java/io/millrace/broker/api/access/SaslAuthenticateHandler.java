@@ -13,8 +13,8 @@ import io.millrace.protocol.message.SaslAuthenticateResponse;
 import io.millrace.security.sasl.LoginException;
 import java.nio.ByteBuffer;
 
-/// Goes on with the login of a client (KIP-152, KIP-368). A refused client is not told why, and has
-/// to connect again.
+/// Continues the SASL authentication of a client (KIP-152, KIP-368). A rejected client gets no
+/// reason, and has to reconnect.
 final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateRequest> {
   private final Clock clock;
   private final Notices notices;

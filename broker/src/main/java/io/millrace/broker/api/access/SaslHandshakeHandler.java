@@ -9,10 +9,10 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.SaslHandshakeRequest;
 import io.millrace.protocol.message.SaslHandshakeResponse;
 
-/// Begins the login of a client (KIP-43, KIP-152).
+/// Starts the SASL authentication of a client (KIP-43, KIP-152).
 ///
-/// Versions: after 0, the messages of the login come without headers, as from kafka-python before
-/// 2.1 and Sarama before 1.41; after 1, as SaslAuthenticate.
+/// Versions: after a version 0 handshake, SASL messages come without headers, as from kafka-python
+/// before 2.1 and Sarama before 1.41; after version 1, as SaslAuthenticate.
 final class SaslHandshakeHandler implements ApiHandler<SaslHandshakeRequest> {
   private static final short FIRST_WITH_HEADERS = 1;
 

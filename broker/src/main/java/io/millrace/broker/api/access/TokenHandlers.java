@@ -40,8 +40,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Answers requests about delegation tokens (KIP-48, KIP-373). With a token, a program can work in
-/// a user's name for a while. A broker decides who may have a token, and the controller stores it.
+/// Handles the delegation token APIs (KIP-48, KIP-373). A token lets a program act on behalf of a
+/// user for a limited time. A broker authorizes the request, and the controller stores the token.
 public final class TokenHandlers {
   private static final String USER = "User";
   private static final short WRITE_VERSION = 0;
@@ -54,7 +54,7 @@ public final class TokenHandlers {
   private final long lifetimeMs;
   private final long longestMs;
 
-  /// @param writer has the controller write a token
+  /// @param writer asks the controller to store a token
   public TokenHandlers(
       Host host,
       ClusterMetadata metadata,
@@ -93,7 +93,7 @@ public final class TokenHandlers {
     ApiMessage of(ErrorCode error);
   }
 
-  /// Refuses callers that have not logged in, and those that logged in with a token.
+  /// Rejects callers that have not authenticated, or that authenticated with a token.
   private final class TokenHandler<Q extends ApiMessage> implements ApiHandler<Q> {
     private final ApiKey api;
     private final Work<Q> work;
@@ -193,7 +193,7 @@ public final class TokenHandlers {
                 : notCreated(error));
   }
 
-  /// A period of `Long.MAX_VALUE` means for ever, not a time in the past.
+  /// A period of `Long.MAX_VALUE` means forever, not a time in the past.
   private static long later(long nowMs, long periodMs) {
     return nowMs + Math.min(periodMs, Long.MAX_VALUE - nowMs);
   }

@@ -15,7 +15,7 @@ import io.millrace.protocol.message.WriteDelegationTokenRequest;
 import io.millrace.protocol.message.WriteDelegationTokenResponse;
 import java.util.Optional;
 
-/// Writes a delegation token down for a broker, which has checked who may have it.
+/// Stores a delegation token on behalf of a broker, which has already authorized the request.
 final class WriteTokenHandler implements ApiHandler<WriteDelegationTokenRequest> {
   private final ControllerReply replies;
 

@@ -18,10 +18,11 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Adds a voter to the metadata quorum (KIP-853). Answers when the voters have agreed.
+/// Adds a voter to the metadata quorum (KIP-853). Responds once the voters have committed the
+/// change.
 ///
-/// Versions: 1 lets the client ask for an answer before that. The client cannot tell it from a
-/// quick agreement.
+/// Versions: 1 lets the client ask for an earlier response, which it cannot distinguish from a fast
+/// commit.
 public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest> {
   private final String clusterId;
   private final Quorum quorum;
@@ -60,8 +61,8 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
     Quorum.Voter voter =
         new Quorum.Voter(
             request.voterId(),
-            // A node knows itself by its node id only. With the directory id that Kafka's tool
-            // sends, it would be another voter.
+            // A node identifies itself by its node id only. With the directory id that Kafka's tool
+            // sends, it would be a different voter.
             Uuid.ZERO,
             listener.name(),
             listener.host(),

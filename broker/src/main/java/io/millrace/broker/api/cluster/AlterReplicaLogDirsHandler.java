@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Moves replicas of this broker to other log directories (KIP-113). Answers when the move has
-/// begun; DescribeLogDirs tells how far it is.
+/// Moves replicas of this broker to other log directories (KIP-113). Responds once the move has
+/// started; DescribeLogDirs reports its progress.
 ///
 /// Versions: 1 is the oldest; 2 is flexible.
 public final class AlterReplicaLogDirsHandler implements ApiHandler<AlterReplicaLogDirsRequest> {

@@ -34,7 +34,7 @@ final class ClusterGuards {
             });
   }
 
-  /// Clients read an empty list as "you may not".
+  /// Clients interpret an empty list as an authorization failure.
   static Reply describeLogDirs(Guard.Asked<DescribeLogDirsRequest> asked)
       throws IOException, InterruptedException {
     return asked.passWithCluster(

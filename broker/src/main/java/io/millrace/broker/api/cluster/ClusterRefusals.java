@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
-/// Builds error responses that list each refused partition. Clients take a response that omits them
-/// for a success.
+/// Builds error responses that list each denied partition. Clients treat a response that omits them
+/// as a success.
 public final class ClusterRefusals {
   private ClusterRefusals() {}
 
-  /// Kafka's admin client takes the error from the partitions, even if the response has one.
+  /// Kafka's admin client reads the error from the partitions, even if the response has a top-level
+  /// one.
   public static AlterPartitionReassignmentsResponse of(
       AlterPartitionReassignmentsRequest request, ErrorCode error, String message) {
     var refused =

@@ -37,7 +37,7 @@ public final class ClusterRoutes {
   private final List<Route<?>> withoutTimeout;
 
   /// @param features the feature levels that this node supports, by name
-  /// @param quorum the answer to DescribeQuorum while this node is the active controller
+  /// @param quorum the response to DescribeQuorum while this node is the active controller
   public ClusterRoutes(
       LocalController local,
       SortedMap<String, FeatureRange> features,
@@ -91,7 +91,7 @@ public final class ClusterRoutes {
     return all;
   }
 
-  /// The routes that a broker answers from its own metadata.
+  /// The routes that a broker serves from its own metadata.
   public List<Route<?>> atBroker(Controllers controllers) {
     return List.of(
         new Route<>(

@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
 
 /// Describes the log directories of this broker: the size of each partition, and the space on the
 /// disk. An offline directory has only the error KAFKA_STORAGE_ERROR. A replica that is being moved
-/// is in two directories, and its copy is marked as a future one. The losses of a log are in a
-/// field of our own ([OwnField#LOSSES]), and so are the impairment of a directory and the records
-/// that followers have cut off there.
+/// is in two directories, and its copy is marked as the future replica. Millrace-specific fields
+/// carry the losses of a log ([OwnField#LOSSES]), the impairment of a directory, and the records
+/// that followers have truncated there.
 ///
 /// Versions: 1 is the oldest; 2 has tagged fields; 3 adds a top-level error; 4 the total and usable
 /// bytes (KIP-827); 5 whether a directory is cordoned (KIP-1066).
@@ -83,7 +83,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
   private DescribeLogDirsResponse.DescribeLogDirsResult result(
       LogDirectory directory, Predicate<TopicPartition> isWanted, short version)
       throws IOException {
-    // Nothing here may call a disk that hangs.
+    // Nothing here may touch a hung disk.
     boolean hangs = directory.state().hangs();
     Disk.Space space = hangs ? new Disk.Space(-1, -1) : disk.space(directory.path());
     List<RawTaggedField> own = new ArrayList<>();
@@ -147,7 +147,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     return LossReport.of(log).map(LossReport::toText).orElse("");
   }
 
-  /// The number of offsets that a future log still lacks.
+  /// The offset lag of a future log.
   private long missing(PartitionLog copy) {
     return directories
         .log(copy.partition())
@@ -155,7 +155,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         .orElse(0L);
   }
 
-  /// Null asks for all partitions. Partitions that are not here are left out.
+  /// Null requests all partitions. Partitions that are not on this broker are omitted.
   private static Predicate<TopicPartition> wanted(DescribeLogDirsRequest request) {
     if (request.topics() == null) {
       return _ -> true;

@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Describes the nodes that keep the metadata log, and how far each of them is (KIP-595, KIP-642).
+/// Describes the replicas of the metadata log and their progress (KIP-595, KIP-642).
 ///
-/// Versions: 1 tells when each node last fetched and was caught up (KIP-836); 2 the addresses and
-/// directory ids of the nodes (KIP-853).
+/// Versions: 1 adds when each node last fetched and was last caught up (KIP-836); 2 the addresses
+/// and directory ids of the nodes (KIP-853).
 public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumRequest> {
   private static final short FIRST_VERSION_WITH_NODES = 2;
   private static final TopicPartition LOG = LocalMetadataLog.PARTITION;
@@ -55,7 +55,7 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
   public Reply handle(DescribeQuorumRequest request, RequestContext context) {
     Quorum.Description now = quorum.get();
     if (now.leaderId() != nodeId) {
-      // Only the leader knows how far the others are.
+      // Only the leader knows the progress of the others.
       return new Reply.Now(
           failure(ErrorCode.NOT_LEADER_OR_FOLLOWER, context.version()).orElseThrow());
     }
@@ -117,7 +117,7 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
         .toList();
   }
 
-  /// A node that is alone has no address.
+  /// A single node has no address.
   private static List<Listener> listeners(Quorum.Voter voter) {
     return voter.port() < 0
         ? List.of()

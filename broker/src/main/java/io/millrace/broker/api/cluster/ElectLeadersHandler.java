@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Elects leaders of partitions: the preferred ones, or any replica that is alive, even if it lacks
+/// Elects partition leaders: preferred, or unclean, which picks any live replica even if it lacks
 /// records (KIP-460).
 ///
-/// Versions: 0 elects preferred leaders only, and has no field for an error of the whole request; 2
-/// is the first flexible one.
+/// Versions: 0 elects preferred leaders only, and has no top-level error; 2 is the first flexible
+/// one.
 public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest> {
   private static final short FIRST_VERSION_WITH_TYPE = 1;
 
@@ -81,7 +81,7 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
     };
   }
 
-  /// Null stands for all.
+  /// Null means all partitions.
   private static @Nullable List<TopicPartition> partitions(ElectLeadersRequest request) {
     List<TopicPartitions> topics = request.topicPartitions();
     if (topics == null) {

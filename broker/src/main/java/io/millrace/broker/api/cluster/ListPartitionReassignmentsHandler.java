@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Lists the partitions that are being moved to other brokers (KIP-455).
+/// Lists the partition reassignments in progress (KIP-455).
 public final class ListPartitionReassignmentsHandler
     implements ApiHandler<ListPartitionReassignmentsRequest> {
   private final ControllerRuntime controller;

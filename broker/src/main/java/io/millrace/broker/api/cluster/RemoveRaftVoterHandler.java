@@ -18,7 +18,8 @@ import io.millrace.protocol.message.RemoveRaftVoterResponse;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Removes a voter from the metadata quorum (KIP-853). Answers when the voters have agreed.
+/// Removes a voter from the metadata quorum (KIP-853). Responds once the voters have committed the
+/// change.
 public final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterRequest> {
   private final String clusterId;
   private final Quorum quorum;
@@ -53,7 +54,7 @@ public final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterR
   private ApiMessage remove(RemoveRaftVoterRequest request, Deadline deadline)
       throws InterruptedException {
     try {
-      // Node ids alone tell voters apart (see AddRaftVoterHandler).
+      // Voters are identified by node id alone (see AddRaftVoterHandler).
       quorum.removeVoter(request.voterId(), Uuid.ZERO, deadline);
       return response(Outcome.DONE);
     } catch (CommandFailedException e) {

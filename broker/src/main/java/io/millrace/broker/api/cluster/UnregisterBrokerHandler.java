@@ -15,7 +15,8 @@ import io.millrace.protocol.message.UnregisterBrokerRequest;
 import io.millrace.protocol.message.UnregisterBrokerResponse;
 import java.util.Optional;
 
-/// Removes a fenced broker from the metadata for good (KIP-631). Its replicas stay assigned to it.
+/// Permanently removes a fenced broker from the metadata (KIP-631). Its replicas stay assigned to
+/// it.
 public final class UnregisterBrokerHandler implements ApiHandler<UnregisterBrokerRequest> {
   private final ControllerReply replies;
 

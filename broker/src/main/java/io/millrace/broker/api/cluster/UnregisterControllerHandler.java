@@ -15,7 +15,7 @@ import io.millrace.protocol.message.UnregisterControllerRequest;
 import io.millrace.protocol.message.UnregisterControllerResponse;
 import java.util.Optional;
 
-/// Removes a controller from the metadata for good.
+/// Permanently removes a controller from the metadata.
 public final class UnregisterControllerHandler implements ApiHandler<UnregisterControllerRequest> {
   private final ControllerReply replies;
 

@@ -22,8 +22,7 @@ import io.millrace.protocol.message.UpdateFeaturesResponse.UpdatableFeatureResul
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// Changes the levels of features for the whole cluster (KIP-584), either all of the request or
-/// none.
+/// Changes cluster-wide feature levels (KIP-584). A request is applied atomically.
 ///
 /// Versions: 0 says only whether a downgrade is allowed; 1 distinguishes safe and unsafe
 /// downgrades, and can validate without a change; from 2 on there is one outcome for all features.

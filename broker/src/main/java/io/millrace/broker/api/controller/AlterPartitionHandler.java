@@ -26,7 +26,7 @@ import java.util.Optional;
 /// Changes the in-sync replicas of partitions as their leaders propose (KIP-497).
 ///
 /// Versions: 2 names topics by id (KIP-841); 3 has the epochs of the proposed brokers, so that a
-/// broker that restarted meanwhile is not taken for in sync (KIP-903).
+/// broker that restarted meanwhile is not considered in sync (KIP-903).
 public final class AlterPartitionHandler implements ApiHandler<AlterPartitionRequest> {
   private static final short FIRST_VERSION_WITH_EPOCHS = 3;
   private static final byte RECOVERED = 0;

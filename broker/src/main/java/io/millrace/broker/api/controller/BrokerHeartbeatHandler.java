@@ -20,11 +20,12 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Takes the heartbeat of a broker, which says how far it follows the metadata and whether it wants
-/// to be fenced or to shut down (KIP-631). When the connection ends, the broker may be gone.
+/// Handles the heartbeat of a broker, which reports its metadata offset and whether it wants to be
+/// fenced or to shut down (KIP-631). A closed connection suggests that the broker is gone.
 ///
-/// Versions: 1 names failed log directories (KIP-858), 2 cordoned ones (KIP-1066), which no broker
-/// here has. A field of our own has the stamps and impairments of the directories.
+/// Versions: 1 names failed log directories (KIP-858), 2 cordoned ones (KIP-1066), which Millrace
+/// brokers never have. A Millrace-specific field carries the stamps and impairments of the
+/// directories.
 public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatRequest> {
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
@@ -80,7 +81,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
         .build();
   }
 
-  /// Takes in what the heartbeat says of the broker's storage.
+  /// Applies the storage state that the heartbeat reports.
   private ErrorCode prepare(BrokerHeartbeatRequest request) throws InterruptedException {
     try {
       if (isAheadOfMetadata(request.currentMetadataOffset())) {

@@ -25,15 +25,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The APIs that the controller answers: those of nodes, and those of each subject that change the
-/// metadata. Brokers forward the latter.
+/// The APIs that the controller serves: those between nodes, and the APIs of each subject that
+/// change the metadata. Brokers forward the latter.
 public record ControllerRoutes(
     LocalController local,
     TopicRoutes topics,
     SettingRoutes settings,
     ClusterRoutes cluster,
     AccessRoutes access) {
-  /// @param quorum the answer to DescribeQuorum while this node is the active controller
+  /// @param quorum the response to DescribeQuorum while this node is the active controller
   public static ControllerRoutes of(
       LocalController local,
       BrokerSettings settings,
@@ -75,7 +75,7 @@ public record ControllerRoutes(
         forNodes(new FollowMetadataHandler(feed)));
   }
 
-  /// The routes of a broker for requests that only the controller can answer.
+  /// The routes of a broker for requests that only the controller can handle.
   public List<Route<?>> forwarded(ControllerLink link) {
     List<Route<?>> all = new ArrayList<>(topics.forwarded(link));
     all.addAll(settings.forwarded(link));

@@ -11,8 +11,8 @@ import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
 import java.util.Optional;
 
-/// Sends the metadata log to a node that follows it without keeping it. Every node that keeps the
-/// log answers, whether or not it leads.
+/// Sends the metadata log to a node that follows it without storing it. Every node that stores the
+/// log serves this, leader or not.
 public final class FollowMetadataHandler implements ApiHandler<FollowMetadataRequest> {
   private final MetadataFeed feed;
 
@@ -32,7 +32,7 @@ public final class FollowMetadataHandler implements ApiHandler<FollowMetadataReq
 
   @Override
   public Reply handle(FollowMetadataRequest request, RequestContext context) {
-    // This takes a second at most, so it need not end when the connection does.
+    // This takes a second at most, so it need not be cancelled when the connection closes.
     return new Reply.Later(() -> feed.answer(request));
   }
 }

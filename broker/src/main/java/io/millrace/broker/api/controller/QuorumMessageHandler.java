@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// Passes messages to the consensus engine, in the order in which they come on a connection. When
-/// the connection ends, the other voter may be gone.
+/// Passes messages to the consensus engine in the order in which they arrive on a connection. A
+/// closed connection suggests that the other voter is gone.
 public final class QuorumMessageHandler implements ApiHandler<QuorumMessageRequest> {
   private final String clusterId;
   private final Receiver receiver;
@@ -22,7 +22,7 @@ public final class QuorumMessageHandler implements ApiHandler<QuorumMessageReque
   /// The consensus engine.
   @FunctionalInterface
   public interface Receiver {
-    /// Handles a message and returns the answer. The message is valid only until then.
+    /// Handles a message and returns the response. The message is valid only during the call.
     ByteBuffer receive(ByteBuffer message) throws IOException, InterruptedException;
   }
 
@@ -42,7 +42,8 @@ public final class QuorumMessageHandler implements ApiHandler<QuorumMessageReque
     return Optional.of(failed(error));
   }
 
-  /// The metadata log must not wait for clients. Its messages stay in the buffer that they came in.
+  /// The metadata log must not wait for clients. Its messages stay in the buffer that they were
+  /// read into.
   @Override
   public boolean waitsForOtherLargeRequests() {
     return false;

@@ -18,7 +18,7 @@ import java.util.LinkedHashSet;
 /// Describes consumer groups (KIP-848) with the current and the target assignments of their
 /// members.
 ///
-/// Versions: 1 tells which protocol a member speaks (KIP-1099).
+/// Versions: 1 reports which protocol a member speaks (KIP-1099).
 public final class ConsumerGroupDescribeHandler
     implements ApiHandler<ConsumerGroupDescribeRequest> {
   private final Coordinator<GroupMachine> groups;
@@ -37,7 +37,7 @@ public final class ConsumerGroupDescribeHandler
       throws InterruptedException {
     int operations = AuthorizedOperations.onGroup(request.includeAuthorizedOperations());
     GatheredReply<DescribedGroup> gathered = new GatheredReply<>();
-    // A group that is named many times would make a response of any size.
+    // Deduplicate: a repeated group could make the response arbitrarily large.
     for (String groupId : new LinkedHashSet<>(request.groupIds())) {
       gathered.ask(
           () -> groups.ask(groupId, new GroupCommand.DescribeConsumer(groupId)),

@@ -17,10 +17,10 @@ import io.millrace.protocol.message.ErrorCode;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Takes the heartbeat of a member of a consumer group (KIP-848). With it the member joins,
+/// Handles the heartbeat of a member of a consumer group (KIP-848). With it the member joins,
 /// subscribes, reports its assignment, gets a new one, or leaves.
 ///
-/// Versions: 1 adds subscriptions by regular expression, and members make their ids themselves
+/// Versions: 1 adds subscriptions by regular expression, and members generate their own ids
 /// (KIP-1082).
 public final class ConsumerGroupHeartbeatHandler
     implements ApiHandler<ConsumerGroupHeartbeatRequest> {

@@ -36,7 +36,7 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
       throws InterruptedException {
     int operations = AuthorizedOperations.onGroup(request.includeAuthorizedOperations());
     GatheredReply<DescribedGroup> gathered = new GatheredReply<>();
-    // A group that is named many times would make a response of any size.
+    // Deduplicate: a repeated group could make the response arbitrarily large.
     for (String groupId : new LinkedHashSet<>(request.groups())) {
       gathered.ask(
           () -> groups.ask(groupId, new GroupCommand.DescribeClassic(groupId, context.version())),

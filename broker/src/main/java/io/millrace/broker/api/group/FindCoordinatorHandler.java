@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Names the broker that coordinates a group or a transactional id: the leader of the internal
+/// Finds the broker that coordinates a group or a transactional id: the leader of the internal
 /// topic's partition for that key. Creates the topic when it is first needed.
 ///
 /// Versions: 1 adds transactional ids; 3 is the first flexible one; 4 asks for several keys
@@ -132,7 +132,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
         .build();
   }
 
-  /// In these versions Kafka's brokers answer "NONE" where there is no error, and clients print it.
+  /// In these versions Kafka's brokers send the message "NONE" on success, and clients print it.
   private static FindCoordinatorResponse single(FindCoordinatorResponse.Coordinator found) {
     boolean isFound = found.errorCode() == ErrorCode.NONE.code();
     return FindCoordinatorResponse.builder()

@@ -2,7 +2,7 @@ package io.millrace.broker.api.group;
 
 import io.millrace.protocol.message.ErrorCode;
 
-/// The errors for clients of groups when the coordinator cannot write.
+/// The errors that group clients get when the coordinator cannot write.
 public final class GroupErrors {
   private GroupErrors() {}
 
@@ -11,9 +11,9 @@ public final class GroupErrors {
     return error == ErrorCode.MESSAGE_TOO_LARGE ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
   }
 
-  /// A rebalance that had begun is forgotten when its group is loaded. Consumers join again after
-  /// this error. After `COORDINATOR_LOAD_IN_PROGRESS`, which they know from all other requests of
-  /// groups, KafkaConsumer.poll would throw an exception.
+  /// A rebalance in progress is forgotten when its group is loaded. This error makes consumers
+  /// rejoin. `COORDINATOR_LOAD_IN_PROGRESS`, which they handle for all other group requests, would
+  /// make KafkaConsumer.poll throw.
   static ErrorCode ofSync(ErrorCode error) {
     return error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
         ? ErrorCode.REBALANCE_IN_PROGRESS

@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Guards groups and their offsets.
+/// Authorizes requests about groups and their offsets.
 record GroupGuards(TopicIds ids) {
   private static final ErrorCode ERROR = ErrorCode.GROUP_AUTHORIZATION_FAILED;
   private static final short TOPIC_ERROR = ErrorCode.TOPIC_AUTHORIZATION_FAILED.code();
@@ -44,12 +44,12 @@ record GroupGuards(TopicIds ids) {
   private static final short FIRST_FIND_WITH_KEYS = 4;
   private static final byte TRANSACTION_KEY = 1;
 
-  /// Members read from their group.
+  /// Members need READ on their group.
   static <Q extends ApiMessage> Guard<Q> member(Function<Q, String> group) {
     return group(Operation.READ, group);
   }
 
-  /// Lets a request pass if its sender may do the operation on the group that it names.
+  /// Passes a request if its sender is allowed the operation on the group that it names.
   static <Q extends ApiMessage> Guard<Q> group(Operation operation, Function<Q, String> group) {
     return asked ->
         asked.rights().may(operation, GROUP, group.apply(asked.request()))
@@ -111,7 +111,7 @@ record GroupGuards(TopicIds ids) {
         .build();
   }
 
-  /// A group is hidden from those who may not know of the topics that it reads.
+  /// A group is hidden from clients that may not describe the topics that it consumes.
   static Reply describeConsumers(Guard.Asked<ConsumerGroupDescribeRequest> asked)
       throws IOException, InterruptedException {
     ConsumerGroupDescribeRequest request = asked.request();
@@ -252,7 +252,7 @@ record GroupGuards(TopicIds ids) {
     return topic == null || rights.may(operation, TOPIC, topic);
   }
 
-  /// What may not be known is taken out of the answer. A topic that was asked for has an error.
+  /// Removes unauthorized topics from the response. One that was requested by name gets an error.
   Reply fetch(Guard.Asked<OffsetFetchRequest> asked) throws IOException, InterruptedException {
     OffsetFetchRequest request = asked.request();
     Rights rights = asked.rights();

@@ -16,7 +16,7 @@ import io.millrace.protocol.message.GroupHistoryRequest;
 import io.millrace.protocol.message.GroupHistoryResponse;
 import java.util.Optional;
 
-/// Says why a group has rebalanced, and who dropped out. Kafka has no such request.
+/// Reports why a group has rebalanced, and which members dropped out. Kafka has no such API.
 public final class GroupHistoryHandler implements ApiHandler<GroupHistoryRequest> {
   private final Coordinator<GroupMachine> groups;
 

@@ -14,7 +14,7 @@ import io.millrace.protocol.message.HeartbeatRequest;
 import io.millrace.protocol.message.HeartbeatResponse;
 import java.util.Optional;
 
-/// Takes the heartbeat of a member of a classic group, and tells it whether to join again.
+/// Handles the heartbeat of a member of a classic group. The response says whether to rejoin.
 ///
 /// Versions: 1 and 2 are as 0; 3 adds static members (KIP-345); 4 is the first flexible one.
 public final class HeartbeatHandler implements ApiHandler<HeartbeatRequest> {
@@ -46,7 +46,7 @@ public final class HeartbeatHandler implements ApiHandler<HeartbeatRequest> {
   }
 
   private static HeartbeatResponse failed(ErrorCode error) {
-    // The members are not known while the group is loaded. The heartbeat counts as a good one.
+    // The members are unknown while the group is loading, so the heartbeat succeeds.
     ErrorCode told = error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : error;
     return HeartbeatResponse.builder().errorCode(GroupErrors.ofMember(told).code()).build();
   }

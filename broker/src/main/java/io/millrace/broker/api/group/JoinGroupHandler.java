@@ -17,11 +17,11 @@ import io.millrace.protocol.message.JoinGroupResponse;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Lets a member join a classic group, or join again because the group rebalances. Answers when all
-/// members have joined.
+/// Lets a member join a classic group, or rejoin in a rebalance. Responds once all members have
+/// joined.
 ///
-/// Versions: 1 adds the rebalance timeout; 4 makes new members come again with the id that they are
-/// given (KIP-394); 5 adds static members (KIP-345); 6 is the first flexible one; 7 tells the
+/// Versions: 1 adds the rebalance timeout; 4 makes new members rejoin with the member id assigned
+/// to them (KIP-394); 5 adds static members (KIP-345); 6 is the first flexible one; 7 returns the
 /// protocol type (KIP-559); 8 adds a reason (KIP-800); 9 can tell the leader to keep the assignment
 /// (KIP-814).
 public final class JoinGroupHandler implements ApiHandler<JoinGroupRequest> {
@@ -64,7 +64,7 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequest> {
         error -> failed(request.memberId(), error));
   }
 
-  /// Older clients do not accept null for the name of the protocol.
+  /// Older clients do not accept a null protocol name.
   private static JoinGroupResponse inVersion(JoinGroupResponse response, short version) {
     return version < FIRST_VERSION_WITHOUT_PROTOCOL_NAME && response.protocolName() == null
         ? response.toBuilder().protocolName("").build()

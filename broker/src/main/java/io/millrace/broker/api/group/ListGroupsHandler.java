@@ -41,7 +41,7 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequest> {
 
   @Override
   public Reply handle(ListGroupsRequest request, RequestContext context) {
-    // The list is made in its turn, so that a connection holds one at a time.
+    // The list is built when its response is due, so that a connection holds only one at a time.
     return new Reply.Later(
         () -> {
           try {
@@ -59,7 +59,7 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequest> {
       try {
         listed.addAll(answer.await(CoordinatorReply.COMMIT_LIMIT));
       } catch (CoordinatorException e) {
-        // Another broker that leads the partition by now lists its groups.
+        // If another broker leads the partition by now, that broker lists its groups.
         if (e.error() != ErrorCode.NOT_COORDINATOR) {
           return failed(e.error());
         }

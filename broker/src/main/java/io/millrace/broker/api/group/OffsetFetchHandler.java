@@ -25,15 +25,15 @@ import java.util.Optional;
 
 /// Reads the committed offsets of groups.
 ///
-/// Versions: 2 may ask for all topics and has an error for the whole request; 5 adds the leader
-/// epoch; 6 is the first flexible one; 7 may refuse offsets that a transaction is about to replace
-/// (KIP-447); 8 asks for several groups (KIP-709); 9 has member epochs (KIP-848); 10 names topics
-/// by their ids.
+/// Versions: 2 may ask for all topics and has a top-level error; 5 adds the leader epoch; 6 is the
+/// first flexible one; 7 may refuse offsets that a transaction is about to replace (KIP-447); 8
+/// asks for several groups (KIP-709); 9 has member epochs (KIP-848); 10 names topics by their ids.
 public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> {
   private static final short FIRST_VERSION_WITH_ERROR = 2;
   private static final short FIRST_VERSION_WITH_GROUPS = 8;
 
-  /// How often a request may ask for one group in different ways. Each may bring all its offsets.
+  /// How often one request may name a group in different ways. Each mention may return all its
+  /// offsets.
   private static final int MAX_MENTIONS = 2;
 
   private final Coordinator<GroupMachine> groups;
@@ -87,8 +87,8 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         .build();
   }
 
-  /// Consumers before Kafka 3.9 take COORDINATOR_NOT_AVAILABLE for a bug and give up (KAFKA-17267).
-  /// This error makes all of them look for the coordinator and ask again.
+  /// Consumers before Kafka 3.9 treat COORDINATOR_NOT_AVAILABLE as fatal (KAFKA-17267). This error
+  /// makes all of them rediscover the coordinator and retry.
   private static ErrorCode forClient(ErrorCode error) {
     return error == ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_COORDINATOR : error;
   }
@@ -123,7 +123,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         .build();
   }
 
-  /// Has a view of the partitions, of which the builder would make a copy.
+  /// Uses a view of the partitions, because the builder would copy them.
   private static OffsetFetchResponse.OffsetFetchResponseTopic asSingle(
       OffsetFetchResponse.OffsetFetchResponseTopics topic) {
     List<OffsetFetchResponse.OffsetFetchResponsePartition> partitions =
@@ -152,7 +152,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         .build();
   }
 
-  /// The error response of the versions that have no error for the whole request.
+  /// The error response for versions without a top-level error.
   static OffsetFetchResponse failedPartitions(OffsetFetchRequest request, ErrorCode error) {
     var refused =
         OffsetFetchResponse.OffsetFetchResponsePartition.builder()

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/// Waits for partitions that a client may have seen at another broker before this one has heard of
+/// Waits for partitions that a client may have seen on another broker before this one learned of
 /// them.
 ///
-/// @param isLeading whether this node is the controller, which always hears first
+/// @param isLeading whether this node is the active controller, which always learns first
 public record SeenPartitions(BooleanSupplier isLeading, ClusterMetadata metadata, Clock clock) {
   private static final Duration LIMIT = Duration.ofMillis(300);
 
@@ -26,7 +26,7 @@ public record SeenPartitions(BooleanSupplier isLeading, ClusterMetadata metadata
 
   /// Whether the topic exists and has all partitions up to `highest`.
   ///
-  /// @param id zero if the topic is named
+  /// @param id zero if the topic is identified by name
   public static boolean isThere(ClusterImage image, String name, Uuid id, int highest) {
     Optional<Topic> topic = id.isZero() ? image.topic(name) : image.topic(id);
     return topic.isPresent() && highest < topic.get().partitionCount();

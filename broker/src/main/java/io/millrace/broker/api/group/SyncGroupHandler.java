@@ -14,8 +14,8 @@ import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.protocol.message.SyncGroupResponse;
 import java.util.Optional;
 
-/// Takes the assignments of a classic group from its leader, and gives each member its own. Answers
-/// when the leader has sent them.
+/// Receives the assignments of a classic group from its leader, and gives each member its own.
+/// Responds once the leader has sent them.
 ///
 /// Versions: 1 and 2 are as 0; 3 adds static members (KIP-345); 4 is the first flexible one; 5 adds
 /// the protocol type and name, which have to match the group's (KIP-559).

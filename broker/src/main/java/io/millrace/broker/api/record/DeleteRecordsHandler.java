@@ -23,12 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves log start offsets up (KIP-107). Readers do not see the records below them any more, and
-/// the disk loses them with their segments. Answers when all replicas that are alive have the new
-/// offset, so that the records do not come back with the next leader, or when the request's timeout
-/// has passed.
+/// Advances log start offsets (KIP-107). Records below them are no longer readable, and leave the
+/// disk with their segments. Responds once all live replicas have the new offset, so that the
+/// records cannot reappear under the next leader, or when the request times out.
 ///
-/// Versions: 0 to 2 differ only in form; 2 is the first flexible one.
+/// Versions: 0 to 2 differ only in encoding; 2 is the first flexible one.
 public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(DeleteRecordsHandler.class);
 

@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Says what waits for a reader: how much, since when, and in batches of which size. Kafka has no
-/// such request.
+/// Describes a consumer's backlog: its size, its age, and the size of its batches. Kafka has no
+/// such API.
 public final class DescribeBacklogHandler implements ApiHandler<DescribeBacklogRequest> {
   private final PartitionLocator partitions;
 

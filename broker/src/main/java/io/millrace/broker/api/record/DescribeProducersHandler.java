@@ -15,9 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Describes the producers that the logs of partitions know, with the start of their open
-/// transactions. By this an operator finds a hanging transaction (KIP-664). Each replica answers
-/// for its own log.
+/// Describes the active producers of partitions, with the start offsets of their open transactions.
+/// Operators use it to find hanging transactions (KIP-664). Each replica responds from its own log.
 ///
 /// Version 0 is the only one.
 public final class DescribeProducersHandler implements ApiHandler<DescribeProducersRequest> {

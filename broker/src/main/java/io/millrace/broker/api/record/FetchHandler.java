@@ -38,7 +38,7 @@ import java.util.Optional;
 /// sessions (KIP-227); 9 the leader epoch that the client knows (KIP-320); 10 allows zstd; 11 sends
 /// consumers to a replica in their rack (KIP-392); 12 detects divergence by the last fetched epoch
 /// (KIP-595); 13 names topics by id; 15 moves the replica id into a tag (KIP-903); 18 lets
-/// followers tell their high watermark (KIP-1166).
+/// followers report their high watermark (KIP-1166).
 public final class FetchHandler implements ApiHandler<FetchRequest> {
   /// The session epoch of a fetch that names all its partitions and asks for a new session. Higher
   /// epochs belong to incremental fetches, lower ones to fetches without a session.
@@ -47,14 +47,14 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   private static final short FIRST_VERSION_WITH_STORAGE_ERROR = 6;
   private static final short FIRST_VERSION_WITH_RACK = 11;
 
-  /// Some clients of earlier versions fail at a response that has a batch but no record
-  /// (kafka-python 2.0), or go back to the start of the log (kafka-go).
+  /// Some clients of earlier versions fail on a response with a batch that has no records
+  /// (kafka-python 2.0), or rewind to the start of the log (kafka-go).
   private static final short FIRST_VERSION_WITH_EMPTY_BATCH = 11;
 
-  /// About what a response has for a partition beside its records.
+  /// The approximate size of a partition's entry in a response, without its records.
   private static final int PARTITION_OVERHEAD_BYTES = 40;
 
-  /// The longest wait, whatever the client asks for.
+  /// The maximum wait, whatever the client asks for.
   private static final int MAX_WAIT_MS = 10 * 60 * 1000;
 
   private final FetchSessions sessions;
@@ -106,7 +106,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     }
     session.update(positions, forgotten(request, byTopicId));
     if (incremental && !sessions.admit(session)) {
-      // The client begins again with a full fetch, which needs no session.
+      // The client starts over with a full fetch, which needs no session.
       return new Reply.Now(
           FetchResponse.builder().errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code()).build());
     }
@@ -116,7 +116,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         : reply.map(FetchHandler::withoutStorageErrors);
   }
 
-  /// Clients that do not know the error would not look for another leader after it.
+  /// Clients that do not know KAFKA_STORAGE_ERROR would not look for another leader after it.
   private static ApiMessage withoutStorageErrors(ApiMessage response) {
     FetchResponse fetched = (FetchResponse) response;
     List<FetchResponse.FetchableTopicResponse> topics = new ArrayList<>();
@@ -201,7 +201,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     return forgotten;
   }
 
-  /// A temporary session ends with its only answer.
+  /// A temporary session ends with its only response.
   private static FetchResponse finish(
       FetchSession session, List<FetchedPartition> fetched, Usage usage) {
     if (session.id() == FetchSession.NO_SESSION) {

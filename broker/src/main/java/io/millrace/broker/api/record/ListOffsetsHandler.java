@@ -23,7 +23,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds offsets by time, or by the names that negative timestamps stand for.
+/// Looks up offsets by timestamp. Negative timestamps select special offsets, such as the earliest
+/// or the latest.
 ///
 /// Versions: 1 is the oldest; 2 adds isolation levels; 4 leader epochs; 5 OFFSET_NOT_AVAILABLE
 /// (KIP-207); 7 the offset of the largest timestamp (KIP-734); 8 the earliest local offset
@@ -41,7 +42,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
 
   private static final short FIRST_VERSION_WITH_NOT_AVAILABLE = 5;
 
-  /// The answer where no offset matches.
+  /// The result if no offset matches.
   private static final TimestampAndOffset NONE = new TimestampAndOffset(-1, -1, -1);
 
   private static final int CONSUMER = -1;
@@ -152,7 +153,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
     }
   }
 
-  /// The answer of a new leader that does not know yet how far its predecessor had come (KIP-207).
+  /// The error of a new leader that does not yet know its predecessor's high watermark (KIP-207).
   private static ErrorCode notAvailable(short version) {
     return version >= FIRST_VERSION_WITH_NOT_AVAILABLE
         ? ErrorCode.OFFSET_NOT_AVAILABLE

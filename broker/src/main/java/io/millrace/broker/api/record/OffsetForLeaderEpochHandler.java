@@ -15,8 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the end offset of a leader epoch, by which a consumer sees whether the log was truncated
-/// (KIP-320).
+/// Finds the end offset of a leader epoch, which lets a consumer detect log truncation (KIP-320).
 ///
 /// Versions: 2 is the oldest; 3 adds the replica id, 4 is the first flexible one.
 public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLeaderEpochRequest> {

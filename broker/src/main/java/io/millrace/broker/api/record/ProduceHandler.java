@@ -37,16 +37,16 @@ import org.slf4j.LoggerFactory;
 
 /// Appends record batches, one for each partition of the request.
 ///
-/// `acks` is 0 (no response; an error closes the connection), 1 (answered when the leader has
-/// appended) or -1 (answered when the records are committed, within the request's timeout). With 1,
-/// the answer also waits for the commit if no other replica is in sync. So a client can read its
+/// `acks` is 0 (no response; an error closes the connection), 1 (respond once the leader has
+/// appended) or -1 (respond once the records are committed, within the request's timeout). With 1,
+/// the response also waits for the commit if no other replica is in sync. So a client can read its
 /// records with the next request, as in Kafka, where such records are committed at once.
 ///
 /// Versions: 3 is the oldest, with record batches of version 2; 4 adds KAFKA_STORAGE_ERROR; 5 adds
 /// the log start offset; 7 allows zstd; 8 adds error messages, and names the invalid records
-/// (KIP-467); 10 tells the current leader (KIP-951); 11 adds TRANSACTION_ABORTABLE; 12 is of
-/// transaction version 2, whose partitions are added to the transaction as they are written to
-/// (KIP-890); 13 names topics by id.
+/// (KIP-467); 10 returns the current leader (KIP-951); 11 adds TRANSACTION_ABORTABLE; 12 belongs to
+/// transaction version 2, which adds a partition to the transaction on the first write (KIP-890);
+/// 13 names topics by id.
 public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
 
@@ -196,7 +196,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     }
   }
 
-  /// The error for a batch that the request does not allow. The log has not seen the batch yet.
+  /// Returns the error for a batch that is not allowed in this request. Runs before the log sees
+  /// the batch.
   private static Optional<Append> refusal(
       int index, ByteBuffer batches, ProduceRequest request, short version) {
     BatchCursor batch = RecordBatches.over(batches);
@@ -204,7 +205,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       return Optional.empty();
     }
     if (batch.isTransactional() && request.transactionalId() == null) {
-      // Without a transactional id, the request cannot vouch for the batch (CVE-2018-17196).
+      // Without a transactional id in the request, the batch cannot be authorized (CVE-2018-17196).
       return Optional.of(
           Append.failed(
               index,
@@ -228,7 +229,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       VerificationGuard guard,
       FlushGroup flushes,
       short version) {
-    // After either error clients ask who leads the partition, and send the batch again.
+    // After either error, clients refresh their metadata and retry the batch.
     ErrorCode failure =
         version >= FIRST_VERSION_WITH_STORAGE_ERROR
             ? ErrorCode.KAFKA_STORAGE_ERROR
@@ -300,8 +301,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         return response.baseOffset(-1).build();
       }
       if (error == ErrorCode.NONE && result.baseOffset() == AppendResult.FORGOTTEN) {
-        // Clients take this for a success without an offset. The records are committed, if that was
-        // asked for.
+        // Clients treat this as a success without an offset. The records are committed if `acks`
+        // asked for that.
         response.errorCode(ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code());
       }
       return response
@@ -323,7 +324,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     }
 
     void add(ProduceRequest.TopicProduceData topic, List<Append> appends) {
-      // The records are gone after the request. Only the name of the topic is still needed.
+      // The records are released after the request; only the topic name is still needed.
       topics.add(topic);
       byTopic.add(appends);
     }

@@ -22,12 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// Asks the transaction coordinator before a produce request opens a transaction in the log of a
-/// partition (KIP-890). So a late batch of a transaction that has ended is always refused: by the
-/// coordinator, or by the log if the end marker is written while the coordinator is asked.
+/// Checks with the transaction coordinator before a produce request opens a transaction in the log
+/// of a partition (KIP-890). So a late batch of a finished transaction is always rejected: by the
+/// coordinator, or by the log if the end marker is written during the check.
 ///
-/// From version 12 of Produce on, this adds the partition to the transaction. Older clients have to
-/// have added it.
+/// From Produce version 12 on, this adds the partition to the transaction. Older clients must have
+/// added it themselves.
 public final class ProduceVerification {
   private static final short FIRST_VERSION_WITH_ABORTABLE = 11;
   private static final short FIRST_VERSION_THAT_ADDS = 12;
@@ -77,8 +77,8 @@ public final class ProduceVerification {
 
   /// Waits for the coordinator if a batch would open a transaction.
   ///
-  /// The coordinator may make the producer wait for the end of its last transaction. The marker of
-  /// that end voids all older guards. Then the coordinator has to be asked again, and answers at
+  /// The coordinator may make the producer wait until its previous transaction has ended. That end
+  /// marker invalidates all older verification guards. The check is then repeated, and returns at
   /// once.
   Verified verify(ProduceRequest request, RequestContext context) throws InterruptedException {
     short version = context.version();
@@ -161,8 +161,8 @@ public final class ProduceVerification {
         ofOne.add(opening);
         names.add(opening.partition().name());
       } else {
-        // A request belongs to one producer. A batch of another cannot belong to this transactional
-        // id.
+        // A request belongs to one producer. Another producer's batch cannot belong to this
+        // transactional id.
         verified.verdicts.put(
             opening.key(), new Verdict(opening.guard(), ErrorCode.INVALID_PRODUCER_ID_MAPPING));
       }
@@ -182,7 +182,7 @@ public final class ProduceVerification {
   /// The error that makes a client of this version act correctly, as in Kafka.
   private static ErrorCode forClient(ErrorCode error, short version) {
     return switch (error) {
-      // It makes a producer try again without looking for another leader.
+      // This error makes a producer retry without looking for another leader.
       case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS ->
           ErrorCode.NOT_ENOUGH_REPLICAS;
       case CONCURRENT_TRANSACTIONS ->

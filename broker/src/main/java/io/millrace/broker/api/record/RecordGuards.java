@@ -29,15 +29,16 @@ import io.millrace.protocol.message.ProduceResponse;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Guards the records of topics.
+/// Authorizes access to the records of topics.
 public record RecordGuards(TopicIds ids) {
   private static final ErrorCode ERROR = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   private static final short ACKS_NONE = 0;
 
-  /// The session epoch of a fetch that wants no session (KIP-227). Those above 0 go on with one.
+  /// The session epoch of a fetch that wants no session (KIP-227). Epochs above 0 continue a
+  /// session.
   private static final int NO_SESSION = -1;
 
-  /// A topic that there is not is for the handler, which says so.
+  /// Unknown topic ids pass; the handler reports them.
   private boolean may(Rights rights, Operation operation, String given, Uuid id) {
     @Nullable String name = ids.name(given, id);
     return name == null || rights.may(operation, TOPIC, name);
@@ -66,10 +67,11 @@ public record RecordGuards(TopicIds ids) {
         : reply;
   }
 
-  /// Whoever fetches as a replica gets everything, and has to be a node.
+  /// A replica fetch can read everything, so its sender must be a node.
   ///
-  /// A session remembers partitions that later fetches do not name, while rules change. So nothing
-  /// that is refused gets into one: the client goes on without a session, and names it again.
+  /// A session remembers partitions that later fetches omit, while ACLs may change. So a denied
+  /// partition never enters a session: the client continues without one, and names the partition
+  /// again.
   public Reply fetch(Guard.Asked<FetchRequest> asked) throws IOException, InterruptedException {
     FetchRequest request = asked.request();
     if (Followers.idOf(request) >= 0) {
@@ -95,7 +97,7 @@ public record RecordGuards(TopicIds ids) {
                 : fetched);
   }
 
-  /// The response, unless it has records that may not be read any more.
+  /// Returns the response, or ends the session if the client may no longer read one of its topics.
   private FetchResponse onlyReadable(FetchResponse response, Rights rights) {
     boolean isReadable =
         response.responses().stream()
@@ -107,7 +109,7 @@ public record RecordGuards(TopicIds ids) {
     return endOfSession();
   }
 
-  /// After this error clients close their session, and name all their partitions again.
+  /// After this error, clients close their session and send a full fetch.
   private static FetchResponse endOfSession() {
     return FetchResponse.builder().errorCode(ErrorCode.INVALID_FETCH_SESSION_EPOCH.code()).build();
   }

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Builds error responses that list each refused topic and partition. Clients take a response that
-/// omits them for a success.
+/// Builds error responses that list each rejected topic and partition. Clients treat a response
+/// that omits them as a success.
 public final class RecordRefusals {
   private RecordRefusals() {}
 
@@ -84,7 +84,7 @@ public final class RecordRefusals {
                         .partitionIndex(partition.partition())
                         .errorCode(error.code())
                         .highWatermark(-1)
-                        // Null is allowed, but librdkafka and Sarama then take nothing of the whole
+                        // Null is allowed, but librdkafka and Sarama then discard the whole
                         // response.
                         .records(RecordData.EMPTY)
                         .build()))

@@ -12,7 +12,7 @@ import java.util.List;
 public final class RecordRoutes {
   private RecordRoutes() {}
 
-  /// @param maxFetchBytes the most that one fetch response may hold
+  /// @param maxFetchBytes the maximum size of a fetch response
   public static List<Route<?>> all(
       PartitionLocator locator,
       ProduceVerification verification,

@@ -16,19 +16,19 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the batches of idempotent producers that were refused a short time ago and will be
-/// sent again, for example because this broker does not lead the partition yet. The producer's next
-/// batch must not overtake them. A log that knows the producer notices this by itself; this class
-/// is for new producers.
+/// Remembers recently rejected batches of idempotent producers that will be retried, for example
+/// because this broker does not lead the partition yet. The producer's next batch must not overtake
+/// them. A log that knows the producer detects this by sequence number; this class covers new
+/// producers.
 ///
-/// Remembers [#MAX_PRODUCERS] at most, and forgets the oldest first.
+/// Remembers at most [#MAX_PRODUCERS], and evicts the oldest first.
 final class RefusedBatches {
   private static final int MAX_PRODUCERS = 10_000;
 
-  /// Longer than any client waits before it sends a refused batch again.
+  /// Longer than the retry backoff of any client.
   private static final Duration KEPT = Duration.ofSeconds(10);
 
-  /// The errors after which a client sends a batch again, perhaps in smaller ones.
+  /// The errors after which a client retries a batch, perhaps split into smaller ones.
   private static final Set<ErrorCode> SENT_AGAIN =
       Set.of(
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -42,22 +42,21 @@ final class RefusedBatches {
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// In the order of the refusals. Guarded by the lock.
+  /// In order of rejection. Guarded by the lock.
   private final LinkedHashMap<Key, Refused> all = new LinkedHashMap<>();
 
   private volatile boolean isEmpty = true;
 
   private record Key(PartitionKey partition, long producerId) {}
 
-  /// The first refused batch of a producer.
+  /// The first rejected batch of a producer.
   private record Refused(short epoch, int baseSequence, Deadline until) {}
 
   RefusedBatches(Clock clock) {
     this.clock = clock;
   }
 
-  /// Remembers a refused batch, if its producer is idempotent and will send it again after this
-  /// error.
+  /// Remembers a rejected batch if its producer is idempotent and will retry after this error.
   void note(PartitionKey partition, @Nullable RecordData records, ErrorCode error) {
     if (SENT_AGAIN.contains(error) && records instanceof RecordData.Buffer(ByteBuffer batches)) {
       BatchCursor batch = RecordBatches.over(batches);
@@ -67,7 +66,7 @@ final class RefusedBatches {
     }
   }
 
-  /// Batches in a transaction are kept in order by the verification.
+  /// Transaction verification keeps transactional batches in order.
   private static boolean isSequenced(BatchCursor batch) {
     return batch.hasProducerId() && !batch.isTransactional();
   }
@@ -91,8 +90,8 @@ final class RefusedBatches {
     }
   }
 
-  /// Whether the log does not know the producer of a batch yet, and an earlier batch was refused
-  /// and is still to be sent again.
+  /// Whether the log does not know the batch's producer yet, and an earlier, rejected batch is
+  /// still to be retried.
   boolean hasEarlier(PartitionKey partition, ByteBuffer batches, PartitionLog log) {
     if (isEmpty) {
       return false;

@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Puts [NodeSecurityChecks] before the handlers of AlterConfigs and IncrementalAlterConfigs.
+/// Runs [NodeSecurityChecks] before the handlers of AlterConfigs and IncrementalAlterConfigs.
 public final class CheckedSettings {
   private static final byte SET = 0;
   private static final byte DELETE = 1;
 
   private CheckedSettings() {}
 
-  /// The handler behind the checks; any other handler as it is.
+  /// Wraps these two handlers in the checks. Returns any other handler unchanged.
   @SuppressWarnings("unchecked") // the requests of a handler are of the class of its API
   public static ApiHandler<?> over(ApiHandler<?> handler, NodeSecurityChecks checks) {
     return switch (handler.api()) {

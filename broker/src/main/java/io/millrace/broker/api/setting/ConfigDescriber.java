@@ -22,8 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Describes the settings of resources to clients: their values, the sources of these, and all
-/// other places that name a value.
+/// Describes the settings of resources to clients: values, sources and synonyms.
 public final class ConfigDescriber {
   private final BrokerSettings settings;
 
@@ -35,7 +34,7 @@ public final class ConfigDescriber {
     return settings.nodeId();
   }
 
-  /// All settings of a topic with these settings of its own, whether or not it exists.
+  /// All settings of a topic with these overrides, whether or not it exists.
   public List<DescribedConfig> topic(ClusterImage image, SortedMap<String, String> own) {
     Config effective = TopicConfigs.effective(settings.effective(image), own);
     return describe(image, effective, own, ConfigSource.DYNAMIC_TOPIC);
@@ -48,7 +47,7 @@ public final class ConfigDescriber {
     return describe(image, settings.group(image, name), own, ConfigSource.DYNAMIC_GROUP);
   }
 
-  /// All settings of a subscription to client metrics.
+  /// All settings of a client metrics subscription.
   List<DescribedConfig> clientMetrics(ClusterImage image, String name) {
     SortedMap<String, String> own =
         image.config(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name));
@@ -57,7 +56,7 @@ public final class ConfigDescriber {
   }
 
   /// Settings that Kafka does not have are described as read-only, although they can be changed. So
-  /// tools that copy topics to another cluster, such as MirrorMaker, skip them. Kafka would refuse
+  /// tools that copy topics to another cluster, such as MirrorMaker, skip them. Kafka would reject
   /// a topic that has them.
   private List<DescribedConfig> describe(
       ClusterImage image, Config effective, SortedMap<String, String> own, ConfigSource source) {
@@ -100,7 +99,7 @@ public final class ConfigDescriber {
         names.add(key.name());
       }
     }
-    // Settings of single listeners.
+    // Per-listener settings.
     names.addAll(forThis(image).keySet());
     List<DescribedConfig> described = new ArrayList<>();
     for (String name : names) {
@@ -119,7 +118,7 @@ public final class ConfigDescriber {
     return described;
   }
 
-  /// The value of a setting that this broker finds out itself if the settings do not name it.
+  /// The value that this broker determines itself for a setting that is not configured.
   private Optional<String> actual(ClusterImage image, String name) {
     if (name.equals(BrokerKeys.NODE_ID.name()) || name.equals(BrokerKeys.BROKER_ID.name())) {
       return Optional.of(Integer.toString(settings.nodeId()));
@@ -141,7 +140,7 @@ public final class ConfigDescriber {
     return endpoint.listener() + "://" + host + ":" + endpoint.port();
   }
 
-  /// The settings for all brokers.
+  /// The cluster-wide broker defaults.
   List<DescribedConfig> allBrokers(ClusterImage image) {
     List<DescribedConfig> described = new ArrayList<>();
     for (Map.Entry<String, String> entry : forAll(image).entrySet()) {
@@ -177,8 +176,8 @@ public final class ConfigDescriber {
     return image.config(ConfigResource.broker(settings.nodeId()));
   }
 
-  /// All places that give a setting of the broker a value: for this broker, for all brokers, at the
-  /// start, and by default; at each place under each of its names.
+  /// The synonyms of a broker setting: its per-broker, cluster-wide, static and default values,
+  /// each under all of its names.
   private List<Synonym> brokerSynonyms(ClusterImage image, String name) {
     boolean isSensitive = isSensitive(BrokerConfigs.find(name));
     List<String> names = BrokerConfigs.synonyms(name);

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Describes the settings of topics, brokers, groups and subscriptions to client metrics, and the
-/// log levels of this broker. Secrets have no value.
+/// Describes the settings of topics, brokers, groups and client metrics subscriptions, and the log
+/// levels of this broker. Sensitive values are omitted.
 ///
 /// Versions: 1 has the source of a value and, on request, its synonyms; 3 adds the type and, on
 /// request, the documentation; 4 is the first flexible one.

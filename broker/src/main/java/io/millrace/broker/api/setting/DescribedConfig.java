@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param key the description of the setting; empty for one that this version does not know
 /// @param value null if there is none, or if it is a secret
-/// @param synonyms all places that name a value, the one in force first
+/// @param synonyms the values from all sources, the effective one first
 public record DescribedConfig(
     String name,
     Optional<ConfigDefinition> key,
@@ -18,10 +18,10 @@ public record DescribedConfig(
     boolean isReadOnly,
     List<Synonym> synonyms) {
 
-  /// The value of a setting at one place, perhaps under another name.
+  /// The value of a setting from one source, perhaps under another name.
   record Synonym(String name, @Nullable String value, ConfigSource source) {}
 
-  /// The source of the value in force.
+  /// The source of the effective value.
   public ConfigSource source() {
     return synonyms.isEmpty() ? ConfigSource.DEFAULT : synonyms.getFirst().source();
   }

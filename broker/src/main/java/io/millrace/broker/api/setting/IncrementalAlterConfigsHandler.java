@@ -22,8 +22,8 @@ import io.millrace.protocol.message.IncrementalAlterConfigsResponse.AlterConfigs
 import java.util.ArrayList;
 import java.util.List;
 
-/// Changes single settings of resources (KIP-339): sets them, resets them to their defaults, and
-/// adds or removes elements of lists.
+/// Changes individual settings of resources (KIP-339): sets them, resets them to their defaults,
+/// and adds or removes elements of lists.
 ///
 /// Versions: 1 is the first flexible one.
 public final class IncrementalAlterConfigsHandler

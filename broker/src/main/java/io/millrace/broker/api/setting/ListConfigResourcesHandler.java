@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /// Lists the resources with settings. Topics and brokers are listed even if they have none.
 ///
-/// Versions: 0 lists subscriptions to client metrics (KIP-714); 1 lists the requested kinds of
+/// Versions: 0 lists client metrics subscriptions (KIP-714); 1 lists the requested kinds of
 /// resource, all if none is named (KIP-1142).
 public final class ListConfigResourcesHandler implements ApiHandler<ListConfigResourcesRequest> {
   private final ClusterMetadata metadata;

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Changes the log levels of this node (KIP-412), which belong to its process and are not stored.
-/// Passes all other settings in an IncrementalAlterConfigs request on.
+/// Delegates all other settings of an IncrementalAlterConfigs request.
 final class LogLevelsHandler implements ApiHandler<IncrementalAlterConfigsRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(LogLevelsHandler.class);
   private static final List<String> LEVELS =

@@ -17,25 +17,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks changes of a node's security settings on that node, before the controller stores them:
-/// only the node has its files and knows what it was started with.
+/// Validates changes to a node's security settings on that node, before the controller stores them:
+/// only the node has its files and knows its static configuration.
 ///
-/// @param isForController whether the requests come in at the controller listener, where other
-///   nodes forward those that they have checked
+/// @param isForController whether the requests arrive at the controller listener, where other nodes
+///   forward those that they have validated
 public record NodeSecurityChecks(
     BrokerConfig config, CommittedMetadata metadata, StoreChanges stores, boolean isForController) {
 
-  /// A change of the settings of a resource.
+  /// A change to the settings of a resource.
   ///
-  /// @param values those that are set
-  /// @param removed the names that are deleted; empty optional if all others are
+  /// @param values the settings to set
+  /// @param removed the names to delete; an empty optional deletes all that are not in `values`
   record Change(
       byte type,
       String resource,
       SortedMap<String, String> values,
       Optional<Set<String>> removed) {}
 
-  /// Why the change is refused; empty if it may go to the controller.
+  /// Returns the reason to reject the change; empty if it may go to the controller.
   Optional<String> complaint(Change change, boolean validateOnly) {
     if (change.type() != ConfigResource.Type.BROKER.id()) {
       return Optional.empty();
@@ -63,8 +63,8 @@ public record NodeSecurityChecks(
         .or(() -> ofStores(change, validateOnly));
   }
 
-  /// Whether a setting only repeats the providers of this node's `server.properties`, as Kafka
-  /// requires beside a placeholder. It is in force already, and is not stored.
+  /// Whether a setting only repeats the config providers of this node's `server.properties`, as
+  /// Kafka requires alongside a placeholder. It is already in effect, and is not stored.
   boolean isRepetition(byte type, String resource, String name, @Nullable String value) {
     return type == ConfigResource.Type.BROKER.id()
         && resource.equals(Integer.toString(config.node().id()))
@@ -88,7 +88,7 @@ public record NodeSecurityChecks(
         : Optional.empty();
   }
 
-  /// The controller accepts the default of a setting that cannot change, since tools send those. It
+  /// The controller accepts the default value of a read-only setting, because tools send those. It
   /// does not know whether this node was started with another value.
   private Optional<String> fixed(String name, String value) {
     SettingName split = SettingName.of(name);
@@ -128,7 +128,7 @@ public record NodeSecurityChecks(
                 listener(name)
                     .filter(each -> stores.has(each) || StoreKeys.isSet(name, value))
                     .ifPresent(set::add));
-    // What is left of a listener that is gone can be deleted.
+    // The leftover settings of a removed listener can be deleted.
     before.keySet().stream()
         .filter(name -> !after.containsKey(name))
         .forEach(name -> listener(name).filter(stores::has).ifPresent(set::add));
@@ -145,7 +145,7 @@ public record NodeSecurityChecks(
     return complaint;
   }
 
-  /// The listener whose stores a setting is about, if it is.
+  /// Returns the listener whose key store or trust store a setting configures, if any.
   private static Optional<String> listener(String name) {
     return SettingName.of(name).listener().filter(_ -> StoreKeys.contains(name));
   }

@@ -16,8 +16,8 @@ import io.millrace.protocol.message.IncrementalAlterConfigsRequest;
 import io.millrace.protocol.message.IncrementalAlterConfigsResponse;
 import java.io.IOException;
 
-/// Guards the APIs for settings. The settings of a topic or a group fall under its own access
-/// rules, all others under the cluster's.
+/// Authorizes the settings APIs. The settings of a topic or group fall under its own ACLs, all
+/// others under the cluster's.
 final class SettingGuards {
   private SettingGuards() {}
 

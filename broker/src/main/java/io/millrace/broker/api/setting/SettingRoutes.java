@@ -40,7 +40,7 @@ public final class SettingRoutes {
         link.forwardAndEnforce(alter), withLogLevels(link.forwardAndEnforce(alterIncrementally)));
   }
 
-  /// The routes that a broker answers from its own metadata.
+  /// The routes that a broker serves from its own metadata.
   public List<Route<?>> atBroker() {
     return List.of(
         describe,

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Adds partitions to topics.
 ///
-/// Versions: 2 is the first flexible one; 3 may answer THROTTLING_QUOTA_EXCEEDED.
+/// Versions: 2 is the first flexible one; 3 may return THROTTLING_QUOTA_EXCEEDED.
 public final class CreatePartitionsHandler implements ApiHandler<CreatePartitionsRequest> {
   private final ControllerReply replies;
 

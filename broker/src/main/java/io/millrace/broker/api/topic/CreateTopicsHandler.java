@@ -22,12 +22,11 @@ import io.millrace.protocol.message.CreateTopicsResponse.CreatableTopicConfigs;
 import io.millrace.protocol.message.CreateTopicsResponse.CreatableTopicResult;
 import java.util.List;
 
-/// Creates topics. Answers when their partitions are open on this broker.
+/// Creates topics. Responds once their partitions are open on this broker.
 ///
 /// Versions: 4 makes -1 stand for the default number of partitions and replicas (KIP-464), which is
-/// accepted in all versions; 5 is the first flexible one and answers with the properties and
-/// settings of the topic (KIP-525); 6 may answer THROTTLING_QUOTA_EXCEEDED; 7 answers with the
-/// topic's id.
+/// accepted in all versions; 5 is the first flexible one and returns the properties and settings of
+/// the topic (KIP-525); 6 may return THROTTLING_QUOTA_EXCEEDED; 7 returns the topic id.
 public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest> {
   private final ControllerRuntime controller;
   private final ControllerReply replies;

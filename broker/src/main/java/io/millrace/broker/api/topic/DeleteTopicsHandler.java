@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Deletes topics. They disappear at once, their files later.
 ///
-/// Versions: 1 names topics; 3 may answer TOPIC_DELETION_DISABLED; 4 is the first flexible one; 5
-/// has messages; 6 takes topics by name or by id, and answers with both (KIP-516).
+/// Versions: 1 names topics; 3 may return TOPIC_DELETION_DISABLED; 4 is the first flexible one; 5
+/// adds error messages; 6 takes topics by name or by id, and returns both (KIP-516).
 public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest> {
   private final ControllerReply replies;
 

@@ -25,9 +25,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the partitions of topics in pages (KIP-966). A page begins with the partition in the
-/// cursor, goes on in the order of names and indexes, and ends with a cursor for the next page. Its
-/// size is limited by the client and by `max.request.partition.size.limit`. A partition without a
-/// leader or without all replicas has the time since when that is so ([OwnField#SINCE_MS]).
+/// cursor, continues in the order of names and indexes, and ends with a cursor for the next page.
+/// Its size is limited by the client and by `max.request.partition.size.limit`. A leaderless or
+/// under-replicated partition carries the time when it became so ([OwnField#SINCE_MS]).
 public final class DescribeTopicPartitionsHandler
     implements ApiHandler<DescribeTopicPartitionsRequest> {
   private final ClusterMetadata metadata;
@@ -53,7 +53,7 @@ public final class DescribeTopicPartitionsHandler
     return new Reply.Now(new Page(metadata.committed(), context, request, room).fill());
   }
 
-  /// A page, as it is filled.
+  /// A page that is being filled.
   private static final class Page {
     private final ClusterImage image;
     private final String listener;
@@ -79,7 +79,7 @@ public final class DescribeTopicPartitionsHandler
       String firstTopic = request.cursor() == null ? "" : request.cursor().topicName();
       int firstIndex = request.cursor() == null ? 0 : request.cursor().partitionIndex();
       for (String name : names()) {
-        // A hidden topic takes no room and is never the cursor: either would tell of it.
+        // A hidden topic uses no space in the page and is never the cursor: either would reveal it.
         if (name.compareTo(firstTopic) < 0 || !sees.test(name)) {
           continue;
         }
@@ -104,8 +104,8 @@ public final class DescribeTopicPartitionsHandler
       return names;
     }
 
-    /// Adds a topic, beginning with a partition. Returns the index of the first partition without
-    /// room, if any.
+    /// Adds a topic, starting at a partition. Returns the index of the first partition that does
+    /// not fit, if any.
     private Optional<Integer> describe(String name, int from) {
       Optional<Topic> topic = image.topic(name);
       if (topic.isEmpty()) {

@@ -203,7 +203,8 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
           .build();
     }
 
-    /// Operations are told for every name, because kafka-python cannot read their absence.
+    /// Authorized operations are returned for every name, because kafka-python cannot parse their
+    /// absence.
     private MetadataResponse.MetadataResponseTopic missing(
         @Nullable String name, Uuid id, ErrorCode error) {
       return MetadataResponse.MetadataResponseTopic.builder()

@@ -33,9 +33,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Guards topics as such. A client that may not describe a topic does not learn whether it exists.
+/// Authorizes the topic APIs. A client that may not describe a topic does not learn whether it
+/// exists.
 ///
-/// @param areAutomatic whether topics are created when clients ask for them
+/// @param areAutomatic whether topics are auto-created when clients ask for them
 public record TopicGuards(TopicIds ids, boolean areAutomatic) {
   private static final ErrorCode ERROR = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 
@@ -74,7 +75,7 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
             });
   }
 
-  /// @param mayCreate whether the topic is created if it is not there
+  /// @param mayCreate whether a missing topic is auto-created
   private boolean mayAskFor(MetadataRequestTopic topic, boolean mayCreate, Rights rights) {
     @Nullable String name =
         topic.topicId().isZero() ? topic.name() : ids.name(null, topic.topicId());
@@ -198,7 +199,7 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
         .build();
   }
 
-  /// DELETE on the cluster allows it for all topics.
+  /// DELETE on the cluster allows deleting any topic.
   public Reply delete(Guard.Asked<DeleteTopicsRequest> asked)
       throws IOException, InterruptedException {
     DeleteTopicsRequest request = asked.request();
@@ -230,7 +231,7 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
     @Nullable String given = topic.name();
     Uuid id = topic.topicId();
     if ((given == null) == id.isZero()) {
-      return Optional.empty(); // neither or both, which the handler refuses
+      return Optional.empty(); // neither or both, which the handler rejects
     }
     if (given != null) {
       return deletionRefusal(given, rights);
@@ -246,7 +247,7 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
         : Optional.of(TopicRefusals.ofDeletion(shown, id, ERROR));
   }
 
-  /// A client that may describe a topic is told that it is missing.
+  /// Only a client that may describe a topic learns that it is missing.
   private Optional<DeletableTopicResult> deletionRefusal(String name, Rights rights) {
     boolean isMissing = ids.metadata().committed().topic(name).isEmpty();
     if (isMissing

@@ -9,8 +9,8 @@ import io.millrace.protocol.message.DeleteTopicsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// Builds error responses that list each refused topic. Clients take a response that omits them for
-/// a success.
+/// Builds error responses that list each rejected topic. Clients treat a response that omits them
+/// as a success.
 public final class TopicRefusals {
   private TopicRefusals() {}
 

@@ -44,7 +44,7 @@ public final class TopicRoutes {
         link.forward(grow, CreatePartitionsRequest::timeoutMs, TopicVisibility::isGrown));
   }
 
-  /// The routes that a broker answers from its own metadata.
+  /// The routes that a broker serves from its own metadata.
   public List<Route<?>> atBroker(
       Controllers controllers, AutomaticTopics topics, int maxPartitions) {
     return List.of(

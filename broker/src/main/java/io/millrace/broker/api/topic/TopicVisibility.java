@@ -15,7 +15,7 @@ import io.millrace.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 
-/// Tells whether the metadata of a broker show the change of topics that a response reports.
+/// Tests whether a broker's metadata reflect the topic change that a response reports.
 final class TopicVisibility {
   private TopicVisibility() {}
 
@@ -36,7 +36,7 @@ final class TopicVisibility {
 
   private static boolean exists(ClusterImage image, DeletableTopicResult topic) {
     String name = topic.name();
-    // There may be a new topic of that name. Only its id tells.
+    // A new topic may have the same name; only the id distinguishes them.
     if (name != null && topic.topicId().isZero()) {
       return image.topic(name).isPresent();
     }

@@ -57,7 +57,7 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
 
   @Override
   public Optional<ApiMessage> failure(ErrorCode error, short version) {
-    // Older versions have errors for single partitions only.
+    // Older versions have only per-partition errors.
     return version >= FIRST_VERSION_OF_BROKERS
         ? Optional.of(AddPartitionsToTxnResponse.builder().errorCode(error.code()).build())
         : Optional.empty();
@@ -166,7 +166,7 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
             isVersion2));
   }
 
-  /// The question to the coordinator about one transaction.
+  /// The call to the coordinator for one transaction.
   private sealed interface Asking {
     AddPartitionsToTxnTransaction transaction();
 
@@ -177,7 +177,7 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
 
     void abandon();
 
-    /// The answer for a transaction that the coordinator was not asked about.
+    /// The result for a transaction that was decided without the coordinator.
     record Told(AddPartitionsToTxnTransaction transaction, List<ErrorCode> await)
         implements Asking {
       @Override

@@ -36,7 +36,7 @@ public final class DescribeTransactionsHandler implements ApiHandler<DescribeTra
 
   private ApiMessage describe(DescribeTransactionsRequest request) throws InterruptedException {
     List<DescribeTransactionsResponse.TransactionState> shown = new ArrayList<>();
-    // An id that is named many times would make a response of any size.
+    // Deduplicate: a repeated id could make the response arbitrarily large.
     for (String id : new LinkedHashSet<>(request.transactionalIds())) {
       try {
         shown.add(

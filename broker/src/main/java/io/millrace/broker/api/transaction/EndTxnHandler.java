@@ -11,11 +11,12 @@ import io.millrace.protocol.message.EndTxnResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.Optional;
 
-/// Commits or aborts a producer's transaction (KIP-98). Answers when the decision is committed; the
-/// markers are written later.
+/// Commits or aborts a producer's transaction (KIP-98). Responds once the decision is committed;
+/// the markers are written later.
 ///
 /// Versions: 2 adds PRODUCER_FENCED; 3 is the first flexible one; 4 adds TRANSACTION_ABORTABLE; 5
-/// is of transaction version 2 and gives the producer the epoch of its next transaction (KIP-890).
+/// belongs to transaction version 2 and gives the producer the epoch of its next transaction
+/// (KIP-890).
 public final class EndTxnHandler implements ApiHandler<EndTxnRequest> {
   private static final short FIRST_VERSION_WITH_FENCED = 2;
   private static final short FIRST_VERSION_WITH_NEXT_EPOCH = 5;

@@ -15,7 +15,7 @@ import java.util.Optional;
 /// Gives a producer its id and epoch (KIP-98).
 ///
 /// An idempotent producer gets a new id each time. A transactional producer keeps its id and gets a
-/// new epoch. That fences the holder of the epoch before, and aborts its transaction.
+/// new epoch. That fences the holder of the previous epoch, and aborts its transaction.
 ///
 /// Versions: 2 is the first flexible one; 3 lets the producer name its current id (KIP-360); 4 adds
 /// PRODUCER_FENCED; 5 adds TRANSACTION_ABORTABLE; 6 adds two-phase commit (KIP-939, unstable).

@@ -46,7 +46,7 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
 
   @Override
   public Reply handle(ListTransactionsRequest request, RequestContext context) {
-    // The list is made in its turn, so that a connection holds one at a time.
+    // The list is built when its response is due, so that a connection holds only one at a time.
     return new Reply.Later(() -> list(request));
   }
 

@@ -28,12 +28,12 @@ import java.io.IOException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Guards producer ids and transactions.
+/// Authorizes requests about producer ids and transactions.
 record TransactionGuards(TopicIds ids) {
   private static final ErrorCode ERROR = ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
   private static final short FIRST_OF_BROKERS = 4;
 
-  /// Whoever may write to some topic may be an idempotent producer (KIP-679).
+  /// WRITE on any topic is enough for an idempotent producer (KIP-679).
   static Reply initProducerId(Guard.Asked<InitProducerIdRequest> asked)
       throws IOException, InterruptedException {
     String id = asked.request().transactionalId();
@@ -47,7 +47,7 @@ record TransactionGuards(TopicIds ids) {
         : asked.passWithCluster(Operation.IDEMPOTENT_WRITE);
   }
 
-  /// Up to version 3 clients ask, later only brokers.
+  /// Clients send versions up to 3; only brokers send later ones.
   static Reply addPartitions(Guard.Asked<AddPartitionsToTxnRequest> asked)
       throws IOException, InterruptedException {
     if (asked.version() >= FIRST_OF_BROKERS) {

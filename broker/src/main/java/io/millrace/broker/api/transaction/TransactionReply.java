@@ -13,8 +13,9 @@ import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.function.Function;
 
-/// Asks the transaction coordinator as [CoordinatorReply] does. If the coordinator needs a new
-/// producer id, this reserves one and asks again, because a machine cannot wait for the controller.
+/// Calls the transaction coordinator like [CoordinatorReply]. If the coordinator needs a new
+/// producer id, reserves one and calls again, because a state machine cannot wait for the
+/// controller.
 final class TransactionReply {
   private static final long NO_ID = -1;
 
@@ -26,13 +27,13 @@ final class TransactionReply {
     this.producerIds = producerIds;
   }
 
-  /// Makes the command from an unused producer id, or from -1 for none.
+  /// Builds the command from an unused producer id, or from -1 for none.
   @FunctionalInterface
   interface Asked {
     Command<TransactionMachine, Outcome> with(long freshId);
   }
 
-  /// `done` makes the response if the request was granted, `failed` if it was not.
+  /// `done` builds the response on success, `failed` on an error.
   Reply ask(
       String transactionalId,
       Asked asked,

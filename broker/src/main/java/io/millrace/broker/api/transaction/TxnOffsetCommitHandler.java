@@ -20,11 +20,11 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import java.util.List;
 
-/// Commits the offsets of a group with the transaction of a producer (KIP-98). They count once the
-/// transaction is committed.
+/// Commits the offsets of a group with the transaction of a producer (KIP-98). They take effect
+/// once the transaction is committed.
 ///
 /// The transaction has to be open and to include the partition of the offsets, so its coordinator
-/// is asked first. If the transaction ends in between, the offsets are refused.
+/// is asked first. If the transaction ends in between, the offsets are rejected.
 ///
 /// Versions: 2 adds the leader epoch; 3 is the first flexible one and names the member (KIP-447); 4
 /// adds TRANSACTION_ABORTABLE; 5 adds the partition to the transaction (KIP-890); 6 names topics by
@@ -73,8 +73,8 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
           groups.submitTo(partition, new GroupCommand.GiveUpVerification(verification));
           return OffsetCommits.failed(request, error);
         }
-        // The coordinator may have waited for the end of the producer's last transaction, which
-        // voids the verification.
+        // The coordinator may have waited for the producer's previous transaction to end, which
+        // invalidates the verification.
         if (attempt == MAX_ATTEMPTS || isGood(verification, partition)) {
           return groups
               .submitTo(

@@ -23,7 +23,7 @@ import java.util.List;
 /// Writes the end markers of transactions, for a coordinator on another broker, or for an operator
 /// who ends a hanging transaction (KIP-98, KIP-664).
 ///
-/// Versions: 1 is the first flexible one; 2 tells the transaction version (KIP-1228).
+/// Versions: 1 is the first flexible one; 2 carries the transaction version (KIP-1228).
 public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequest> {
   private final TransactionMarkers markers;
 
