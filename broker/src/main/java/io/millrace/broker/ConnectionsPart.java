@@ -138,7 +138,7 @@ final class ConnectionsPart implements Part {
     }
     page.gauge(
         "millrace_certificate_end_timestamp_seconds",
-        "When the certificate of a listener with TLS ceases to be valid, since 1970.");
+        "When the certificate of a listener with TLS expires, in seconds since 1970.");
     for (Listeners.Bound listener : listeners.all()) {
       Optional<Instant> end = listener.tls().flatMap(Tls::end);
       if (end.isPresent()) {

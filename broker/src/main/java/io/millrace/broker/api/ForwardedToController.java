@@ -202,7 +202,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
         case Reply.Now now -> now.response();
         case Reply.Later later -> later.answer().await();
         case Reply.Silent _, Reply.Close _ ->
-            throw new IOException(api() + " has no response for a request that was sent on");
+            throw new IOException(api() + " has no response for a forwarded request");
       };
     }
 

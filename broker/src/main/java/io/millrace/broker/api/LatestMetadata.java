@@ -86,7 +86,7 @@ public final class LatestMetadata {
       return link.metadata().committed().offset() >= offset
           || link.metadata().awaitInForce(image -> image.offset() >= offset, deadline);
     } catch (ControllerUnavailableException e) {
-      LOG.debug("Answers with metadata that may be old: {}", e.getMessage());
+      LOG.debug("Responding with metadata that may be stale: {}", e.getMessage());
       return false;
     }
   }

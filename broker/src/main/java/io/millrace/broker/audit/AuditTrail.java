@@ -101,7 +101,7 @@ public final class AuditTrail {
       return true;
     } catch (IOException e) {
 
-      LOG.warn("Refusals cannot be written to the topic {} yet: {}", topic, e.getMessage());
+      LOG.warn("Denials cannot be written to the topic {} yet: {}", topic, e.getMessage());
       return false;
     }
   }

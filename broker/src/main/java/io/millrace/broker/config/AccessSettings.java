@@ -21,7 +21,7 @@ final class AccessSettings {
     if (!authorizer.isEmpty() && !AUTHORIZERS.contains(authorizer)) {
       throw properties.complaint(
           BrokerKeys.AUTHORIZER_CLASS_NAME,
-          "is no authorizer of this version; it has " + AUTHORIZERS.getFirst());
+          "is not a supported authorizer; use " + AUTHORIZERS.getFirst());
     }
     for (String user : properties.config().get(BrokerKeys.SUPER_USERS).split(";", -1)) {
       if (!authorizer.isEmpty() && !user.isBlank() && !user.strip().matches("[^:]+:.+")) {

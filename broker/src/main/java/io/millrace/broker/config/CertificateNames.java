@@ -97,6 +97,6 @@ public final class CertificateNames {
   /// matches.
   public String user(String distinguishedName) {
     return find(distinguishedName)
-        .orElseThrow(() -> new IllegalStateException("no rule fits " + distinguishedName));
+        .orElseThrow(() -> new IllegalStateException("no rule matches " + distinguishedName));
   }
 }

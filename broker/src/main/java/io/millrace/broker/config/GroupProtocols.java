@@ -19,7 +19,7 @@ final class GroupProtocols {
       if (Assignor.find(name).isEmpty()) {
         throw properties.complaint(
             ASSIGNORS,
-            "names '%s', which is not there: there are uniform and range, and no class can be added"
+            "names '%s', which is unknown: the assignors are uniform and range, and custom classes are not supported"
                 .formatted(name));
       }
     }

@@ -124,7 +124,7 @@ final class ListenerParser {
     if (isEverywhere && !areOthersNamed) {
       throw properties.complaint(
           LISTENERS,
-          "is no address that clients could connect to. Set advertised.listeners to the one"
+          "is not an address that clients can connect to. Set advertised.listeners to the one"
               + " they should use");
     }
     return onThisMachine(bind);

@@ -29,6 +29,6 @@ public record LoginSettings(
   /// Omits secrets.
   @Override
   public String toString() {
-    return "logins by " + mechanisms;
+    return "authentication by " + mechanisms;
   }
 }

@@ -127,7 +127,7 @@ public record QuorumConfig(
       }
       if (isNamed) {
         throw properties.complaint(
-            VOTERS, "names this node (" + node.id() + "), which process.roles makes no controller");
+            VOTERS, "names this node (" + node.id() + "), but process.roles does not include controller");
       }
       return Membership.OBSERVER;
     }

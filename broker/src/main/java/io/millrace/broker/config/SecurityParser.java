@@ -155,7 +155,7 @@ final class SecurityParser {
       if (!MECHANISMS.contains(mechanism)) {
         throw properties.complaint(
             BrokerKeys.LISTENERS,
-            "has %s, where clients would log in by %s, which this version does not have: set %s to some of %s"
+            "has %s, where clients would authenticate by %s, which this version does not have: set %s to some of %s"
                 .formatted(
                     listener,
                     mechanism,

@@ -82,7 +82,7 @@ public record TokenSettings(
 
   private static InvalidConfigException missing(String listener, ConfigKey<?> key) {
     return new InvalidConfigException(
-        "listener " + listener + " lets clients log in by OAUTHBEARER, and needs " + key);
+        "listener " + listener + " authenticates clients by OAUTHBEARER, and needs " + key);
   }
 
   private static URI uri(String text) {

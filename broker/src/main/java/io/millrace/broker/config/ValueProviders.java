@@ -179,7 +179,7 @@ public record ValueProviders(Map<String, String> settings, Surroundings surround
       }
     } catch (PatternSyntaxException e) {
       throw new InvalidConfigException(
-          "needs allowlist.pattern, which is no regular expression: " + e.getDescription());
+          "needs allowlist.pattern, which is not a valid regular expression: " + e.getDescription());
     }
     return surroundings
         .variable(key)

@@ -169,7 +169,7 @@ public final class SecureNet {
     return name -> {
       if (security.names().find(name.getName()).isEmpty()) {
         throw new TlsException(
-            "no rule of ssl.principal.mapping.rules fits its certificate " + name.getName());
+            "no rule of ssl.principal.mapping.rules matches its certificate " + name.getName());
       }
     };
   }

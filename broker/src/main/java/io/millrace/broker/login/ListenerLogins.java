@@ -129,8 +129,8 @@ public final class ListenerLogins {
             user,
             listener,
             configured.nodeUser().filter(user::equals).isPresent()
-                ? "the password in the configuration counts, since the nodes authenticate with it"
-                : "the stored password counts");
+                ? "the password in the configuration applies, since the nodes authenticate with it"
+                : "the stored password applies");
       }
     }
   }

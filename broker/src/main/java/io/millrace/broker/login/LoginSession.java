@@ -135,14 +135,14 @@ public final class LoginSession {
   public byte[] answer(byte[] message) throws LoginException {
     Attempt begun = attempt;
     if (begun == null || logins == null) {
-      throw new LoginException("a login that was not begun");
+      throw new LoginException("no authentication is in progress");
     }
     ServerExchange current = begun.exchange();
     byte[] answer = current.answer(message);
     if (current.user().isPresent()) {
       Principal user = begun.principal().get();
       if (isOpen && !user.name().equals(principal.name())) {
-        throw new LoginException(principal + " renewed its login as " + user);
+        throw new LoginException(principal + " reauthenticated as " + user);
       }
       principal = user;
       isByToken = current.isByToken();

@@ -39,7 +39,7 @@ final class MadeUpSalts {
     this.known = Forms.in(metadata.committed().passwords());
   }
 
-  @SuppressWarnings("ReferenceEquality") // comparing the users would take as long as scanning them again
+  @SuppressWarnings("ReferenceEquality") // comparing the users would cost as much as a rescan
   ScramSalt of(Scram scram, String name) {
     Passwords now = metadata.committed().passwords();
     Forms forms = known;

@@ -134,7 +134,7 @@ public final class BrokerDisks {
       return false;
     }
     LOG.warn(
-        "The metadata are older than the data of this broker, which goes on with them (accept.older.metadata). Partitions that they lack are set aside as -stray. Settings are those of the older metadata too, so retention is suspended until the next start: check retention.ms and retention.bytes of all topics, then restart without accept.older.metadata");
+        "The metadata are older than the data of this broker, which continues with them (accept.older.metadata). Partitions that they lack are set aside as -stray. Settings are those of the older metadata too, so retention is suspended until the next start: check retention.ms and retention.bytes of all topics, then restart without accept.older.metadata");
     directories.all().forEach(LogDirectory::suspendRetention);
     isTrusted = true;
     return true;

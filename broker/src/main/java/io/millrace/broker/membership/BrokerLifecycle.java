@@ -342,7 +342,7 @@ public final class BrokerLifecycle implements ImageListener {
         // This process cannot roll back the metadata that it has seen.
         case INVALID_REGISTRATION -> throw new IOException(registration.disks().olderMetadata());
         case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> {
-          LOG.warn("The controller does not know this broker any more ({}): it registers", error);
+          LOG.warn("The controller does not know this broker any more ({}): registering again", error);
           moveTo(State.FENCED, State.REGISTERING);
           moveTo(State.SERVING, State.REGISTERING);
           moveTo(State.LEAVING, State.GONE);
@@ -355,7 +355,7 @@ public final class BrokerLifecycle implements ImageListener {
         }
       }
     } catch (ControllerUnavailableException e) {
-      LOG.warn("No controller takes this broker's heartbeats: {}", e.getMessage());
+      LOG.warn("No controller accepts this broker's heartbeats: {}", e.getMessage());
       // The quorum may have lost its majority to other nodes that stop at the same time.
       moveTo(State.LEAVING, State.GONE);
     }

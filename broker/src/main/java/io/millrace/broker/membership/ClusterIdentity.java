@@ -109,7 +109,7 @@ public final class ClusterIdentity {
                 QUESTION,
                 host.clock().deadlineIn(ATTEMPT));
     if (response.errorCode() != ErrorCode.NONE.code()) {
-      throw new IOException(controller + " answers " + ErrorCode.forCode(response.errorCode()));
+      throw new IOException(controller + " returned " + ErrorCode.forCode(response.errorCode()));
     }
     return response;
   }

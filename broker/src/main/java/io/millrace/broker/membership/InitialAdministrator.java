@@ -60,11 +60,11 @@ public final class InitialAdministrator implements LeadershipListener {
     try {
       if (controller.submit(
           new AddAdministrator(passwords, rules()), host.clock().deadlineIn(TIMEOUT))) {
-        LOG.info("Made the first user, {}, who may do everything", name);
+        LOG.info("Created the first user, {}, who may do everything", name);
       }
     } catch (CommandFailedException e) {
       // The next leader does it.
-      LOG.info("The first user was not made: {}", e.getMessage());
+      LOG.info("The first user was not created: {}", e.getMessage());
     }
   }
 

@@ -35,7 +35,7 @@ public final class InitialFeatures implements LeadershipListener {
           host.clock().deadlineIn(TIMEOUT));
     } catch (CommandFailedException e) {
       // The next leader does it.
-      LOG.info("Features were not given their levels: {}", e.getMessage());
+      LOG.info("The initial feature levels were not set: {}", e.getMessage());
     }
   }
 

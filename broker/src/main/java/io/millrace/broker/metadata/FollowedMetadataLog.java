@@ -124,7 +124,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
       Duration pause = FIRST_PAUSE;
       while (!isCurrent(follower)) {
         if (stop.await(pause)) {
-          throw new IOException("closed before any controller answered");
+          throw new IOException("closed before any controller responded");
         }
         pause = twice(pause, LONGEST_PAUSE);
       }
@@ -254,7 +254,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   /// Hands the records of a response to the follower. Returns whether there were any.
   private boolean take(FollowMetadataResponse response, Follower follower) throws IOException {
     if (response.errorCode() != ErrorCode.NONE.code()) {
-      throw new IOException("the controller answered " + ErrorCode.forCode(response.errorCode()));
+      throw new IOException("the controller returned " + ErrorCode.forCode(response.errorCode()));
     }
     clusterId = response.clusterId();
     // A node that lags behind may not know the newest leader.
@@ -279,7 +279,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
     for (MetadataBatch batch : response.batches()) {
       if (batch.baseOffset() != offset) {
         throw new IOException(
-            "the controller answered records from offset %d instead of %d"
+            "the controller returned records from offset %d instead of %d"
                 .formatted(batch.baseOffset(), offset));
       }
       List<MetadataRecord> records = unframe(batch);

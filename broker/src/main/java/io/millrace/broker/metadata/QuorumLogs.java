@@ -137,7 +137,7 @@ public final class QuorumLogs implements MetadataLogFactory {
                 LONGEST_ELECTION_TIMEOUT.toMillis()));
     if (!possible.equals(asked)) {
       LOG.warn(
-          "controller.quorum.election.timeout.ms is {}, and counts as {}",
+          "controller.quorum.election.timeout.ms is {}, which is out of range: using {}",
           asked.toMillis(),
           possible.toMillis());
     }
@@ -182,7 +182,7 @@ public final class QuorumLogs implements MetadataLogFactory {
             "node %d belongs to another cluster".formatted(to.nodeId()));
       }
       if (error != ErrorCode.NONE) {
-        throw new IOException("voter " + to.nodeId() + " answers " + error);
+        throw new IOException("voter " + to.nodeId() + " returned " + error);
       }
       return response.content();
     };

@@ -37,7 +37,7 @@ public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
         return slice.heads();
       } catch (IOException | RuntimeException e) {
         // The log may be truncated or deleted meanwhile.
-        LOG.debug("Cannot tell what waits in {} from offset {}", partition.name(), from, e);
+        LOG.debug("Cannot determine the backlog of {} from offset {}", partition.name(), from, e);
       }
     }
     return new LogSlice.Heads(-1, 0, 0);

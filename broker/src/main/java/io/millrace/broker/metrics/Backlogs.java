@@ -122,7 +122,7 @@ public final class Backlogs {
     } catch (IOException e) {
       // The broker may be too old to know this request, and would log it every time.
       silent.put(leader, clock.deadlineIn(REST));
-      LOG.debug("Broker {} does not say what waits in its partitions: {}", leader, e.toString());
+      LOG.debug("Broker {} did not report the backlog of its partitions: {}", leader, e.toString());
     }
   }
 

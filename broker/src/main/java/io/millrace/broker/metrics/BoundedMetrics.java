@@ -22,7 +22,7 @@ public record BoundedMetrics(List<MetricSource> sources, long maxSeries) impleme
     }
     page.gauge(
         "millrace_metrics_series_left_out",
-        "Series about single partitions, topics, groups and clients that metrics.max.series keeps off this page.");
+        "Series about individual partitions, topics, groups and clients that metrics.max.series keeps off this page.");
     page.sample(leftOut);
   }
 

@@ -20,7 +20,7 @@ public record BudgetMetrics(StateBudget groups, StateBudget transactions) implem
     write(page, StateBudget::refusals);
     page.counter(
         PREFIX + "evictions_total",
-        "Unused groups or transactional ids that were removed early to make room.");
+        "Unused groups or transactional ids that were removed early to free memory.");
     write(page, StateBudget::evictions);
   }
 

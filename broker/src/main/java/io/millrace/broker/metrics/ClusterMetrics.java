@@ -85,7 +85,7 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
     writePartitions(page, controller, now, isActive);
     page.counter(
         "kafka_controller_controllerstats_uncleanleaderelections_total",
-        "Elections of leaders that were not in sync, by this node.");
+        "Unclean leader elections by this node.");
     page.sample(uncleanElections.get());
     if (isActive) {
       page.gauge("kafka_brokers", "Brokers that serve clients, from the active controller.");
@@ -99,7 +99,7 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
           Labels.of("id", String.valueOf(nodeId), "address", first.host() + ":" + first.port()), 1);
       page.gauge(
           "kafka_server_kafkaserver_brokerstate",
-          "3 while the broker serves clients, 1 while the controller does not let it.");
+          "3 while the broker serves clients, 1 while it is fenced.");
       page.sample(self.isActive() ? RUNNING : STARTING);
     }
     writeQuorum(page, now, description);
@@ -123,7 +123,7 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
     page.sample(offline);
     page.gauge(
         prefix + "preferredreplicaimbalancecount",
-        "Partitions that their first replica does not lead, from the active controller; 0 from"
+        "Partitions not led by their preferred replica, from the active controller; 0 from"
             + " others.");
     page.sample(elsewhere);
   }
@@ -131,15 +131,15 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
   private void writeQuorum(Exposition page, ClusterImage now, Quorum.Description description)
       throws IOException {
     String prefix = "kafka_server_raftmetrics_";
-    page.gauge(prefix + "current_state", "What this node is in the quorum of the metadata.");
+    page.gauge(prefix + "current_state", "Role of this node in the metadata quorum.");
     page.sample(Labels.of("current_state", state(description)), 1);
     page.gauge(prefix + "current_leader", "Node that leads the metadata; -1 if it is not known.");
     page.sample(description.leaderId());
-    page.gauge(prefix + "current_epoch", "Number of the leadership.");
+    page.gauge(prefix + "current_epoch", "Leader epoch of the metadata quorum.");
     page.sample(description.leaderEpoch());
     page.gauge(prefix + "high_watermark", "Offset after the last committed change.");
     page.sample(description.highWatermark());
-    page.gauge(prefix + "log_end_offset", "Offset up to where this node has the metadata.");
+    page.gauge(prefix + "log_end_offset", "End offset of the metadata log on this node.");
     page.sample(now.offset() + 1);
     writeRates(page, prefix, description);
   }
@@ -155,13 +155,13 @@ public final class ClusterMetrics implements MetricSource, ImageListener {
     double rate =
         earlier.map(then -> (now.offset - then.value().offset) / then.seconds()).orElse(0.0);
     boolean isLeader = description.leaderId() == nodeId;
-    page.gauge(prefix + "append_records_rate", "Changes a second that this node has led.");
+    page.gauge(prefix + "append_records_rate", "Metadata records appended per second as leader.");
     page.sample(Labels.NONE, isLeader ? rate : 0);
-    page.gauge(prefix + "fetch_records_rate", "Changes a second that this node has followed.");
+    page.gauge(prefix + "fetch_records_rate", "Metadata records fetched per second as follower.");
     page.sample(Labels.NONE, isLeader ? 0 : rate);
     page.gauge(
         prefix + "commit_latency_avg",
-        "Milliseconds until changes were committed that this node has led, on average.");
+        "Average commit latency in milliseconds while this node leads.");
     page.sample(
         Labels.NONE,
         earlier.map(then -> now.commits.minus(then.value().commits).averageMs()).orElse(0.0));

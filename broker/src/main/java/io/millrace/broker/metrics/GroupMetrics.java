@@ -76,7 +76,7 @@ public final class GroupMetrics implements DetailedSource {
         });
     page.counter(
         "millrace_group_rebalances_total",
-        "Rebalances of a group by their causes, since this broker coordinates it.");
+        "Rebalances of a group by cause, since this broker became its coordinator.");
     forEachGroup(
         (row, labels) -> {
           for (var each : row.rebalances.entrySet()) {
@@ -104,7 +104,7 @@ public final class GroupMetrics implements DetailedSource {
   }
 
   private void writeLags(Exposition page) throws IOException {
-    String help = "Records that a group has still to read.";
+    String help = "Lag of a group in records.";
     for (String name : page.namesOf(LAG)) {
       page.gauge(name, help);
       forEachPartition(

@@ -182,15 +182,15 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
     page.sample(totals.hosted);
     page.gauge(
         prefix + "underreplicatedpartitions",
-        "Partitions led here of which not all replicas are in sync.");
+        "Under-replicated partitions that this broker leads.");
     page.sample(totals.underReplicated);
     page.gauge(
         prefix + "underminisrpartitioncount",
         "Partitions led here with fewer replicas in sync than min.insync.replicas.");
     page.sample(totals.underMinIsr);
-    page.counter(prefix + "isrshrinks_total", "Times that a replica was no longer in sync.");
+    page.counter(prefix + "isrshrinks_total", "Times that a replica left the ISR.");
     page.sample(shrinks.get());
-    page.counter(prefix + "isrexpands_total", "Times that a replica was in sync again.");
+    page.counter(prefix + "isrexpands_total", "Times that a replica joined the ISR.");
     page.sample(expands.get());
     page.gauge(
         "kafka_log_logmanager_offlinelogdirectorycount", "Log directories that have failed.");
@@ -207,16 +207,16 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
             .reduce(DirectoryWork.NONE, DirectoryWork::plus);
     page.summary(
         "kafka_log_logflushstats_logflushrateandtimems",
-        "Milliseconds of the rounds that make records durable.");
+        "Duration of flush rounds in milliseconds.");
     page.total(Labels.NONE, work.flushes(), work.flushNanos() / 1e6);
     page.counter(
         "millrace_journal_seconds_total",
-        "Time in which rounds that make records durable wrote to the journal.");
+        "Time that flush rounds spent writing to the journal.");
     page.sample(Labels.NONE, work.journalNanos() / 1e9);
     page.counter("millrace_compaction_read_bytes_total", "Bytes that compaction has read.");
     page.sample(work.compactedBytes());
     page.counter(
-        "millrace_compaction_freed_bytes_total", "By how much compaction has made logs smaller.");
+        "millrace_compaction_freed_bytes_total", "Bytes that compaction has freed.");
     page.sample(work.freedBytes());
     page.counter(
         "millrace_checked_bytes_total", "Bytes that were read in the background to find damage.");
@@ -257,11 +257,11 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
         "Replicas.",
         led,
         each -> each.registration.replicas().size());
-    write(page, ofExporter + "leader", "Broker that leads.", led, _ -> brokerId);
+    write(page, ofExporter + "leader", "Id of the leader.", led, _ -> brokerId);
     write(
         page,
         ofExporter + "leader_is_preferred",
-        "Whether the first replica leads.",
+        "Whether the preferred replica leads.",
         led,
         each -> each.registration.replicas().getFirst() == brokerId ? 1 : 0);
     write(
@@ -286,7 +286,7 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
     write(
         page,
         ofBroker + "atminisr",
-        "Whether no more replicas are in sync than min.insync.replicas.",
+        "Whether the ISR is no larger than min.insync.replicas.",
         led,
         each -> each.inSync() == each.partition.requiredReplicas() ? 1 : 0);
     write(
@@ -332,7 +332,7 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
   private void writeTransactions(Exposition page, List<LedPartition> led) throws IOException {
     page.gauge(
         "millrace_partition_oldest_open_transaction_seconds",
-        "Age of the transaction that readers of committed records wait for, where there is one.");
+        "Age of the transaction that read_committed consumers wait for, if there is one.");
     for (LedPartition each : led) {
       long first = each.log().firstUnstableOffset();
       OptionalDouble seconds =

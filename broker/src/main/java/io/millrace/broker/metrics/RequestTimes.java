@@ -64,7 +64,7 @@ public final class RequestTimes implements MetricSource {
     }
     page.summary(
         "kafka_network_requestmetrics_totaltimems",
-        "Milliseconds from a request to its answer, with waits.");
+        "Milliseconds from a request to its response, with waits.");
     for (Map.Entry<String, Times> each : all.entrySet()) {
       write(page, each.getKey(), each.getValue().total, nowNanos);
     }

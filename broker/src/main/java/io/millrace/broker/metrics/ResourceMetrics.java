@@ -26,14 +26,14 @@ public record ResourceMetrics(LogDirectories directories, NodeResources resource
     writeDirectories(
         page,
         "millrace_log_directory_kept_truncations",
-        "Files with records that a follower has cut off and kept.",
+        "Files with records that a follower has truncated and kept.",
         each -> each.truncatedRecords().size());
     page.gauge("millrace_open_segment_files", "Segment files that hold a file descriptor.");
     page.sample(resources.openFiles().count());
-    page.gauge("millrace_max_partitions", "The most replicas that this broker is given.");
+    page.gauge("millrace_max_partitions", "Maximum number of replicas on this broker.");
     page.sample(budgets.partitions());
     page.gauge(
-        "millrace_max_connections", "The most client connections that this node has room for.");
+        "millrace_max_connections", "Maximum number of client connections to this node.");
     page.sample(budgets.connections());
     page.counter(
         "millrace_forgotten_producers_total",

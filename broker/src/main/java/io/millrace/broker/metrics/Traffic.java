@@ -126,25 +126,25 @@ public final class Traffic implements DetailedSource {
         page,
         topics,
         "totalproducerequests",
-        "Requests of producers.",
+        "Produce requests.",
         each -> each.produceRequests);
     write(
         page,
         topics,
         "failedproducerequests",
-        "Requests of producers that were refused or failed.",
+        "Produce requests that were rejected or failed.",
         each -> each.failedProduceRequests);
     write(
         page,
         topics,
         "totalfetchrequests",
-        "Requests of consumers; for a topic those that were answered with something of it.",
+        "Consumer fetch requests; per topic, those whose response included the topic.",
         each -> each.fetchRequests);
     write(
         page,
         topics,
         "failedfetchrequests",
-        "Requests of consumers that were refused or failed.",
+        "Consumer fetch requests that were rejected or failed.",
         each -> each.failedFetchRequests);
     return wanted <= maxSeries ? 0 : wanted - (long) topics.size() * seriesOfTopic(page);
   }

@@ -291,13 +291,13 @@ public final class ClientConnection {
   /// long a request, or a response without records, may stall midway.
   Optional<String> overdue(long now, long maxIdleNanos, long stallNanos) {
     if (frames.isStalled(now, stallNanos)) {
-      return Optional.of("a request began to arrive and does not go on");
+      return Optional.of("it stalled in the middle of a request");
     }
     if (responses.isStalled(now, stallNanos, maxIdleNanos)) {
-      return Optional.of("it does not take its responses");
+      return Optional.of("it does not read its responses");
     }
     if (!login.isOpen() && now - openedNanos > stallNanos) {
-      return Optional.of("it did not log in");
+      return Optional.of("it did not authenticate");
     }
     // Not on the first inspection, so that a user who deletes itself gets the response. Further
     // requests fail at once.

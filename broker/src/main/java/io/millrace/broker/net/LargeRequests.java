@@ -86,7 +86,7 @@ final class LargeRequests {
   void end(Turn turn) {
     lock.lock();
     try {
-      if (current == turn) { // unless another request has taken over without waiting for the response to be sent
+      if (current == turn) { // else another request took over while the response was sent
         current = null;
         changed.signalAll();
       }

@@ -83,7 +83,7 @@ final class RequestDispatcher {
     }
     ApiKey api = handler.get().api();
     if (!caller.login().allows(api)) {
-      return close("it asked for " + api + " without a login");
+      return close("it asked for " + api + " before authenticating");
     }
     if (version < api.lowestVersion() || version > api.highestStableVersion()) {
       Optional<ApiMessage> refusal = handler.get().unknownVersion();

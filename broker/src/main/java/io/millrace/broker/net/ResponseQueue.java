@@ -222,7 +222,7 @@ final class ResponseQueue {
     } catch (BrokenStateError e) {
       throw e;
     } catch (RuntimeException | Error e) {
-      LOG.error("Closes the connection to {}, whose response failed", socket.remote(), e);
+      LOG.error("Closing the connection to {}, whose response failed", socket.remote(), e);
       onFailure.run();
     }
   }

@@ -54,8 +54,8 @@ public final class ClientQuotas implements MetricSource {
   /// The clients that share a quota. A change of the quota resets their debt, which was measured
   /// against the old one.
   ///
-  /// @param first the user or address if the quota matches it by a default, else empty
-  /// @param second likewise, the client id
+  /// @param first the address, or the user if the quota matches it by a default; else empty
+  /// @param second the client id if the quota matches it by a default; else empty
   private record Subject(
       QuotaKey key, QuotaOwner owner, double perSecond, String first, String second) {}
 
@@ -188,7 +188,7 @@ public final class ClientQuotas implements MetricSource {
     noteThrottled(key);
     notices.log(
         key.text() + " " + address,
-        "Refused %s from %s, which is beyond its quota %s=%s"
+        "Refused %s from %s, which exceeds its quota %s=%s"
             .formatted(what, address, key.text(), perSecond));
   }
 

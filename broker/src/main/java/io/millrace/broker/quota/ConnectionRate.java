@@ -41,7 +41,7 @@ public final class ConnectionRate {
     Duration wait = charge(meter, MAX_WAIT);
     if (wait.equals(REFUSED)) {
       notices.log(
-          "rate", "Refused a connection: more come than max.connection.creation.rate=" + limit);
+          "rate", "Refused a connection: the rate exceeds max.connection.creation.rate=" + limit);
     }
     return wait;
   }

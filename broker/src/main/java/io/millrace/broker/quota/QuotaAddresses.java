@@ -94,7 +94,7 @@ final class QuotaAddresses {
           resolver.addresses(name).forEach(address -> found.putIfAbsent(address, name));
         } catch (UnknownHostException e) {
           LOG.warn(
-              "The quota connection_creation_rate names '{}', which is neither an address nor a known host. It counts only for the addresses that the host had before",
+              "The quota connection_creation_rate names '{}', which is neither an address nor a known host. It applies only to the addresses that the host had before",
               name);
           resolved
               .names()

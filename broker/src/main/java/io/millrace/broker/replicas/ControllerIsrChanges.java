@@ -79,12 +79,12 @@ public final class ControllerIsrChanges implements IsrChanges, Closeable {
                   request(batch),
                   host.clock().deadlineIn(TIMEOUT));
     } catch (ControllerUnavailableException e) {
-      LOG.info("Cannot tell the controller who is in sync: {}", e.getMessage());
+      LOG.info("Cannot send ISR changes to the controller: {}", e.getMessage());
       return outcomes;
     }
     if (response.errorCode() != ErrorCode.NONE.code()) {
       LOG.info(
-          "The controller does not hear who is in sync: {}",
+          "The controller rejected the ISR changes: {}",
           ErrorCode.forCode(response.errorCode()));
       return outcomes;
     }

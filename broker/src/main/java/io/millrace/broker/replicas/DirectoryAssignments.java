@@ -79,11 +79,11 @@ public final class DirectoryAssignments implements Closeable {
                   host.clock().deadlineIn(TIMEOUT));
       ErrorCode error = ErrorCode.forCode(response.errorCode());
       if (error != ErrorCode.NONE) {
-        LOG.debug("The controller does not hear where replicas are: {}", error);
+        LOG.debug("The controller rejected the directory assignments: {}", error);
       }
       return error == ErrorCode.NONE;
     } catch (ControllerUnavailableException e) {
-      LOG.info("Cannot tell the controller where replicas are: {}", e.getMessage());
+      LOG.info("Cannot send directory assignments to the controller: {}", e.getMessage());
       return false;
     }
   }

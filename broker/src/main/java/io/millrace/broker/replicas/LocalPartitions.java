@@ -91,7 +91,7 @@ public final class LocalPartitions implements ImageListener {
       try {
         storage.directories().setAsideStrays(name -> isKnown(delta.after(), name));
       } catch (IOException e) {
-        LOG.error("Cannot set aside what belongs to no topic: {}", e.getMessage());
+        LOG.error("Cannot set aside stray logs: {}", e.getMessage());
       }
     }
   }
@@ -276,7 +276,7 @@ public final class LocalPartitions implements ImageListener {
     } catch (DiskFullException e) {
       unopened.add(name);
       if (!isTriedAgain) {
-        LOG.error("{} is offline until there is room for it: {}", name, e.getMessage());
+        LOG.error("{} is offline until there is space for it: {}", name, e.getMessage());
       }
       reportUnopened(name, topic.id(), placement);
     } catch (IOException e) {

@@ -143,7 +143,7 @@ public final class PeerRecords implements OtherReplicas {
       response.responses().forEach(topic -> partitions.addAll(topic.partitions()));
       return partitions.isEmpty() ? new Answer.Unknown() : answer(partitions.getFirst(), missing);
     } catch (IOException e) {
-      LOG.debug("Broker {} does not give records of {}", id, log.partition(), e);
+      LOG.debug("Broker {} did not return records of {}", id, log.partition(), e);
       return new Answer.Unknown();
     }
   }

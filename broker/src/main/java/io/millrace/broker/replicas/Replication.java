@@ -96,7 +96,7 @@ public final class Replication implements Closeable {
       return limit;
     }
     LOG.warn(
-        "replica.lag.time.max.ms ({}) counts as {}: followers wait so long for records"
+        "replica.lag.time.max.ms ({}) is raised to {}: a follower's fetch may wait that long for records"
             + " (replica.fetch.wait.max.ms)",
         limit.toMillis(),
         2 * wait.toMillis());

@@ -33,14 +33,14 @@ public final class UnusableSettings implements ImageListener {
         count++;
         if (count <= MOST_LINES) {
           LOG.warn(
-              "A setting of {} is left out, as if it were not there. {}",
+              "A setting of {} is invalid and ignored. {}",
               resource.equals(ConfigResource.ALL_BROKERS) ? "all brokers" : resource,
               each.getValue());
         }
       }
     }
     if (count > MOST_LINES) {
-      LOG.warn("{} more settings are left out", count - MOST_LINES);
+      LOG.warn("{} more settings are ignored", count - MOST_LINES);
     }
   }
 }

@@ -45,7 +45,7 @@ public final class MetricPusher {
       try {
         push();
         if (hasFailed) {
-          LOG.info("{} takes metrics again", settings.collector());
+          LOG.info("{} accepts metrics again", settings.collector());
         }
         hasFailed = false;
       } catch (IOException e) {
@@ -60,7 +60,7 @@ public final class MetricPusher {
 
   private void note(String reason) {
     if (!hasFailed) {
-      LOG.warn("{} does not take metrics: {}", settings.collector(), reason);
+      LOG.warn("{} does not accept metrics: {}", settings.collector(), reason);
     }
     hasFailed = true;
   }

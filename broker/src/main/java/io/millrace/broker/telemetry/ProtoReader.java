@@ -63,7 +63,7 @@ final class ProtoReader {
 
   private ByteBuffer take(long length) {
     if (length < 0 || length > message.remaining()) {
-      throw new IllegalArgumentException("a field of " + length + " bytes, which are not there");
+      throw new IllegalArgumentException("a field of " + length + " bytes exceeds the message");
     }
     ByteBuffer taken = message.slice(message.position(), (int) length);
     message.position(message.position() + (int) length);
@@ -80,7 +80,7 @@ final class ProtoReader {
           return value;
         }
       } catch (BufferUnderflowException e) {
-        throw new IllegalArgumentException("a number without an end", e);
+        throw new IllegalArgumentException("a truncated varint", e);
       }
     }
     throw new IllegalArgumentException("a number of more than 64 bits");

@@ -132,7 +132,7 @@ public final class ClusterTransactionMarkers implements TransactionMarkers {
       collect((WriteTxnMarkersResponse) response, errors);
     } catch (IOException e) {
       LOG.info(
-          "Cannot have broker {} write markers of producer {}: {}",
+          "Broker {} did not write the markers of producer {}: {}",
           leader,
           marker.end().producerId(),
           e.getMessage());

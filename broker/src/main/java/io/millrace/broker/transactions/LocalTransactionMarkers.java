@@ -102,7 +102,7 @@ public final class LocalTransactionMarkers implements TransactionMarkers {
     } catch (InvalidBatchException e) {
       return () -> e.errorCode();
     } catch (DiskFullException e) {
-      LOG.debug("No room for a marker in {}", partition.name(), e);
+      LOG.debug("No space for a marker in {}", partition.name(), e);
       return () -> ErrorCode.KAFKA_STORAGE_ERROR;
     } catch (IOException e) {
       LOG.error("Cannot write a marker to {}", partition.name(), e);

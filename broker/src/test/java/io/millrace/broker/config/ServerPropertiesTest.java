@@ -129,7 +129,7 @@ final class ServerPropertiesTest {
   @Test
   void aSettingOfTopicsIsIgnoredWithTheNameThatItHasHere() {
     assertThat(ServerProperties.builder().set("retention.ms=1").build().ignored())
-        .containsExactly("retention.ms (of a topic; for all it is log.retention.ms)");
+        .containsExactly("retention.ms (a topic setting; the broker setting is log.retention.ms)");
   }
 
   @ParameterizedTest

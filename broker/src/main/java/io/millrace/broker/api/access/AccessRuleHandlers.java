@@ -147,24 +147,24 @@ public final class AccessRuleHandlers {
     private static Outcome check(CreateAclsRequest.AclCreation rule) {
       Optional<ResourceType> type = ResourceType.forId(rule.resourceType());
       if (type.isEmpty() || type.get() == ResourceType.UNKNOWN || type.get() == ResourceType.ANY) {
-        return refused("there are no rules for resources of type " + rule.resourceType());
+        return refused("there are no ACLs for resources of type " + rule.resourceType());
       }
       if (rule.resourceName().isEmpty()) {
-        return refused("a rule needs the name of a resource");
+        return refused("an ACL needs the name of a resource");
       }
       if (type.get() == ResourceType.CLUSTER
           && !rule.resourceName().equals(ResourceType.CLUSTER_NAME)) {
         return refused("the name of the cluster is always " + ResourceType.CLUSTER_NAME);
       }
       if (rule.resourcePatternType() != LITERAL && rule.resourcePatternType() != PREFIXED) {
-        return refused("the pattern of a rule is a name (3) or the beginning of names (4)");
+        return refused("the pattern type of an ACL must be LITERAL (3) or PREFIXED (4)");
       }
       if (rule.operation() <= Operation.ANY.id()
           || rule.operation() > Operation.TWO_PHASE_COMMIT.id()) {
         return refused("there is no operation " + rule.operation());
       }
       if (rule.permissionType() != DENY && rule.permissionType() != ALLOW) {
-        return refused("a rule denies (2) or allows (3)");
+        return refused("the permission type of an ACL must be DENY (2) or ALLOW (3)");
       }
       return rule(rule).obstacle().map(Create::refused).orElse(Outcome.DONE);
     }

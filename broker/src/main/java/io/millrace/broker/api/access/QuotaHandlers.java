@@ -58,7 +58,7 @@ public final class QuotaHandlers {
       }
       if (types.contains("ip") && types.size() > 1) {
         return new Reply.Now(
-            failed(ErrorCode.INVALID_REQUEST, "an ip is no part of a user or a client id"));
+            failed(ErrorCode.INVALID_REQUEST, "an ip cannot be combined with a user or a client id"));
       }
       List<DescribeClientQuotasResponse.EntryData> entries = new ArrayList<>();
       metadata
@@ -110,7 +110,7 @@ public final class QuotaHandlers {
           : Optional.of(
               failed(
                   ErrorCode.INVALID_REQUEST,
-                  "match type " + match + " of entity type " + type + " does not fit its name"));
+                  "match type " + match + " of entity type " + type + " is not valid with its name"));
     }
 
     private static boolean fits(
@@ -225,7 +225,7 @@ public final class QuotaHandlers {
         owner = owner.with(part.entityType(), name == null ? QuotaOwner.DEFAULT : name);
       }
       if (owner.ip().isPresent() && (owner.user().isPresent() || owner.clientId().isPresent())) {
-        return refused("an ip is no part of a user or a client id");
+        return refused("an ip cannot be combined with a user or a client id");
       }
       if (!owners.add(owner)) {
         return refused("the entity is named twice in the request");

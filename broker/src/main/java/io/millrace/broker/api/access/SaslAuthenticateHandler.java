@@ -34,7 +34,7 @@ final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateReques
       throws InterruptedException {
     LoginSession login = context.caller().login();
     if (login.mechanisms().isEmpty()) {
-      return new Reply.Now(refusal(ErrorCode.ILLEGAL_SASL_STATE, "no login is needed here"));
+      return new Reply.Now(refusal(ErrorCode.ILLEGAL_SASL_STATE, "no authentication is needed here"));
     }
     byte[] message = new byte[request.authBytes().remaining()];
     request.authBytes().duplicate().get(message);
@@ -48,7 +48,7 @@ final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateReques
     } catch (LoginException e) {
       notices.log(
           context.caller().address().host() + " " + e.getMessage(),
-          "Refused a login from %s at listener %s: %s"
+          "Failed authentication from %s at listener %s: %s"
               .formatted(context.caller().address(), context.listener(), e.getMessage()));
       clock.sleep(login.failureDelay());
       return new Reply.Now(

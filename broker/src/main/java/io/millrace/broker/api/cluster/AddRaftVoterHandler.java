@@ -21,8 +21,8 @@ import java.util.Optional;
 /// Adds a voter to the metadata quorum (KIP-853). Responds once the voters have committed the
 /// change.
 ///
-/// Versions: 1 lets the client ask for an earlier response, which it cannot distinguish from a fast
-/// commit.
+/// Versions: 1 lets the client ask for an earlier response. That is ignored: the client could not
+/// tell it from a fast commit.
 public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest> {
   private final String clusterId;
   private final Quorum quorum;
@@ -55,7 +55,7 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
           response(
               new Outcome(
                   ErrorCode.INVALID_REQUEST,
-                  "A voter needs an id from 0 on and the address of its controller listener")));
+                  "A voter needs a non-negative id and the address of its controller listener")));
     }
     AddRaftVoterRequest.Listener listener = request.listeners().getFirst();
     Quorum.Voter voter =

@@ -76,7 +76,7 @@ public final class BrokerRegistrationHandler implements ApiHandler<BrokerRegistr
       RegisterBroker.Registration answer = sessions.register(command, clock.deadlineIn(TIMEOUT));
       if (!answer.outcome().isDone()) {
         ErrorCode error = answer.outcome().error();
-        if (error != ErrorCode.DUPLICATE_BROKER_REGISTRATION) { // that broker keeps retrying, and logs it
+        if (error != ErrorCode.DUPLICATE_BROKER_REGISTRATION) { // that broker retries and logs it
           LOG.warn(
               "Broker {} is not registered: {}", command.brokerId(), answer.outcome().message());
         }

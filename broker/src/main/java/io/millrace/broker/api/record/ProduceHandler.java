@@ -210,7 +210,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
           Append.failed(
               index,
               ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-              "the batch is of a transaction, but the request has no transactional id"));
+              "the batch is transactional, but the request has no transactional id"));
     }
     if (version < FIRST_VERSION_WITH_ZSTD && batch.compression() == Compression.ZSTD) {
       return Optional.of(

@@ -63,7 +63,7 @@ public record RecordGuards(TopicIds ids) {
             (done, refused) ->
                 done.toBuilder().responses(Split.joined(done.responses(), refused)).build());
     return request.acks() == ACKS_NONE && !topics.isWhole()
-        ? new Reply.Close("it may not write to a topic, and expects no answer")
+        ? new Reply.Close("it may not write to a topic, and expects no response")
         : reply;
   }
 

@@ -126,7 +126,7 @@ final class LogLevelsHandler implements ApiHandler<IncrementalAlterConfigsReques
         ? Outcome.DONE
         : new Outcome(
             ErrorCode.INVALID_CONFIG,
-            "'" + level + "' is no log level: there are " + String.join(", ", LEVELS));
+            "'" + level + "' is not a log level: use one of " + String.join(", ", LEVELS));
   }
 
   private void apply(AlterableConfig config) {
