@@ -5,9 +5,9 @@ import io.millrace.metadata.config.InvalidConfigException;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks the settings about who may do what.
+/// Validates the authorization settings.
 final class AccessSettings {
-  /// The authorizers of Kafka, which all decide alike.
+  /// Kafka's authorizer classes, which all behave the same.
   private static final List<String> AUTHORIZERS =
       List.of(
           "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -21,7 +21,7 @@ final class AccessSettings {
     if (!authorizer.isEmpty() && !AUTHORIZERS.contains(authorizer)) {
       throw properties.complaint(
           BrokerKeys.AUTHORIZER_CLASS_NAME,
-          "is no authorizer of this version; it has " + AUTHORIZERS.getFirst());
+          "is not a supported authorizer; use " + AUTHORIZERS.getFirst());
     }
     for (String user : properties.config().get(BrokerKeys.SUPER_USERS).split(";", -1)) {
       if (!authorizer.isEmpty() && !user.isBlank() && !user.strip().matches("[^:]+:.+")) {

@@ -19,8 +19,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes the user that `initial.administrator` names, when a node comes to lead the metadata of a
-/// cluster without users.
+/// Creates the user that `initial.administrator` names, when a node becomes the active controller
+/// of a cluster without users.
 public final class InitialAdministrator implements LeadershipListener {
   private static final Logger LOG = LoggerFactory.getLogger(InitialAdministrator.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -60,11 +60,11 @@ public final class InitialAdministrator implements LeadershipListener {
     try {
       if (controller.submit(
           new AddAdministrator(passwords, rules()), host.clock().deadlineIn(TIMEOUT))) {
-        LOG.info("Made the first user, {}, who may do everything", name);
+        LOG.info("Created the first user, {}, who may do everything", name);
       }
     } catch (CommandFailedException e) {
       // The next leader does it.
-      LOG.info("The first user was not made: {}", e.getMessage());
+      LOG.info("The first user was not created: {}", e.getMessage());
     }
   }
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives the features of a new cluster their first levels, when a node comes to lead its metadata.
+/// Sets the initial feature levels of a new cluster, when a node becomes its active controller.
 public final class InitialFeatures implements LeadershipListener {
   private static final Logger LOG = LoggerFactory.getLogger(InitialFeatures.class);
 
@@ -35,7 +35,7 @@ public final class InitialFeatures implements LeadershipListener {
           host.clock().deadlineIn(TIMEOUT));
     } catch (CommandFailedException e) {
       // The next leader does it.
-      LOG.info("Features were not given their levels: {}", e.getMessage());
+      LOG.info("The initial feature levels were not set: {}", e.getMessage());
     }
   }
 

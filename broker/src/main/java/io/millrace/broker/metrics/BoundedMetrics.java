@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /// The metrics of several sources, with at most `metrics.max.series` series that are not totals.
-/// Each [DetailedSource] gets an equal share, and what one does not need goes to the others: many
+/// Each [DetailedSource] gets an equal share, and unused shares go to the others, so many
 /// partitions do not hide the groups.
 public record BoundedMetrics(List<MetricSource> sources, long maxSeries) implements MetricSource {
   @Override
@@ -22,7 +22,7 @@ public record BoundedMetrics(List<MetricSource> sources, long maxSeries) impleme
     }
     page.gauge(
         "millrace_metrics_series_left_out",
-        "Series about single partitions, topics, groups and clients that metrics.max.series keeps off this page.");
+        "Series about individual partitions, topics, groups and clients that metrics.max.series keeps off this page.");
     page.sample(leftOut);
   }
 

@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The groups that this broker coordinates: their members, how far behind they are, and why.
+/// The groups that this broker coordinates: their members, their lag, and its cause.
 ///
 /// A page lists each metric for all groups before the next one, so the values have to be kept while
-/// it is written. All pages share the latest [GroupSurvey] for that, and keep only their place in
-/// it: a client that takes its page slowly holds no memory.
+/// it is written. All pages share the latest [GroupSurvey] for that, and keep only their position
+/// in it: a client that reads its page slowly holds no memory.
 public final class GroupMetrics implements DetailedSource {
   private static final String OFFSET = "kafka_consumergroup_current_offset";
   private static final String LAG = "kafka_consumergroup_lag";
@@ -76,7 +76,7 @@ public final class GroupMetrics implements DetailedSource {
         });
     page.counter(
         "millrace_group_rebalances_total",
-        "Rebalances of a group by their causes, since this broker coordinates it.");
+        "Rebalances of a group by cause, since this broker became its coordinator.");
     forEachGroup(
         (row, labels) -> {
           for (var each : row.rebalances.entrySet()) {
@@ -104,7 +104,7 @@ public final class GroupMetrics implements DetailedSource {
   }
 
   private void writeLags(Exposition page) throws IOException {
-    String help = "Records that a group has still to read.";
+    String help = "Lag of a group in records.";
     for (String name : page.namesOf(LAG)) {
       page.gauge(name, help);
       forEachPartition(

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Pushes the metrics of this node to a collector of OpenTelemetry, again and again.
+/// Periodically pushes the metrics of this node to an OpenTelemetry collector.
 public final class MetricPusher {
   private static final Logger LOG = LoggerFactory.getLogger(MetricPusher.class);
 
@@ -24,7 +24,7 @@ public final class MetricPusher {
   private final StopSignal stopping;
   private boolean hasFailed;
 
-  /// @param nodeId names this node among others
+  /// @param nodeId identifies this node to the collector
   public MetricPusher(Host host, PushSettings settings, int nodeId, MetricSource metrics) {
     this.host = host;
     this.settings = settings;
@@ -45,7 +45,7 @@ public final class MetricPusher {
       try {
         push();
         if (hasFailed) {
-          LOG.info("{} takes metrics again", settings.collector());
+          LOG.info("{} accepts metrics again", settings.collector());
         }
         hasFailed = false;
       } catch (IOException e) {
@@ -53,14 +53,14 @@ public final class MetricPusher {
       } catch (BrokenStateError e) {
         throw e;
       } catch (RuntimeException | Error e) {
-        note(e.toString()); // a node goes on without its metrics
+        note(e.toString()); // a failed push must not stop the node
       }
     }
   }
 
   private void note(String reason) {
     if (!hasFailed) {
-      LOG.warn("{} does not take metrics: {}", settings.collector(), reason);
+      LOG.warn("{} does not accept metrics: {}", settings.collector(), reason);
     }
     hasFailed = true;
   }

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/// Reads the fields of a message in the format of Protocol Buffers, one after the other. A field
-/// that the caller does not ask for is skipped.
+/// Reads the fields of a Protocol Buffers message, one after the other. A field that the caller
+/// does not ask for is skipped.
 ///
 /// ```java
 /// while (reader.next()) {
@@ -33,7 +33,8 @@ final class ProtoReader {
 
   /// Moves to the next field. Returns false at the end.
   ///
-  /// @throws IllegalArgumentException from this and all other methods if the bytes are no message
+  /// @throws IllegalArgumentException from this and all other methods if the bytes are not a valid
+  ///   message
   boolean next() {
     if (!isRead) {
       skip();
@@ -62,7 +63,7 @@ final class ProtoReader {
 
   private ByteBuffer take(long length) {
     if (length < 0 || length > message.remaining()) {
-      throw new IllegalArgumentException("a field of " + length + " bytes, which are not there");
+      throw new IllegalArgumentException("a field of " + length + " bytes exceeds the message");
     }
     ByteBuffer taken = message.slice(message.position(), (int) length);
     message.position(message.position() + (int) length);
@@ -79,7 +80,7 @@ final class ProtoReader {
           return value;
         }
       } catch (BufferUnderflowException e) {
-        throw new IllegalArgumentException("a number without an end", e);
+        throw new IllegalArgumentException("a truncated varint", e);
       }
     }
     throw new IllegalArgumentException("a number of more than 64 bits");

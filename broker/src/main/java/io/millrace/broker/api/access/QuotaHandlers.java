@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Answers requests about the quotas of clients (KIP-546).
+/// Handles the client quota APIs (KIP-546).
 public final class QuotaHandlers {
   private static final List<String> ENTITY_TYPES = List.of("user", "client-id", "ip");
 
   private QuotaHandlers() {}
 
-  /// Lists the quotas that fit a filter.
+  /// Lists the quotas that match a filter.
   public record Describe(ClusterMetadata metadata)
       implements ApiHandler<DescribeClientQuotasRequest> {
     private static final byte MATCH_EXACT = 0;
@@ -58,7 +58,7 @@ public final class QuotaHandlers {
       }
       if (types.contains("ip") && types.size() > 1) {
         return new Reply.Now(
-            failed(ErrorCode.INVALID_REQUEST, "an ip is no part of a user or a client id"));
+            failed(ErrorCode.INVALID_REQUEST, "an ip cannot be combined with a user or a client id"));
       }
       List<DescribeClientQuotasResponse.EntryData> entries = new ArrayList<>();
       metadata
@@ -110,7 +110,7 @@ public final class QuotaHandlers {
           : Optional.of(
               failed(
                   ErrorCode.INVALID_REQUEST,
-                  "match type " + match + " of entity type " + type + " does not fit its name"));
+                  "match type " + match + " of entity type " + type + " is not valid with its name"));
     }
 
     private static boolean fits(
@@ -162,7 +162,7 @@ public final class QuotaHandlers {
     }
   }
 
-  /// Sets and removes quotas. What concerns one entity is done as a whole or not at all.
+  /// Sets and removes quotas. The changes to one entity are atomic.
   static final class Alter implements ApiHandler<AlterClientQuotasRequest> {
     private final ControllerReply replies;
 
@@ -225,7 +225,7 @@ public final class QuotaHandlers {
         owner = owner.with(part.entityType(), name == null ? QuotaOwner.DEFAULT : name);
       }
       if (owner.ip().isPresent() && (owner.user().isPresent() || owner.clientId().isPresent())) {
-        return refused("an ip is no part of a user or a client id");
+        return refused("an ip cannot be combined with a user or a client id");
       }
       if (!owners.add(owner)) {
         return refused("the entity is named twice in the request");

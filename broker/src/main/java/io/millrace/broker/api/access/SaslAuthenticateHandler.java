@@ -13,8 +13,8 @@ import io.millrace.protocol.message.SaslAuthenticateResponse;
 import io.millrace.security.sasl.LoginException;
 import java.nio.ByteBuffer;
 
-/// Goes on with the login of a client (KIP-152, KIP-368). A refused client is not told why, and has
-/// to connect again.
+/// Continues the SASL authentication of a client (KIP-152, KIP-368). A rejected client gets no
+/// reason, and has to reconnect.
 final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateRequest> {
   private final Clock clock;
   private final Notices notices;
@@ -34,7 +34,7 @@ final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateReques
       throws InterruptedException {
     LoginSession login = context.caller().login();
     if (login.mechanisms().isEmpty()) {
-      return new Reply.Now(refusal(ErrorCode.ILLEGAL_SASL_STATE, "no login is needed here"));
+      return new Reply.Now(refusal(ErrorCode.ILLEGAL_SASL_STATE, "no authentication is needed here"));
     }
     byte[] message = new byte[request.authBytes().remaining()];
     request.authBytes().duplicate().get(message);
@@ -48,7 +48,7 @@ final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateReques
     } catch (LoginException e) {
       notices.log(
           context.caller().address().host() + " " + e.getMessage(),
-          "Refused a login from %s at listener %s: %s"
+          "Failed authentication from %s at listener %s: %s"
               .formatted(context.caller().address(), context.listener(), e.getMessage()));
       clock.sleep(login.failureDelay());
       return new Reply.Now(

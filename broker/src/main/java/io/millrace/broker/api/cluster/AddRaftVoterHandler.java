@@ -18,10 +18,11 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Adds a voter to the metadata quorum (KIP-853). Answers when the voters have agreed.
+/// Adds a voter to the metadata quorum (KIP-853). Responds once the voters have committed the
+/// change.
 ///
-/// Versions: 1 lets the client ask for an answer before that. The client cannot tell it from a
-/// quick agreement.
+/// Versions: 1 lets the client ask for an earlier response. That is ignored: the client could not
+/// tell it from a fast commit.
 public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest> {
   private final String clusterId;
   private final Quorum quorum;
@@ -54,14 +55,14 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
           response(
               new Outcome(
                   ErrorCode.INVALID_REQUEST,
-                  "A voter needs an id from 0 on and the address of its controller listener")));
+                  "A voter needs a non-negative id and the address of its controller listener")));
     }
     AddRaftVoterRequest.Listener listener = request.listeners().getFirst();
     Quorum.Voter voter =
         new Quorum.Voter(
             request.voterId(),
-            // A node knows itself by its node id only. With the directory id that Kafka's tool
-            // sends, it would be another voter.
+            // A node identifies itself by its node id only. With the directory id that Kafka's tool
+            // sends, it would be a different voter.
             Uuid.ZERO,
             listener.name(),
             listener.host(),
