@@ -30,7 +30,7 @@ final class PartitionLimitTest {
     assertThatThrownBy(result::get)
         .cause()
         .isInstanceOf(PolicyViolationException.class)
-        .hasMessageContainingAll("room for 10", "max.partitions.per.broker", "--heap");
+        .hasMessageContainingAll("limit is 10", "max.partitions.per.broker", "--heap");
   }
 
   @Test

@@ -4,12 +4,12 @@ import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.protocol.Uuid;
 import java.util.Optional;
 
-/// A rule about who may do what (an ACL). The numbers are those of the protocol.
+/// An ACL. The numeric codes are those of the protocol.
 ///
-/// @param resourceType what it is about: topics, groups, the cluster and so on
-/// @param patternType whether `resourceName` is a name or the beginning of names
-/// @param principal who it is about, as `User:alice`; `User:*` is everybody
-/// @param host the address or subnet that it holds for; `*` is all
+/// @param resourceType the kind of resource: topic, group, cluster and so on
+/// @param patternType whether `resourceName` is a literal name or a prefix
+/// @param principal the principal, such as `User:alice`; `User:*` matches all
+/// @param host the address or subnet that it applies to; `*` matches all
 /// @param permission whether it allows or denies
 public record AccessRule(
     byte resourceType,
@@ -31,19 +31,19 @@ public record AccessRule(
         record.permissionType());
   }
 
-  /// Why no client can ever match this ACL; empty if one can.
+  /// Returns why no client can ever match this ACL; empty if one can.
   public Optional<String> obstacle() {
     if (!principal.matches("(?s)User:.+")) {
-      return Optional.of("'" + principal + "' must be a principal as User:alice");
+      return Optional.of("'" + principal + "' must be a principal such as User:alice");
     }
     return host.equals("*") || HostPattern.parse(host).isPresent()
         ? Optional.empty()
         : Optional.of(
-            "host '%s' must be *, an IP address, or a subnet as 10.0.0.0/8 or 2001:db8::/32"
+            "host '%s' must be *, an IP address, or a subnet such as 10.0.0.0/8 or 2001:db8::/32"
                 .formatted(host));
   }
 
-  /// A line for people about an ACL with an [#obstacle].
+  /// A warning for the operator if the ACL has an [#obstacle].
   public Optional<String> warning() {
     return obstacle()
         .map(
@@ -52,7 +52,7 @@ public record AccessRule(
                     .formatted(principal, resourceName, why));
   }
 
-  /// The record that adds this rule under an id.
+  /// The record that adds this ACL under `id`.
   public AccessControlEntryRecord toRecord(Uuid id) {
     return AccessControlEntryRecord.builder()
         .id(id)

@@ -2,8 +2,8 @@ package io.millrace.metadata;
 
 import org.jspecify.annotations.Nullable;
 
-/// A filter that selects access rules. The numbers are those of the protocol; a part that is null
-/// or [#ANY] fits every rule.
+/// A filter that selects ACLs. The numeric codes are those of the protocol; a field that is null or
+/// [#ANY] matches every ACL.
 public record AccessRuleFilter(
     byte resourceType,
     @Nullable String resourceName,
@@ -14,7 +14,7 @@ public record AccessRuleFilter(
     byte permission) {
   public static final byte ANY = 1;
 
-  /// As a pattern: every rule that holds for the resource of that name.
+  /// The pattern type that selects every ACL that applies to the named resource.
   public static final byte MATCH = 2;
 
   private static final byte LITERAL = 3;

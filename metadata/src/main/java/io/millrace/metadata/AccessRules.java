@@ -9,9 +9,9 @@ import java.util.List;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// The rules about who may do what: a part of [Clients].
+/// The ACLs of the cluster: a part of [Clients].
 ///
-/// @param byId each rule under the id by which it is removed
+/// @param byId each ACL under the id that is used to remove it
 public record AccessRules(PSortedMap<Uuid, AccessRule> byId) {
   static final AccessRules NONE = new AccessRules(TreePMap.empty());
 
@@ -23,7 +23,7 @@ public record AccessRules(PSortedMap<Uuid, AccessRule> byId) {
     return new AccessRules(byId.minus(record.id()));
   }
 
-  /// The records that turn no rules into these.
+  /// The records that rebuild these ACLs from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     byId.forEach((id, rule) -> records.add(rule.toRecord(id)));

@@ -51,7 +51,7 @@ public record Broker(
     return state.inControlledShutdown();
   }
 
-  /// The address at a listener; empty if the broker does not have the listener.
+  /// The address of a listener; empty if the broker has no such listener.
   public Optional<Endpoint> endpoint(String listener) {
     return endpoints.stream().filter(each -> each.listener().equals(listener)).findFirst();
   }
@@ -61,8 +61,8 @@ public record Broker(
     return !fenced() && !inControlledShutdown();
   }
 
-  /// Whether a replica in this log directory can be used. Yes if the directory is unknown
-  /// ([Uuid#ZERO]), or if the directories of the broker are.
+  /// Whether a replica in this log directory is usable. Also true if the directory is unknown
+  /// ([Uuid#ZERO]), or if the broker's directories are unknown.
   public boolean isOnline(Uuid directory) {
     return directory.equals(Uuid.ZERO) || logDirs.isEmpty() || logDirs.contains(directory);
   }
@@ -75,7 +75,7 @@ public record Broker(
     return new Broker(id, incarnationId, epoch, endpoints, rack, newLogDirs, features, newState);
   }
 
-  // --- As records of the metadata log
+  // --- Conversion to and from metadata records
 
   static Broker of(RegisterBrokerRecord record) {
     TreeMap<String, FeatureRange> features = new TreeMap<>();
@@ -138,7 +138,7 @@ public record Broker(
         .build();
   }
 
-  /// Begins a record that changes the registration of the broker ([#after]).
+  /// Starts building a record that changes the broker's registration ([#after]).
   public BrokerRegistrationChangeRecord.Builder change() {
     return BrokerRegistrationChangeRecord.builder().brokerId(id).brokerEpoch(epoch);
   }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// @param maxPartitions `max.partitions.per.broker` of the broker
 /// @param directories its log directories, including offline ones that hold replicas
 public record BrokerStorage(int maxPartitions, List<DirectoryStatus> directories) {
-  /// Of a broker of a version that reports nothing.
+  /// For a broker whose version does not report its storage.
   public static final BrokerStorage UNKNOWN = new BrokerStorage(Integer.MAX_VALUE, List.of());
 
   public Optional<DirectoryStatus> find(Uuid directory) {
@@ -35,12 +35,12 @@ public record BrokerStorage(int maxPartitions, List<DirectoryStatus> directories
     return find(directory).map(DirectoryStatus::impairment).orElse(Impairment.NONE);
   }
 
-  /// Whether any directory has another impairment in `reports`.
+  /// Whether `reports` changes the impairment of any directory.
   public boolean differsInImpairment(List<DirectoryStatus> reports) {
     return reports.stream().anyMatch(each -> each.impairment() != impairment(each.id()));
   }
 
-  /// This storage, with `reports` in place of what was known of the same directories.
+  /// Returns a copy in which `reports` replace the previous status of the same directories.
   public BrokerStorage with(List<DirectoryStatus> reports) {
     TreeMap<Uuid, DirectoryStatus> all = new TreeMap<>();
     directories.forEach(each -> all.put(each.id(), each));

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The records about users, tokens, access rules and quotas. The first version had none of them,
-/// and its nodes end when they read one. So nodes say that they know them, and none is written
-/// while there is a node that has not said so.
+/// The records for users, delegation tokens, ACLs and quotas. Nodes of the first version do not
+/// know them, and exit when they read one. So newer nodes advertise support, and no such record is
+/// written until every node has done so.
 public final class ClientRecords {
-  /// The feature that a node registers with.
+  /// The feature that a node advertises in its registration.
   public static final String FEATURE = "millrace.clients";
 
   private ClientRecords() {}
 
-  /// The node that keeps records from being written, if there is one.
+  /// Returns a node that is too old to read `records`, if there is one.
   ///
   /// @param self the node that is about to write them
   public static Optional<Integer> obstacle(

@@ -11,7 +11,7 @@ import io.millrace.metadata.record.UserScramCredentialRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The credentials, access rules and quotas of clients: a part of the [ClusterImage].
+/// The credentials, ACLs and quotas of clients: a part of the [ClusterImage].
 public record Clients(
     Passwords passwords, DelegationTokens tokens, AccessRules accessRules, Quotas quotas) {
   static final Clients NONE =
@@ -45,7 +45,7 @@ public record Clients(
     return new Clients(passwords, tokens, accessRules, quotas.apply(record));
   }
 
-  /// The records that turn no clients into these.
+  /// The records that rebuild this state from scratch.
   public List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>(passwords.toRecords());
     records.addAll(tokens.toRecords());

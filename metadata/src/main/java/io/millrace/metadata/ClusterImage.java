@@ -35,7 +35,7 @@ public record ClusterImage(
           ProducerIds.NONE,
           Clients.NONE);
 
-  /// The image of a snapshot, whose records stand for everything up to and including `offset`.
+  /// The image of a snapshot, whose records cover everything up to and including `offset`.
   public static ClusterImage of(long offset, int epoch, List<MetadataRecord> records) {
     ClusterImage made = EMPTY.applyAll(epoch, records);
     return new ClusterImage(
@@ -81,7 +81,7 @@ public record ClusterImage(
     return position.epoch();
   }
 
-  /// The users, with what is kept of their passwords.
+  /// The users and their SCRAM credentials.
   public Passwords passwords() {
     return clients.passwords();
   }
@@ -124,18 +124,18 @@ public record ClusterImage(
     return Optional.ofNullable(brokers().get(id));
   }
 
-  /// Whether the replica of `broker` in `directory` can lead and be in sync. That takes a broker in
-  /// service and, as far as is known, an online directory.
+  /// Whether the replica of `broker` in `directory` can lead and be in the ISR. The broker must be
+  /// active, and the directory must not be known to be offline.
   public boolean isActive(int broker, Uuid directory) {
     return broker(broker).filter(each -> each.isActive() && each.isOnline(directory)).isPresent();
   }
 
-  /// What the replica of `broker` in `directory` cannot do for now, if it is one of this topic.
+  /// The current impairment of a replica of `topic` on `broker` in `directory`.
   public Impairment impairment(int broker, Uuid directory, String topic) {
     return nodes.storageOf(broker).impairment(directory).forTopic(topic);
   }
 
-  /// The dynamic settings of a resource, by name. There may be none.
+  /// The dynamic settings of a resource, by name; possibly empty.
   public SortedMap<String, String> config(ConfigResource resource) {
     return settings.of(resource);
   }

@@ -2,8 +2,8 @@ package io.millrace.metadata;
 
 import io.millrace.protocol.message.ErrorCode;
 
-/// A command was not answered: this node is not the controller, it cannot write, or the change was
-/// not committed in time. In the last two cases the change may still happen.
+/// A command has no result: this node is not the controller, it cannot write, or the change was not
+/// committed in time. In the last two cases the change may still take effect.
 public final class CommandFailedException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class CommandFailedException extends Exception {
     this.error = error;
   }
 
-  /// The error to answer the client with.
+  /// The error to return to the client.
   public ErrorCode error() {
     return error;
   }

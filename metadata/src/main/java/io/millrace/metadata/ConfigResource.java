@@ -4,7 +4,7 @@ import io.millrace.metadata.record.ConfigRecord;
 import org.jspecify.annotations.Nullable;
 
 /// The owner of settings: a topic, a broker, all brokers (a broker with the empty name), a group or
-/// a subscription to client metrics.
+/// a client metrics subscription.
 public record ConfigResource(Type type, String name) implements Comparable<ConfigResource> {
   /// The types of resources, with their ids in the protocol and in the metadata log.
   public enum Type {

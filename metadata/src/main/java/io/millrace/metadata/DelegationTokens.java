@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// The delegation tokens (KIP-48): a part of [Clients]. Their secrets are made of their ids and a
+/// The delegation tokens (KIP-48): a part of [Clients]. A token's HMAC is derived from its id and a
 /// key that only the nodes have.
 public record DelegationTokens(PSortedMap<String, DelegationTokenRecord> byId) {
   static final DelegationTokens NONE = new DelegationTokens(TreePMap.empty());
@@ -25,7 +25,7 @@ public record DelegationTokens(PSortedMap<String, DelegationTokenRecord> byId) {
     return new DelegationTokens(byId.minus(record.tokenId()));
   }
 
-  /// The records that turn no tokens into these.
+  /// The records that rebuild these tokens from scratch.
   List<MetadataRecord> toRecords() {
     return List.copyOf(byId.values());
   }

@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// What a broker reports of one of its log directories.
+/// The status that a broker reports for one of its log directories.
 ///
-/// @param stamp an offset of the metadata log that is durable in the directory, and grows while the
-///   directory is written to. An older copy of the directory has a lower one
+/// @param stamp a metadata log offset that is stored durably in the directory and grows while the
+///   directory is written to. An older copy of the directory has a lower stamp
 public record DirectoryStatus(Uuid id, long stamp, Impairment impairment) {
   /// The stamp of a directory that has none.
   public static final long NO_STAMP = -1;
 
-  /// In a report, in place of a stamp: the directory counts as it is. It is never recorded.
+  /// Reported instead of a stamp to have the directory accepted as it is. Never recorded.
   public static final long TRUSTED = Long.MAX_VALUE;
 
   private static final int BYTES = 16 + 8 + 1;
@@ -32,7 +32,7 @@ public record DirectoryStatus(Uuid id, long stamp, Impairment impairment) {
     return OwnField.DIRECTORIES.of(bytes.flip());
   }
 
-  /// Empty if the sender is of a version that reports nothing.
+  /// Empty if the sender's version does not report directories.
   public static List<DirectoryStatus> in(List<RawTaggedField> fields) {
     ByteBuffer bytes = OwnField.DIRECTORIES.bytesIn(fields);
     Impairment[] impairments = Impairment.values();

@@ -7,7 +7,7 @@ import java.util.List;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// The levels of features that the cluster uses (KIP-584): a part of the [ClusterImage].
+/// The finalized feature levels of the cluster (KIP-584): a part of the [ClusterImage].
 ///
 /// @param levels by name, without unused features
 public record Features(PSortedMap<String, Short> levels) {
@@ -25,12 +25,12 @@ public record Features(PSortedMap<String, Short> levels) {
             : levels.plus(record.name(), record.featureLevel()));
   }
 
-  /// The record that sets the level of a feature. Level 0 ends its use.
+  /// The record that sets the level of a feature. Level 0 disables it.
   public static MetadataRecord toRecord(String name, short level) {
     return FeatureLevelRecord.builder().name(name).featureLevel(level).build();
   }
 
-  /// The records that turn no levels into these.
+  /// The records that rebuild these levels from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     levels.forEach((name, level) -> records.add(toRecord(name, level)));

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The clients that the host of an ACL stands for: an IP address, or a subnet in CIDR notation
-/// (KIP-1276). Addresses are compared as numbers, so every notation of IPv6 matches. As in Kafka,
-/// an IPv6 subnet has no IPv4 clients, and an IPv4-mapped address is its IPv4 address.
+/// The host of an ACL: an IP address, or a subnet in CIDR notation (KIP-1276). Addresses are
+/// compared numerically, so every IPv6 notation matches. As in Kafka, an IPv6 subnet matches no
+/// IPv4 clients, and an IPv4-mapped address counts as its IPv4 address.
 public final class HostPattern {
   /// Stricter than the JDK, which also reads `10.1` as an address.
   private static final Pattern FORM =
@@ -42,7 +42,7 @@ public final class HostPattern {
     if (form.group(2) == null) {
       return Optional.of(new HostPattern(address, allBits));
     }
-    // It would be unclear which of the two lengths the prefix refers to.
+    // It would be ambiguous whether the prefix length refers to IPv4 or IPv6.
     boolean isMapped = parsed instanceof Inet4Address && text.contains(":");
     int prefixBits = Integer.parseInt(form.group(2));
     return isMapped || prefixBits > allBits
@@ -50,7 +50,7 @@ public final class HostPattern {
         : Optional.of(new HostPattern(address, prefixBits));
   }
 
-  /// Whether every address of `other` is one of this pattern.
+  /// Whether this pattern matches every address that `other` matches.
   public boolean contains(HostPattern other) {
     if (address.length != other.address.length || other.prefixBits < prefixBits) {
       return false;

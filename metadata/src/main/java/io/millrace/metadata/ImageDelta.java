@@ -35,8 +35,8 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// The difference between two images: which topics, brokers and settings have changed. Finding it
-/// costs as much as the records in between, however large the images are.
+/// The difference between two images: which topics, brokers and settings have changed. Its cost
+/// depends on the number of records in between, not on the size of the images.
 ///
 /// @param changedTopics names of topics that were created, deleted or changed, apart from their
 ///   settings. The id tells whether a topic was deleted and created again
@@ -66,10 +66,10 @@ public record ImageDelta(
     return found;
   }
 
-  /// The effect of `records`, which the leader of `epoch` wrote from `baseOffset` on, on an image.
+  /// Applies `records`, which the leader of `epoch` wrote starting at `baseOffset`, to an image.
   ///
-  /// Every decision of a controller can be applied. A record of an unknown kind, or about something
-  /// that does not exist, comes from no controller, and is an `IllegalStateException`.
+  /// Every controller decision can be applied. No controller writes a record of an unknown kind, or
+  /// about something that does not exist; such a record causes an `IllegalStateException`.
   public static ImageDelta of(
       ClusterImage before, long baseOffset, int epoch, List<MetadataRecord> records) {
     Builder builder = new Builder(before);
@@ -102,7 +102,7 @@ public record ImageDelta(
     return Collections.unmodifiableSortedSet(keys);
   }
 
-  /// Applies records to an image, each to its part, and notes what they change.
+  /// Applies each record to its part of an image, and tracks the changes.
   private static final class Builder {
     private final ClusterImage before;
     private Topics topics;

@@ -1,19 +1,19 @@
 package io.millrace.metadata;
 
-/// What a log directory that is online cannot do for now, because its disk is short of space or
-/// hangs. Each value includes those before it. The ordinals are stored and sent.
+/// A temporary restriction of an online log directory whose disk is low on space or hangs. Each
+/// value includes the ones before it. The ordinals are stored and sent.
 public enum Impairment {
   NONE,
-  /// The records of producers are refused, so a replica there should not lead.
+  /// Produce requests are refused, so a replica there should not lead.
   NO_PRODUCERS,
-  /// Nothing is copied from leaders, except for groups and transactions. A replica there would hold
-  /// up commits if it stayed in sync.
+  /// Replication from leaders stops, except for the group and transaction topics. A replica there
+  /// would stall commits if it stayed in the ISR.
   NO_COPIES,
   /// Nothing is written.
   NO_WRITES;
 
-  /// The impairment of a replica of this topic. The disk reserve is for the internal topics, so
-  /// they go on until nothing is written.
+  /// The impairment of a replica of this topic. The internal topics may use the disk reserve, so
+  /// they are unaffected until all writes stop.
   public Impairment forTopic(String topic) {
     return this != NO_WRITES && TopicNames.isInternal(topic) ? NONE : this;
   }

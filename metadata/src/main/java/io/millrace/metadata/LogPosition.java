@@ -1,6 +1,6 @@
 package io.millrace.metadata;
 
-/// A place in the metadata log.
+/// A position in the metadata log.
 ///
 /// @param offset the offset of a record, -1 before the first
 /// @param epoch the epoch of the leader that wrote the record

@@ -33,7 +33,7 @@ public record Nodes(
         .with(record.brokerId(), BrokerStorage.in(record.unknownTaggedFields()));
   }
 
-  /// New stamps alone do not count as a change of the broker. They come every second.
+  /// New stamps alone do not count as a change of the broker, because they arrive every second.
   Nodes apply(BrokerRegistrationChangeRecord change, Set<Integer> changed) {
     Broker before = existing(change.brokerId(), change);
     Broker after = before.after(change);
@@ -84,7 +84,7 @@ public record Nodes(
     return new Nodes(brokers, controllers, storage.plus(broker, its));
   }
 
-  /// The records that turn no nodes into these.
+  /// The records that rebuild these nodes from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     brokers.values().forEach(broker -> records.add(broker.toRecord(storageOf(broker.id()))));

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a partition that belongs to the controller.
+/// The part of a partition's state that the controller manages.
 ///
 /// @param replicas the brokers that hold it, the preferred leader first
 /// @param directories the log directory of each replica, in the order of `replicas`
@@ -32,7 +32,7 @@ public record Partition(
   /// The protocol's value for "the leader did not change" in a PartitionChangeRecord.
   private static final int LEADER_UNCHANGED = -2;
 
-  /// The protocol's states of a leader, in a PartitionRecord and a PartitionChangeRecord.
+  /// The protocol's leader recovery states, in a PartitionRecord and a PartitionChangeRecord.
   private static final byte RECOVERED = 0;
 
   private static final byte RECOVERING = 1;
@@ -50,7 +50,7 @@ public record Partition(
   ///
   /// @param isr the replicas that are in sync
   /// @param elr eligible leader replicas: no longer in sync, but nothing was committed since they
-  ///   were (KIP-966). Their brokers may be fenced
+  ///   left the ISR (KIP-966). Their brokers may be fenced
   /// @param lastKnownElr the last leader, once no replica is in sync or eligible
   public record InSync(List<Integer> isr, List<Integer> elr, List<Integer> lastKnownElr) {
     /// `isr` is in sync, and no other replica is eligible.
@@ -67,7 +67,7 @@ public record Partition(
   /// @param recovering whether the leader may lack committed records, and has not yet reported that
   ///   it has recovered
   /// @param uncleanEpoch the last epoch that began with the election of such a leader, -1 if none
-  ///   did. It outlives `recovering`, so that a replica that comes back later learns that committed
+  ///   did. It outlives `recovering`, so that a replica that returns later learns that committed
   ///   records of earlier epochs may be gone
   public record Leadership(int leader, int epoch, boolean recovering, int uncleanEpoch) {
     /// The leadership of a new partition.
@@ -110,8 +110,8 @@ public record Partition(
     return !removing().isEmpty() || !adding().isEmpty();
   }
 
-  /// The number of replicas. During a reassignment, the number that it will leave: until then there
-  /// are also those that it removes.
+  /// The number of replicas. During a reassignment this is the target number, without the replicas
+  /// that are being removed.
   public int replicationFactor() {
     return replicas.size() - removing().size();
   }
@@ -149,7 +149,7 @@ public record Partition(
     return replicas.contains(broker);
   }
 
-  /// Whether `broker` leads the partition or is in sync.
+  /// Whether `broker` is the leader or in the ISR.
   public boolean countsOn(int broker) {
     return leader() == broker || isr().contains(broker);
   }
@@ -159,7 +159,8 @@ public record Partition(
     return isr().contains(broker) || elr().contains(broker);
   }
 
-  /// Whether another replica does, and has not been reported as lost.
+  /// Whether a replica on another broker has all committed records, and has not been reported as
+  /// lost.
   public boolean isCompleteWithout(int broker) {
     return replicas.stream()
         .filter(other -> other != broker && isComplete(other))
@@ -173,7 +174,7 @@ public record Partition(
     return index < 0 || index >= directories.size() ? Uuid.ZERO : directories.get(index);
   }
 
-  // --- As records of the metadata log
+  // --- Conversion to and from metadata records
 
   static Partition of(PartitionRecord record) {
     return new Partition(

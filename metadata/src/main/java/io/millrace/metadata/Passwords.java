@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// The users of the cluster, with what is kept of their passwords (KIP-554): a part of [Clients].
+/// The users of the cluster and their SCRAM credentials (KIP-554): a part of [Clients].
 ///
-/// @param byUser for each user a record by the number of its SCRAM mechanism, at least one
+/// @param byUser each user's credentials by SCRAM mechanism id, at least one
 public record Passwords(PSortedMap<String, PSortedMap<Byte, UserScramCredentialRecord>> byUser) {
   static final Passwords NONE = new Passwords(TreePMap.empty());
 
-  /// What is kept of the password of a user for a SCRAM mechanism.
+  /// The credential of a user for a SCRAM mechanism.
   public Optional<UserScramCredentialRecord> find(String user, byte mechanism) {
     return Optional.ofNullable(of(user).get(mechanism));
   }
 
-  /// What is kept of the password of a user, by mechanism. Empty if there is no such user.
+  /// The credentials of a user, by mechanism. Empty if there is no such user.
   public PSortedMap<Byte, UserScramCredentialRecord> of(String user) {
     @Nullable PSortedMap<Byte, UserScramCredentialRecord> found = byUser.get(user);
     return found == null ? TreePMap.empty() : found;
@@ -38,14 +38,14 @@ public record Passwords(PSortedMap<String, PSortedMap<Byte, UserScramCredentialR
         left.isEmpty() ? byUser.minus(record.name()) : byUser.plus(record.name(), left));
   }
 
-  /// The records that turn no users into these.
+  /// The records that rebuild these credentials from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     byUser.values().forEach(each -> records.addAll(each.values()));
     return records;
   }
 
-  /// Names no secret.
+  /// Reveals no secret.
   @Override
   public String toString() {
     return "passwords of " + byUser.size() + " users";

@@ -4,9 +4,9 @@ import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.ProducerIdsRecord;
 import java.util.List;
 
-/// The producer ids that were given out: a part of the [ClusterImage].
+/// The allocated producer ids: a part of the [ClusterImage].
 ///
-/// @param next the first id that was not given out
+/// @param next the first unallocated id
 public record ProducerIds(long next) {
   static final ProducerIds NONE = new ProducerIds(0);
 
@@ -14,7 +14,7 @@ public record ProducerIds(long next) {
     return new ProducerIds(record.nextProducerId());
   }
 
-  /// The record with this state, which names no broker. None if no id was given out.
+  /// One record with this state and no broker id; no record if no id was allocated.
   List<MetadataRecord> toRecords() {
     return next == 0
         ? List.of()

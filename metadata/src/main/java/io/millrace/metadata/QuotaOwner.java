@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The entity that quotas apply to. Each part that is present restricts it to one name, or to
-/// [#DEFAULT]. The default stands for every name without a quota of its own.
+/// The entity that quotas apply to. Each component that is present restricts it to one name, or to
+/// [#DEFAULT], which covers every name without a quota of its own.
 public record QuotaOwner(Optional<String> user, Optional<String> clientId, Optional<String> ip)
     implements Comparable<QuotaOwner> {
   public static final String DEFAULT = "";
@@ -20,7 +20,7 @@ public record QuotaOwner(Optional<String> user, Optional<String> clientId, Optio
     return owner;
   }
 
-  /// This one with another part. Throws `IllegalArgumentException` for a type that there is not.
+  /// Returns a copy with one component set. Throws `IllegalArgumentException` for an unknown type.
   public QuotaOwner with(String type, String name) {
     return switch (type) {
       case "user" -> new QuotaOwner(Optional.of(name), clientId, ip);
@@ -30,7 +30,7 @@ public record QuotaOwner(Optional<String> user, Optional<String> clientId, Optio
     };
   }
 
-  /// The part of a type, such as `client-id`.
+  /// The component of the given type, such as `client-id`.
   public Optional<String> part(String type) {
     return switch (type) {
       case "user" -> user;
@@ -39,7 +39,7 @@ public record QuotaOwner(Optional<String> user, Optional<String> clientId, Optio
     };
   }
 
-  /// The record that sets a quota of this owner, or removes it.
+  /// The record that sets or removes a quota of this entity.
   public ClientQuotaRecord toRecord(String key, Optional<Double> value) {
     List<ClientQuotaRecord.EntityData> parts = new ArrayList<>();
     for (String type : List.of("user", "client-id", "ip")) {
@@ -60,7 +60,8 @@ public record QuotaOwner(Optional<String> user, Optional<String> clientId, Optio
         .build();
   }
 
-  /// Compares the parts one by one. Every request looks quotas up, so no text is made of them.
+  /// Compares component by component, without building strings, because every request looks up
+  /// quotas.
   @Override
   public int compareTo(QuotaOwner other) {
     int byUser = compare(user, other.user);

@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// How much clients may take (KIP-13, 546): a part of [Clients].
+/// The client quotas (KIP-13, 546): a part of [Clients].
 ///
-/// @param byOwner values by key, such as `producer_byte_rate`; no owner is without
+/// @param byOwner each entity's values by key, such as `producer_byte_rate`; at least one per
+///   entity
 public record Quotas(PSortedMap<QuotaOwner, PSortedMap<String, Double>> byOwner) {
   static final Quotas NONE = new Quotas(TreePMap.empty());
 
-  /// The quotas of an owner, by key. There may be none.
+  /// The quotas of an entity, by key; possibly empty.
   public PSortedMap<String, Double> of(QuotaOwner owner) {
     @Nullable PSortedMap<String, Double> found = byOwner.get(owner);
     return found == null ? TreePMap.empty() : found;
@@ -34,7 +35,7 @@ public record Quotas(PSortedMap<QuotaOwner, PSortedMap<String, Double>> byOwner)
     return new Quotas(after.isEmpty() ? byOwner.minus(owner) : byOwner.plus(owner, after));
   }
 
-  /// The records that turn no quotas into these.
+  /// The records that rebuild these quotas from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     byOwner.forEach(

@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// The dynamic settings, which were made while the cluster runs: a part of the [ClusterImage].
+/// The dynamic settings, which are set while the cluster runs: a part of the [ClusterImage].
 /// `apply` and `without` add the resources whose settings they change to `changed`.
 ///
 /// @param byResource values by name, without resources that have no settings
 public record Settings(PSortedMap<ConfigResource, PSortedMap<String, String>> byResource) {
   static final Settings NONE = new Settings(TreePMap.empty());
 
-  /// The settings of a resource, by name. There may be none.
+  /// The settings of a resource, by name; possibly empty.
   public PSortedMap<String, String> of(ConfigResource resource) {
     @Nullable PSortedMap<String, String> found = byResource.get(resource);
     return found == null ? TreePMap.empty() : found;
   }
 
-  /// Whether a resource of that type has settings.
+  /// Whether any resource of that type has settings.
   public boolean exist(ConfigResource.Type type) {
     @Nullable ConfigResource first = byResource.ceilingKey(new ConfigResource(type, ""));
     return first != null && first.type() == type;
@@ -49,7 +49,7 @@ public record Settings(PSortedMap<ConfigResource, PSortedMap<String, String>> by
     return new Settings(byResource.minus(resource));
   }
 
-  /// The records that turn no settings into these.
+  /// The records that rebuild these settings from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     byResource.forEach(

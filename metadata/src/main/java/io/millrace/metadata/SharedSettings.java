@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The settings that must be the same on the controller and every leader, because they say when a
-/// record is committed. If each node took them from its own file, a leader could commit alone while
-/// the controller counts on two replicas, and elects one that lacks the record (KIP-966).
+/// The settings that must be the same on the controller and every leader, because they define when
+/// a record is committed. If each node read them from its own file, a leader could commit alone
+/// while the controller assumes two replicas, and elects one that lacks the record (KIP-966).
 ///
-/// So as soon as a cluster has more than one broker, the controller's values are set for all
-/// brokers. From then on they can only be changed for all brokers, while these run.
+/// So as soon as a cluster has more than one broker, the controller's values become cluster-wide
+/// dynamic settings. From then on they can only be changed dynamically, for all brokers.
 public final class SharedSettings {
   private static final String MIN_ISR = BrokerKeys.MIN_INSYNC_REPLICAS.name();
   private static final List<String> NAMES = List.of(BrokerKeys.LOG_DURABILITY.name(), MIN_ISR);
@@ -24,18 +24,18 @@ public final class SharedSettings {
     return NAMES.contains(name);
   }
 
-  /// The settings of brokers without settings of their own, if the controller was started with
+  /// The effective settings of a broker without overrides, given the controller's startup settings
   /// `started`.
   public static Config ofAllBrokers(Config started, ClusterImage image) {
     return BrokerConfigs.effective(
         started, image.config(ConfigResource.ALL_BROKERS), new TreeMap<>());
   }
 
-  /// The records that set the shared settings that are not set yet, if the controller was started
-  /// with `started`.
+  /// The records that set the shared settings that are still unset, from the controller's startup
+  /// settings `started`.
   ///
-  /// A controller without a value for `min.insync.replicas` leaves that to the leaders. It then
-  /// counts on one replica in sync, without which no leader commits.
+  /// A controller without a value for `min.insync.replicas` leaves it to the leaders. It then
+  /// assumes one in-sync replica, the minimum for any commit.
   public static List<MetadataRecord> missing(Config started, ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
     if (image.brokers().size() < 2) {

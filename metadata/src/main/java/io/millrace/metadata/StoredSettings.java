@@ -10,13 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Finds stored settings that are not valid. A change is checked before it is stored, but an older
-/// version may have checked less, and the brokers' limits for groups may have become narrower.
-/// Readers of settings skip the invalid ones.
+/// version may have checked less, and the brokers' limits for group settings may have been
+/// tightened since. Readers of settings skip the invalid ones.
 public final class StoredSettings {
   private StoredSettings() {}
 
-  /// Why settings of a resource are left out on a node that was started with `started`: a sentence
-  /// for each setting, by name.
+  /// Returns an error message for each setting of a resource that a node with the startup settings
+  /// `started` ignores, by name.
   public static SortedMap<String, String> complaints(
       Config started, ClusterImage image, ConfigResource resource) {
     SortedMap<String, String> settings = image.config(resource);
@@ -34,8 +34,8 @@ public final class StoredSettings {
     };
   }
 
-  /// Whether the value of a setting is kept out of what is printed: it is a secret, or nothing is
-  /// known of it.
+  /// Whether the value of a setting must not be printed, because it is a secret or the setting is
+  /// unknown.
   public static boolean mayBeSecret(ConfigResource.Type type, String name) {
     return switch (type) {
       case BROKER, BROKER_LOGGER -> BrokerConfigs.mayBeSecret(name);

@@ -22,7 +22,7 @@ public record Topic(String name, Uuid id, PSortedMap<Integer, Partition> partiti
     return partitions.get(index);
   }
 
-  /// The number of replicas of the first partition ([Partition#replicationFactor]).
+  /// The replication factor of the first partition ([Partition#replicationFactor]).
   public int replicationFactor() {
     Partition first = partitions.get(0);
     return first == null ? 0 : first.replicationFactor();

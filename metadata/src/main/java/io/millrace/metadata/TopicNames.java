@@ -6,8 +6,8 @@ import java.util.Set;
 /// The rules for topic names. A name becomes part of a directory name, and of metric names, in
 /// which '.' and '_' cannot be distinguished.
 public final class TopicNames {
-  /// Leaves room for the partition and the suffix of deleted directories in a file name of 255
-  /// bytes.
+  /// Leaves space for the partition number and the suffix of deleted directories in a 255-byte file
+  /// name.
   public static final int MAX_LENGTH = 249;
 
   /// The topic name under which the metadata log keeps its files.
@@ -24,7 +24,7 @@ public final class TopicNames {
     return INTERNAL.contains(name);
   }
 
-  /// Why a topic may not have this name, as a sentence; empty if it may.
+  /// Returns why the name is not a valid topic name, as a sentence; empty if it is valid.
   public static Optional<String> complaint(String name) {
     if (name.isEmpty()) {
       return Optional.of("A topic name must not be empty");
@@ -36,7 +36,7 @@ public final class TopicNames {
     }
     if (!name.chars().allMatch(TopicNames::isAllowed)) {
       return Optional.of(
-          "'%s' is no topic name: only ASCII letters, digits, '.', '_' and '-' are allowed"
+          "'%s' is not a valid topic name: only ASCII letters, digits, '.', '_' and '-' are allowed"
               .formatted(printable(name)));
     }
     if (name.equals(".") || name.equals("..")) {
@@ -60,7 +60,7 @@ public final class TopicNames {
     return text.toString();
   }
 
-  /// What metrics make of a name. Topics whose names are equal then collide.
+  /// The name as it appears in metrics. Two topics collide if the results are equal.
   public static String inMetrics(String name) {
     return name.replace('.', '_');
   }

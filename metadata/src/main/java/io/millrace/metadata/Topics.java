@@ -23,7 +23,7 @@ import org.pcollections.TreePMap;
 ///
 /// @param byName the topics, in the order of their names
 /// @param namesById for look-ups only: the order of this map differs from run to run
-/// @param namesInMetrics the names that others can collide with, by what metrics make of them
+/// @param namesInMetrics the names that can collide, keyed by their form in metrics
 ///   ([TopicNames#inMetrics])
 /// @param replicaCounts the number of replicas on each broker that has any
 public record Topics(
@@ -53,7 +53,7 @@ public record Topics(
     return name == null ? Optional.empty() : find(name);
   }
 
-  /// The name of the topic that one with this name would collide with in metrics.
+  /// The existing topic whose name would collide with this one in metrics.
   public Optional<String> rival(String name) {
     return Optional.ofNullable(namesInMetrics.get(TopicNames.inMetrics(name)))
         .filter(found -> !found.equals(name));
@@ -142,7 +142,7 @@ public record Topics(
     return next;
   }
 
-  /// The records that turn no topics into these.
+  /// The records that rebuild these topics from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     for (Topic topic : all()) {

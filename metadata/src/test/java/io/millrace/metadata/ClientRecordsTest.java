@@ -25,7 +25,7 @@ class ClientRecordsTest {
         .build();
   }
 
-  /// As the first version registers, and this one.
+  /// Nodes register as the first version does, and as this version does.
   @Test
   void nothingIsWrittenThatAnOlderNodeCannotRead() {
     ClusterImage mixed =

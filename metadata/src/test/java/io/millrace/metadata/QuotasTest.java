@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class QuotasTest {
   private static final String KEY = "producer_byte_rate";
 
-  /// Users are named by certificates, too, and client ids by anybody: a name may have any
-  /// character.
+  /// User names also come from certificates, and clients choose their ids, so a name may contain
+  /// any character.
   @Test
   void noTwoOwnersAreTakenForOne() {
     List<Optional<String>> parts = new ArrayList<>(List.of(Optional.empty()));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What an older version, or a hand, put into the metadata.
+/// Settings that an older version, or a manual edit, put into the metadata.
 final class StoredSettingsTest {
   private static final ConfigResource GROUP = new ConfigResource(ConfigResource.Type.GROUP, "g");
 
@@ -56,7 +56,7 @@ final class StoredSettingsTest {
         .isEqualTo(5 * 3_600_000L);
   }
 
-  /// Kafka takes them for "never".
+  /// Kafka reads negative times as "never".
   @Test
   void aNegativeTimeIsNone() {
     Config broker = started("log.flush.interval.ms", "-1", "log.retention.ms", "-2");
@@ -81,8 +81,8 @@ final class StoredSettingsTest {
         .isEqualTo(45_000);
   }
 
-  /// Nothing that is in the metadata throws where it is read. For logs, `TopicLogsTest` of module
-  /// `broker` says the same.
+  /// No stored value makes its reader throw. `TopicLogsTest` in module `broker` checks the same for
+  /// logs.
   @Test
   void anyValueOfAnySettingCanBeReadForGroups() {
     List<String> values =

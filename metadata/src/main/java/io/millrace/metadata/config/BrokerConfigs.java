@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 
 /// The settings of a broker: every name that Kafka 4.4 knows, and our own.
 ///
-/// A few defaults are ours, so that a broker starts without any settings and can only be reached
-/// from its own machine: `node.id`, `process.roles`, `controller.listener.names`, `listeners` and
-/// `log.dir`.
+/// A few defaults differ from Kafka's, so that a broker starts without any settings and can only be
+/// reached from its own machine: `node.id`, `process.roles`, `controller.listener.names`,
+/// `listeners` and `log.dir`.
 ///
 /// Names with a prefix are not in the table. `listener.name.<listener>.<setting>` sets a setting
 /// for one listener only; a SASL mechanism may come before `<setting>`. Names that begin with
@@ -36,8 +36,8 @@ public final class BrokerConfigs {
     return TABLE;
   }
 
-  /// Reads the settings that a broker was started with. Throws [InvalidConfigException] for the
-  /// first one that is unknown, not allowed here, or has an invalid value.
+  /// Reads a broker's startup settings. Throws [InvalidConfigException] for the first one that is
+  /// unknown, not allowed here, or has an invalid value.
   public static Config read(Map<String, String> settings) {
     TreeMap<String, String> own = new TreeMap<>();
     for (Map.Entry<String, String> entry : new TreeMap<>(settings).entrySet()) {
@@ -63,8 +63,8 @@ public final class BrokerConfigs {
     return config;
   }
 
-  /// The setting that a name refers to: the one with that name in the table, or the one behind the
-  /// prefix of a listener (and a SASL mechanism).
+  /// The definition that a name refers to, either directly or after the prefix of a listener (and a
+  /// SASL mechanism).
   public static Optional<ConfigDefinition> find(String name) {
     return SettingName.of(name).definition();
   }
@@ -80,14 +80,14 @@ public final class BrokerConfigs {
         .orElse(split.mechanism().isEmpty() && LIMITS_OF_LISTENERS.contains(split.setting()));
   }
 
-  /// Whether the value of a setting is kept out of messages: it is a secret, or nothing is known of
-  /// it, as of those of plug-ins.
+  /// Whether the value of a setting must not appear in messages, because it is a secret or the
+  /// setting is unknown, as those of plug-ins are.
   public static boolean mayBeSecret(String name) {
     return find(name).map(ConfigDefinition::isSensitive).orElse(true);
   }
 
-  /// When the setting with that name, which has to exist, may change. A setting of one listener may
-  /// change per broker.
+  /// The update mode of a setting, which must exist. A setting with a listener prefix is per
+  /// broker.
   public static UpdateMode updateMode(String name) {
     UpdateMode mode = find(name).map(ConfigDefinition::updateMode).orElse(UpdateMode.READ_ONLY);
     boolean isPrefixed = LISTENER_PREFIX.matcher(name).matches();
@@ -104,8 +104,8 @@ public final class BrokerConfigs {
     return false;
   }
 
-  /// The names under which a value may be given, of which the first one with a value counts:
-  /// `log.retention.ms`, then `log.retention.minutes`, then `log.retention.hours`.
+  /// The names under which a value may be set, in order of precedence: `log.retention.ms`, then
+  /// `log.retention.minutes`, then `log.retention.hours`.
   public static List<String> synonyms(String name) {
     Matcher prefixed = LISTENER_PREFIX.matcher(name);
     if (prefixed.matches()) {
@@ -117,9 +117,9 @@ public final class BrokerConfigs {
     return synonyms.isEmpty() ? List.of(name) : synonyms.stream().map(Synonym::name).toList();
   }
 
-  /// The effective settings of a broker: those it was started with, overridden by the dynamic ones
-  /// for all brokers, and these by the dynamic ones for this broker. Dynamic settings that are not
-  /// valid are left out: another version may have accepted them, or one that checked less.
+  /// The effective settings of a broker. Per-broker dynamic settings override cluster-wide ones,
+  /// which override the startup settings. Invalid dynamic settings are skipped: another version may
+  /// have accepted them, or checked less.
   public static Config effective(
       Config started, Map<String, String> forAllBrokers, Map<String, String> forThisBroker) {
     return over(over(started, forAllBrokers), forThisBroker);
@@ -131,8 +131,8 @@ public final class BrokerConfigs {
         : BrokerRules.merge(below, settings, complaints(below, settings));
   }
 
-  /// Why dynamic settings cannot be used on top of those in `below`: a sentence for each setting,
-  /// by name.
+  /// Returns an error message for each dynamic setting that cannot be applied on top of `below`, by
+  /// name.
   public static SortedMap<String, String> complaints(Config below, Map<String, String> settings) {
     return BrokerRules.complaints(below, settings);
   }

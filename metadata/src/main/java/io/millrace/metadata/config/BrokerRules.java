@@ -6,9 +6,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The rules for a broker's settings that go beyond one setting. They have to be valid as defaults
-/// of topics, and must not contradict each other. Dynamic settings must not lock out everybody who
-/// could undo them.
+/// Validation that spans several broker settings. They must be valid as topic defaults, and must
+/// not contradict each other. Dynamic settings must not lock out every client that could undo them.
 final class BrokerRules {
   /// Two settings of which `less` must not be greater than `greater`.
   private record Order(ConfigKey<? extends Number> less, ConfigKey<? extends Number> greater) {}
@@ -18,7 +17,7 @@ final class BrokerRules {
           ConfigKey.number("log.cleaner.min.compaction.lag.ms"),
           ConfigKey.number("log.cleaner.max.compaction.lag.ms"));
 
-  /// The rules for the settings that a broker is started with.
+  /// The rules for startup settings.
   private static final List<Order> ALWAYS =
       List.of(
           COMPACTION_LAG,
@@ -49,7 +48,7 @@ final class BrokerRules {
               ConfigKey.number("group.streams.assignment.interval.ms"),
               ConfigKey.number("group.streams.max.assignment.interval.ms")));
 
-  /// Limits of connections from everywhere, which a client must not set to 0.
+  /// Broker-wide connection limits, which a client must not set to 0.
   private static final List<ConfigKey<Integer>> LIMITS_OF_ALL =
       List.of(BrokerKeys.MAX_CONNECTIONS, BrokerKeys.MAX_CONNECTION_CREATION_RATE);
 
@@ -71,8 +70,8 @@ final class BrokerRules {
     }
   }
 
-  /// Why dynamic settings cannot be used on top of those in `below`: a sentence for each setting,
-  /// by name.
+  /// Returns an error message for each dynamic setting that cannot be applied on top of `below`, by
+  /// name.
   static SortedMap<String, String> complaints(Config below, Map<String, String> settings) {
     TreeMap<String, String> complaints = new TreeMap<>();
     settings.forEach(
@@ -103,12 +102,12 @@ final class BrokerRules {
     return complaints;
   }
 
-  /// The settings in `below`, overridden by those in `settings` without a complaint.
+  /// The settings in `below`, overridden by the valid ones in `settings`.
   static Config merge(Config below, Map<String, String> settings, Map<String, String> complaints) {
     TreeMap<String, String> merged = new TreeMap<>(below.given());
     settings.forEach(
         (name, value) -> {
-          // Settings of single listeners are not in the table.
+          // Settings with a listener prefix are not in the table.
           if (!complaints.containsKey(name) && below.table().find(name).isPresent()) {
             merged.put(name, value);
           }

@@ -9,10 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The checked settings of one resource: given values, and defaults for the others. Immutable.
-/// Asking for a setting that the table does not have is a bug, and throws.
+/// The validated settings of one resource: configured values, and defaults for the rest. Immutable.
+/// Reading a setting that is not in the table is a bug, and throws.
 public final class Config {
-  /// Some 27 years: longer than anything runs, but short enough to be added to a clock in
+  /// About 27 years: longer than anything runs, but short enough to be added to a clock in
   /// nanoseconds.
   public static final Duration FOREVER = Duration.ofDays(10_000);
 
@@ -35,8 +35,8 @@ public final class Config {
     return config;
   }
 
-  /// Reads settings, and leaves out those that are unknown or have an invalid value. For settings
-  /// that another version has accepted.
+  /// Reads settings, skipping unknown names and invalid values. For settings that another version
+  /// has accepted.
   public static Config ofValid(ConfigTable table, Map<String, String> given) {
     TreeMap<String, String> valid = new TreeMap<>();
     for (Map.Entry<String, String> entry : given.entrySet()) {
@@ -52,7 +52,7 @@ public final class Config {
     return table;
   }
 
-  /// The given values as text, ordered by name.
+  /// The explicitly configured values as text, ordered by name.
   public SortedMap<String, String> given() {
     return Collections.unmodifiableSortedMap(texts);
   }
@@ -72,7 +72,7 @@ public final class Config {
     return Optional.ofNullable(key.read(value(key.name())));
   }
 
-  /// Whether a value was given for the setting.
+  /// Whether the setting was configured explicitly.
   public boolean isGiven(ConfigKey<?> key) {
     return isGiven(key.name());
   }
@@ -88,7 +88,7 @@ public final class Config {
     return Optional.ofNullable(value(name)).map(ConfigType::print);
   }
 
-  /// The value or default of a numeric setting in its own unit, to compare settings.
+  /// The value or default of a numeric setting in its own unit, for comparing settings.
   long number(String name) {
     return ((Number) Objects.requireNonNull(value(name))).longValue();
   }

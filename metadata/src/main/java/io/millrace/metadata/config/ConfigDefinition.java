@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The definition of a setting: a line of a [ConfigTable].
+/// The definition of a setting: one line of a [ConfigTable].
 ///
 /// @param defaultText the default as a user would write it; empty if there is none
 /// @param related the broker settings that affect this one
@@ -24,34 +24,33 @@ public record ConfigDefinition(
     USED,
     /// For tests. It is never described to clients.
     INTERNAL,
-    /// Not a setting of Kafka.
+    /// Not a Kafka setting.
     OWN,
     /// May only be set while the broker runs, not in `server.properties`.
     DYNAMIC_ONLY,
-    /// May only be set in `server.properties`, although Kafka lets it change while the broker runs.
-    /// It names code or files of the broker (CVE-2023-25194 and its like), or is read only at the
-    /// start.
+    /// May only be set in `server.properties`, although it is dynamic in Kafka. It names code or
+    /// files on the broker (see CVE-2023-25194 and similar), or is read only at startup.
     LOCAL_ONLY
   }
 
   /// The broker settings that affect another setting.
   ///
-  /// @param synonyms the settings that give the default, in order of precedence (KIP-226)
-  /// @param lowest the setting that holds the lowest allowed value
-  /// @param highest the setting that holds the highest allowed value
+  /// @param synonyms the settings that provide the default, in order of precedence (KIP-226)
+  /// @param lowest the setting that holds the minimum
+  /// @param highest the setting that holds the maximum
   record Related(List<Synonym> synonyms, Optional<String> lowest, Optional<String> highest) {}
 
-  /// A broker setting that gives the default of another setting, in units of `factor`: hours to
+  /// A broker setting that provides the default of another setting, in units of `factor`: hours to
   /// milliseconds is a factor of 3,600,000.
   public record Synonym(String name, long factor) {}
 
-  /// The broker settings that give the default, in order of precedence.
+  /// The broker settings that provide the default, in order of precedence.
   public List<Synonym> synonyms() {
     return related.synonyms();
   }
 
-  /// Whether the setting does anything in this version. Other settings are accepted, kept and
-  /// described as well.
+  /// Whether the setting does anything in this version. Settings without effect are still accepted,
+  /// stored and described.
   public boolean hasEffect() {
     return traits.contains(Trait.USED);
   }
@@ -73,7 +72,7 @@ public record ConfigDefinition(
 
   /// Whether the setting is only allowed in `server.properties`, whatever its update mode.
   ///
-  /// @param value what it would be; the default changes nothing, and is taken
+  /// @param value the proposed value; the default changes nothing, so it is accepted
   public boolean isLocalOnly(String value) {
     return traits.contains(Trait.LOCAL_ONLY) && defaultText.filter(value::equals).isEmpty();
   }
@@ -83,7 +82,7 @@ public record ConfigDefinition(
     return type == ConfigType.PASSWORD;
   }
 
-  /// The description of the setting for people.
+  /// The description of the setting for users.
   public String documentation() {
     return hasEffect() ? about : about + " Has no effect in this version.";
   }
@@ -109,7 +108,7 @@ public record ConfigDefinition(
     return complaint(text).isEmpty();
   }
 
-  /// Why the value is not allowed, as the end of a sentence that begins with the value; empty if it
+  /// Returns why the value is not allowed, phrased to follow the value in a sentence; empty if it
   /// is allowed.
   Optional<String> complaint(String text) {
     try {

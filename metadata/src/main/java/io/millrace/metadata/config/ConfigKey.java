@@ -4,13 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A setting as code reads it: its name in a table, and the type and unit of its value in code.
+/// A typed key for reading a setting: its name in a table, and the type and unit of its value.
 ///
 /// Keys are generated from the tables ([ConfigTable]), which hold everything else about a setting.
-// A
-/// server creates all keys when it starts, so a key looks nothing up.
+/// A server creates all keys at startup, so creating one does no lookup.
 ///
-
 /// @param <T> the type of the value in code
 public final class ConfigKey<T> {
   /// How a value from a table is converted.
@@ -78,8 +76,8 @@ public final class ConfigKey<T> {
     return name;
   }
 
-  /// Converts a value as its table has read it. Null if there is none.
-  @SuppressWarnings("unchecked") // Each factory method has the type that its form makes.
+  /// Converts a value that the table has parsed. Null if there is none.
+  @SuppressWarnings("unchecked") // Each factory method declares the type that its form produces.
   @Nullable T read(@Nullable Object parsed) {
     Object value =
         switch (form) {

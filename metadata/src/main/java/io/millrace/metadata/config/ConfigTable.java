@@ -12,35 +12,32 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of a type of resource, by name.
+/// The setting definitions of one resource type, by name.
 ///
-/// A table is a file in `src/main/settings`, with a line per setting and columns between bars:
-// name,
-/// type, default (`-` for none), allowed values ([Constraint]), traits and related settings,
-/// documentation. The build generates [Tables] and the typed keys from these files. Traits are:
+/// A table is a file in `src/main/settings`, with one line per setting and these columns, separated
+/// by bars: name, type, default (`-` for none), allowed values ([Constraint]), traits and related
+/// settings, description. The build generates [Tables] and the typed keys from these files. The
+/// traits are:
 ///
-/// - `key`: code reads the setting, so it gets a [ConfigKey]. `duration` makes that a `Duration`,
-// and
-///   `long` a `Long`
-/// - `used`: has an effect. The generator adds this to settings that have a key or that give the
+/// - `key`: code reads the setting, so it gets a [ConfigKey]. `duration` asks for a key of type
+///   `Duration` instead, and `long` for one of type `Long`
+/// - `used`: has an effect. The generator adds this to settings that have a key or that provide the
 ///   default of one
-
 /// - `internal`: not described to clients
-/// - `own`: not a setting of Kafka
+/// - `own`: not a Kafka setting
 /// - `per-broker`, `cluster-wide`: may change while the broker runs
 /// - `dynamic-only`: not allowed in `server.properties`
-/// - `local-only`: only allowed there, although Kafka lets it change, because it names code or
-///   files of the broker or is read only at the start
+/// - `local-only`: only allowed there, although it is dynamic in Kafka, because it names code or
+///   files on the broker or is read only at startup
 ///
-/// After the traits come the broker settings that affect this one. `=` lists the settings that give
-/// the default, of which the first one that is set counts. `*60000` turns minutes into
-/// milliseconds. `>=` names the setting with the lowest allowed value, and `<=` the one with the
-/// highest.
+/// The traits are followed by the broker settings that affect this one. `=` lists the settings that
+/// provide the default; the first one that is set wins. `*60000` converts minutes to milliseconds.
+/// `>=` names the setting that holds the minimum, and `<=` the one that holds the maximum.
 ///
-/// A line is parsed when its setting is first asked for. A broker has some 380 settings, of which a
-/// start needs a few dozen, and at that time the code is still interpreted.
+/// A line is parsed on first use. A broker has about 380 settings, but startup needs only a few
+/// dozen, and at that time the code is still interpreted.
 public final class ConfigTable {
-  /// The most edits by which a name may differ from a known one to be suggested.
+  /// The maximum edit distance at which a known name is suggested.
   private static final int NEAREST_LIMIT = 12;
 
   private static final List<String> RELATIONS = List.of("=", ">=", "<=");
@@ -64,8 +61,8 @@ public final class ConfigTable {
     return table;
   }
 
-  /// A line of the table, and its setting once somebody has asked for it. Two tasks may parse a
-  /// line at the same time: their results are equal and immutable.
+  /// A line of the table, parsed on first use. Two tasks may parse a line at the same time: their
+  /// results are equal and immutable.
   private static final class Entry {
     private final String line;
     private volatile @Nullable ConfigDefinition definition;
@@ -176,7 +173,7 @@ public final class ConfigTable {
     return get(name).parse(text);
   }
 
-  /// Why a value cannot be used, as a sentence; empty if it can.
+  /// Returns why a value is invalid, as a sentence; empty if it is valid.
   public Optional<String> complaint(String name, String text) {
     try {
       parse(name, text);
@@ -186,7 +183,7 @@ public final class ConfigTable {
     }
   }
 
-  /// The complaint about a name that the table does not have.
+  /// The exception for a name that is not in the table.
   public InvalidConfigException unknown(String name) {
     return new InvalidConfigException(
         "unknown "
@@ -200,7 +197,7 @@ public final class ConfigTable {
                 .orElse(""));
   }
 
-  /// Asks whether a known name was meant, and names its unit if that differs.
+  /// Suggests a known name, and mentions its unit if that differs.
   public static String suggestion(String written, String meant) {
     return "did you mean '" + meant + "'?" + Units.note(written, meant);
   }
@@ -224,9 +221,9 @@ public final class ConfigTable {
     return Optional.ofNullable(best);
   }
 
-  /// The known name that was surely meant by an unknown one: they differ by a typo, in case or
-  /// separators, or the last word is missing. [#nearest] is only good for a suggestion. This method
-  /// ignores names that may be settings of something else.
+  /// The known name that an unknown one was clearly meant to be: they differ by a typo, in case or
+  /// separators, or the last word is missing. Stricter than [#nearest], which is only good for a
+  /// suggestion: names that may belong to other software are ignored.
   public Optional<String> typo(String name) {
     String plain = name.toLowerCase(Locale.ROOT).replaceAll("[_\\-\\s]", ".");
     if (entries.containsKey(plain)) {
@@ -245,8 +242,8 @@ public final class ConfigTable {
         .or(() -> lacksWord ? Optional.of(longer) : Optional.empty());
   }
 
-  /// The name without its first swap of two adjacent letters, if it has one. That is one typo, but
-  /// counts as two edits.
+  /// Undoes the first swap of two adjacent letters, if there is one. A swap is one typo, but counts
+  /// as two edits.
   private static String swapped(String name, String known) {
     for (int i = 0; i + 1 < Math.min(name.length(), known.length()); i++) {
       if (name.charAt(i) != known.charAt(i)) {

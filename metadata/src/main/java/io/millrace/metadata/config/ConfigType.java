@@ -29,14 +29,14 @@ public enum ConfigType {
     return id;
   }
 
-  /// The values of this type, in words.
+  /// Describes the values of this type, for error messages.
   public String description() {
     return description;
   }
 
   /// Reads a value as a `Boolean`, `String`, `Integer`, `Short`, `Long`, `Double` or
   /// `List<String>`. Secrets and classes are strings; no class is ever loaded. Throws
-  /// `IllegalArgumentException` for text that is no value of this type.
+  /// `IllegalArgumentException` for text that is not a value of this type.
   Object parse(String text) {
     String trimmed = text.strip();
     return switch (this) {

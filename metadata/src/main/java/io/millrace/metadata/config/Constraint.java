@@ -16,12 +16,11 @@ import java.util.regex.PatternSyntaxException;
 /// once), `throttled replicas`, `counts of hosts`, `client patterns` or `offset reset`.
 sealed interface Constraint {
 
-  /// Why a parsed value is not allowed, as the end of a sentence that begins with the value; empty
-  /// if it is allowed.
+  /// Returns why a parsed value is not allowed, phrased to follow the value in a sentence; empty if
+  /// it is allowed.
   Optional<String> complaint(Object value);
 
-  /// The value without repeated elements of a list, which count once. Lists of free text stay as
-  /// they are.
+  /// Removes duplicates from a list. Lists of free text stay as they are.
   default Object normalized(Object value) {
     return value;
   }
@@ -64,7 +63,7 @@ sealed interface Constraint {
   private static Constraint parseRange(String text) {
     List<String> parts = Arrays.asList(text.split("\\.\\.| or ", -1));
     if (parts.size() < 2) {
-      throw new IllegalArgumentException("'" + text + "' is no constraint");
+      throw new IllegalArgumentException("'" + text + "' is not a constraint");
     }
     OptionalDouble exception =
         parts.size() > 2
@@ -86,8 +85,8 @@ sealed interface Constraint {
     }
   }
 
-  /// A number between two bounds, or an exceptional one. Every bound in the tables is a whole
-  /// number below 2^53 or a short fraction, so comparing them as doubles is exact.
+  /// A number between two bounds, or one special value. Every bound in the tables is a whole number
+  /// below 2^53 or a short fraction, so comparing them as doubles is exact.
   record Range(
       double lowest,
       OptionalDouble highest,
@@ -111,7 +110,7 @@ sealed interface Constraint {
     }
   }
 
-  /// One of some words, or a list of them.
+  /// One of a fixed set of words, or a list of them.
   record OneOf(List<String> words, boolean anyCase) implements Constraint {
     @Override
     public Object normalized(Object value) {
@@ -123,7 +122,7 @@ sealed interface Constraint {
       if (value instanceof List<?> elements) {
         return elements.stream().allMatch(words::contains)
             ? Optional.empty()
-            : Optional.of("may only have elements of " + String.join(", ", words));
+            : Optional.of("may only contain " + String.join(", ", words));
       }
       String word = value.toString();
       boolean allowed =
@@ -132,7 +131,7 @@ sealed interface Constraint {
     }
   }
 
-  /// A list with at least one element, all of them from some words.
+  /// A non-empty list of words from a fixed set.
   record SomeOf(List<String> words) implements Constraint {
     @Override
     public Object normalized(Object value) {
@@ -218,7 +217,7 @@ sealed interface Constraint {
     }
   }
 
-  /// Pairs `parameter=pattern` that choose clients (KIP-714).
+  /// Pairs `parameter=pattern` that select clients (KIP-714).
   record ClientPatterns() implements Constraint {
     private static final List<String> PARAMETERS =
         List.of(

@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The settings of a consumer, share or streams group. Where a group has no value, a broker setting
-/// with another name gives the default. The broker also has limits for the values of groups:
-/// `group.consumer.max.session.timeout.ms` is the highest `consumer.session.timeout.ms`.
+/// with another name provides the default. The broker also has limits for the values of groups:
+/// `group.consumer.max.session.timeout.ms` is the maximum of `consumer.session.timeout.ms`.
 public final class GroupConfigs {
   private static final ConfigTable TABLE = OtherConfigs.group();
 
@@ -32,7 +32,7 @@ public final class GroupConfigs {
     return TABLE;
   }
 
-  /// Checks the settings of a group, one by one and together, if the brokers have the settings
+  /// Validates the settings of a group, individually and together, against the broker settings
   /// `broker`. Throws [InvalidConfigException].
   public static void check(Map<String, String> settings, Config broker) {
     Config.of(TABLE, settings);
@@ -56,7 +56,7 @@ public final class GroupConfigs {
     }
   }
 
-  /// Why single settings of a group cannot be used: a sentence for each setting, by name.
+  /// Returns an error message for each group setting that is invalid on its own, by name.
   public static SortedMap<String, String> complaints(Map<String, String> settings, Config broker) {
     TreeMap<String, String> complaints = new TreeMap<>();
     for (Map.Entry<String, String> setting : settings.entrySet()) {
@@ -94,8 +94,8 @@ public final class GroupConfigs {
     return ((Number) definition.parse(value)).longValue();
   }
 
-  /// The effective settings of a group, without those that are not valid: another version may have
-  /// accepted them, or the broker's limits were wider.
+  /// The effective settings of a group, skipping invalid ones: another version may have accepted
+  /// them, or the broker's limits were wider.
   public static Config effective(Config broker, Map<String, String> settings) {
     TreeMap<String, String> merged = new TreeMap<>();
     for (ConfigDefinition key : TABLE.keys()) {

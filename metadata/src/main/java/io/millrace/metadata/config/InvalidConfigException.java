@@ -1,7 +1,7 @@
 package io.millrace.metadata.config;
 
-/// A setting does not exist, or has an invalid value. The message is one line for the person who
-/// wrote the setting: it names the setting, the value and the allowed values.
+/// A setting does not exist, or has an invalid value. The message is one line for the user: it
+/// names the setting, the value and the allowed values.
 public final class InvalidConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,7 @@ public final class OtherConfigs {
     return Tables.GROUP;
   }
 
-  /// The settings of a subscription to client metrics (KIP-714).
+  /// The settings of a client metrics subscription (KIP-714).
   public static ConfigTable clientMetrics() {
     return Tables.CLIENT_METRICS;
   }

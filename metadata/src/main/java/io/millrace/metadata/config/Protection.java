@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds settings that ask for protection and would have no effect. If a broker ignored them, it
-/// would be open while its administrator believes it is protected.
+/// Finds security settings that would have no effect. If a broker ignored them, it would be open
+/// while its operator believes that it is protected.
 ///
-/// Each setting is judged by itself. One without effect passes if it protects nothing, or if its
-/// value asks for what the broker does anyway. An unknown name that begins with `ssl.` or `sasl.`
-/// cannot be judged, and is refused.
+/// Each setting is checked on its own. A setting without effect passes if it protects nothing, or
+/// if its value asks for what the broker does anyway. An unknown name that begins with `ssl.` or
+/// `sasl.` cannot be checked, and is refused.
 public final class Protection {
   private static final String KAFKA = "org.apache.kafka.common.security.";
 
@@ -19,7 +19,7 @@ public final class Protection {
       Map.of(
           "create.topic.policy.class.name", "a policy for new topics",
           "alter.config.policy.class.name", "a policy for settings",
-          "principal.builder.class", "names for clients",
+          "principal.builder.class", "custom principal names",
           "client.quota.callback.class", "quotas",
           "security.providers", "security providers",
           "security.protocol", "encryption or authentication");
@@ -27,7 +27,7 @@ public final class Protection {
   /// Settings that protect nothing here, whatever their value.
   private static final List<String> HARMLESS =
       List.of(
-          // No listener can have GSSAPI.
+          // No listener supports GSSAPI.
           "sasl.kerberos.kinit.cmd",
           "sasl.kerberos.min.time.before.relogin",
           "sasl.kerberos.principal.to.local.rules",
@@ -60,9 +60,10 @@ public final class Protection {
           "sasl.oauthbearer.jwt.retriever.class",
           "sasl.oauthbearer.scope",
           "sasl.oauthbearer.token.endpoint.url",
-          // Scopes decide nothing in Kafka's own authorizer either.
+          // Kafka's own authorizer ignores scopes too.
           "sasl.oauthbearer.scope.claim.name",
-          // The start scripts of Kafka's and Confluent's images make the real settings of these.
+          // The start scripts of Kafka's and Confluent's images derive the real settings from
+          // these.
           "ssl.key.credentials",
           "ssl.keystore.credentials",
           "ssl.keystore.filename",
@@ -101,7 +102,7 @@ public final class Protection {
                   "scram.internals.ScramServerCallbackHandler")),
           Map.entry("ssl.engine.factory.class", classes("ssl.DefaultSslEngineFactory")),
           Map.entry("ssl.keymanager.algorithm", List.of("PKIX", "NewSunX509")),
-          // It names a context of the JDK. The versions are up to ssl.enabled.protocols.
+          // This names an SSLContext of the JDK; ssl.enabled.protocols selects the versions.
           Map.entry("ssl.protocol", List.of("TLS", "TLSv1", "TLSv1.1", "TLSv1.2", "SSL")),
           Map.entry("ssl.provider", List.of("SunJSSE")),
           Map.entry(
@@ -116,8 +117,8 @@ public final class Protection {
     return Stream.of(names).map(name -> KAFKA + name).toList();
   }
 
-  /// The complaint about a setting that asks for protection in vain; empty if it does not. The name
-  /// need not be a broker setting: clients' settings are checked as well.
+  /// Returns an error message if the setting asks for protection that it would not get; empty
+  /// otherwise. The name need not be a broker setting: client settings are checked too.
   public static Optional<String> complaint(String name, String value) {
     SettingName split = SettingName.of(name);
     Optional<SecurityScope> scope = SecurityScope.of(split.setting());
@@ -145,8 +146,8 @@ public final class Protection {
                     .formatted(name, mayBeSecret ? "" : "'" + given + "' ", asked));
   }
 
-  /// The security setting at the end of an unknown name that begins like one with a prefix. Other
-  /// beginnings belong to plug-ins, which have clients of their own.
+  /// The security setting at the end of an unknown name that looks like a malformed listener
+  /// prefix. Other prefixes belong to plug-ins, which have clients of their own.
   private static Optional<String> misplaced(String name) {
     if (!name.matches("(?i)(listeners?|plain|scram[-._]sha[-._]\\d+|oauthbearer)\\..*")) {
       return Optional.empty();

@@ -3,8 +3,8 @@ package io.millrace.metadata.config;
 import java.util.List;
 import java.util.Optional;
 
-/// The narrowest scope that a security setting can be given for. A narrower prefix is refused: the
-/// setting would have no effect with it.
+/// The narrowest scope at which a security setting can be set. A narrower prefix is refused,
+/// because the setting would have no effect with it.
 public enum SecurityScope {
   /// The whole node: no prefix.
   NODE,
@@ -15,7 +15,8 @@ public enum SecurityScope {
   /// `listener.name.<listener>.<mechanism>.`
   MECHANISM;
 
-  /// The mechanisms that a prefix may name. No listener can have GSSAPI, so its settings are idle.
+  /// The mechanisms that a prefix may name. No listener supports GSSAPI, so its settings are
+  /// unused.
   private static final List<String> MECHANISMS =
       List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
 
@@ -51,10 +52,10 @@ public enum SecurityScope {
     return setting.startsWith("delegation.token.") ? Optional.of(NODE) : Optional.empty();
   }
 
-  /// Why the setting would have no effect under this name, as the end of a sentence.
+  /// Returns why the setting would have no effect under this name, as the end of a sentence.
   Optional<String> complaint(SettingName name) {
     if (this == NODE && name.listener().isPresent()) {
-      return Optional.of("holds for the whole node: write " + name.setting());
+      return Optional.of("applies to the whole node: write " + name.setting());
     }
     if (name.mechanism().isEmpty()) {
       return Optional.empty();
@@ -66,7 +67,7 @@ public enum SecurityScope {
               .formatted(name.listener().orElseThrow(), mechanism, String.join(", ", MECHANISMS)));
     }
     if (this == LISTENER) {
-      return Optional.of("holds for a whole listener: leave the mechanism out of its name");
+      return Optional.of("applies to a whole listener: leave the mechanism out of its name");
     }
     return this == OAUTHBEARER && !mechanism.equals(name())
         ? Optional.of("is for OAUTHBEARER, not for " + mechanism)

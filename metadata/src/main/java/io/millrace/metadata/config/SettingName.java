@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The name of a broker setting, split at its prefixes:
-/// `[listener.name.<listener>.[<mechanism>.]]<setting>`. Whatever checks a name and whatever reads
-/// its value splits it here, so that they cannot disagree.
+/// `[listener.name.<listener>.[<mechanism>.]]<setting>`. Validation and lookup both split names
+/// here, so that they cannot disagree.
 ///
 /// @param listener in upper case
 /// @param mechanism in upper case; it need not be one that exists
@@ -35,7 +35,7 @@ public record SettingName(Optional<String> listener, Optional<String> mechanism,
     return Tables.BROKER.find(setting).isPresent();
   }
 
-  /// The line of the setting in the table, if it has one.
+  /// The definition of the setting, if it is in the table.
   Optional<ConfigDefinition> definition() {
     return Tables.BROKER.find(setting);
   }

@@ -23,13 +23,13 @@ public final class StoreKeys {
 
   private StoreKeys() {}
 
-  /// Whether a name is one of them, with any prefix or none.
+  /// Whether the name is a store setting, with or without a prefix.
   public static boolean contains(String name) {
     return NAMES.contains(SettingName.of(name).setting());
   }
 
-  /// Whether a setting is one of them and has another value than its default. Tools send defaults
-  /// along, also for listeners without TLS.
+  /// Whether a setting is a store setting with a non-default value. Tools send the defaults too,
+  /// even for listeners without TLS.
   public static boolean isSet(String name, String value) {
     return contains(name)
         && SettingName.of(name)
@@ -39,14 +39,15 @@ public final class StoreKeys {
             .isEmpty();
   }
 
-  /// Returns those of `settings` that have no prefix.
+  /// Returns the store settings in `settings` that have no prefix.
   public static SortedMap<String, String> general(Map<String, String> settings) {
     TreeMap<String, String> found = new TreeMap<>(settings);
     found.keySet().retainAll(NAMES);
     return found;
   }
 
-  /// Returns those of `settings` that have the prefix of a listener, without that prefix.
+  /// Returns the store settings in `settings` that have the listener's prefix, with the prefix
+  /// removed.
   public static SortedMap<String, String> ofListener(
       Map<String, String> settings, String listener) {
     TreeMap<String, String> found = new TreeMap<>();

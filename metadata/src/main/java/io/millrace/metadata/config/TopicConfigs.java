@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// The settings of a topic: every name that Kafka 4.4 knows, and our own, `durability` and
-/// `retention.early`. Where a topic has no value, a broker setting with another name gives the
-/// default: `log.segment.bytes` gives that of `segment.bytes`. Where the broker has no value
-/// either, the table gives the default.
+/// `retention.early`. Where a topic has no value, a broker setting with another name provides the
+/// default: `log.segment.bytes` for `segment.bytes`. Where the broker has no value either, the
+/// default in the table applies.
 public final class TopicConfigs {
   private static final ConfigTable TABLE = Tables.TOPIC;
 
@@ -30,7 +30,7 @@ public final class TopicConfigs {
     return TABLE;
   }
 
-  /// Checks the settings of a topic, one by one and together, if the brokers have the settings
+  /// Validates the settings of a topic, individually and together, against the broker settings
   /// `broker`. Throws [InvalidConfigException].
   public static void check(Map<String, String> settings, Config broker) {
     Config.of(TABLE, settings);
@@ -75,17 +75,17 @@ public final class TopicConfigs {
     }
   }
 
-  /// The effective settings of a topic on a broker, without those that are not valid: another
-  /// version may have accepted them.
+  /// The effective settings of a topic on a broker, skipping invalid ones: another version may have
+  /// accepted them.
   public static Config effective(Config broker, Map<String, String> settings) {
     TreeMap<String, String> merged = new TreeMap<>(brokerDefaults(broker));
     merged.putAll(Config.ofValid(TABLE, settings).given());
     return Config.of(TABLE, merged);
   }
 
-  /// The defaults of topics that come from a broker's settings, without those that are not valid
-  /// for topics. A broker setting has a wider range, and may have been made before the two were
-  /// compared.
+  /// The topic defaults that come from a broker's settings, skipping values that are invalid for
+  /// topics. A broker setting has a wider range, and may have been set before the two were
+  /// cross-checked.
   private static Map<String, String> brokerDefaults(Config broker) {
     TreeMap<String, String> defaults = new TreeMap<>();
     for (ConfigDefinition key : TABLE.keys()) {
@@ -106,8 +106,8 @@ public final class TopicConfigs {
     return Optional.empty();
   }
 
-  /// Why a value of a broker setting is not valid as the default of its topic setting. Empty if it
-  /// is valid, or if there is no such topic setting.
+  /// Returns why a value of a broker setting is not valid as the default of its topic setting.
+  /// Empty if it is valid, or if there is no such topic setting.
   static Optional<String> complaint(String brokerSetting, String value) {
     for (ConfigDefinition key : TABLE.keys()) {
       for (Synonym synonym : key.synonyms()) {
@@ -123,7 +123,7 @@ public final class TopicConfigs {
   }
 
   /// Converts the value of a broker setting into the unit of its topic setting. For a time, Kafka
-  /// takes any negative number on a broker for "never", but only a certain number on a topic.
+  /// reads any negative number as "never" on a broker, but only one specific number on a topic.
   private static String asDefault(ConfigDefinition key, Synonym synonym, String text) {
     boolean isFlush = key.name().equals(TopicKeys.FLUSH_MS.name());
     boolean isTime = isFlush || key.name().equals(TopicKeys.RETENTION_MS.name());

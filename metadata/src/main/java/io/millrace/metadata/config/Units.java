@@ -5,10 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The units that names of settings end in. A suggestion of a name with another unit has to say so:
-/// `log.retention.days=1`, renamed to `log.retention.ms`, would delete all records.
+/// The unit suffixes of setting names. A suggested name with a different unit must say so: renaming
+/// `log.retention.days=1` to `log.retention.ms` would delete all records.
 final class Units {
-  /// @param words the ways to write it; the first is that of the settings
+  /// @param words its spellings; the first is the one that settings use
   private record Unit(String name, boolean isTime, List<String> words) {
     Unit(String name, boolean isTime, String words) {
       this(name, isTime, List.of(words.split(" ", -1)));
@@ -52,7 +52,7 @@ final class Units {
         .toList();
   }
 
-  /// Names the unit of `meant`, unless `written` has the same.
+  /// Names the unit of `meant`, unless `written` has the same unit.
   static String note(String written, String meant) {
     return of(meant)
         .filter(unit -> !of(written).equals(Optional.of(unit)))

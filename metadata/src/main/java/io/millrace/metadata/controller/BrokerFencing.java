@@ -16,12 +16,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Fences brokers. If a broker leads many partitions or is in sync with them, they go to others in
-/// several steps. In between, the controller takes other commands, such as for a new topic.
+/// Fences brokers. If a broker is the leader or in the ISR of many partitions, they are moved in
+/// several steps, so that the controller can run other commands in between, such as creating a
+/// topic.
 final class BrokerFencing {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerFencing.class);
 
-  /// The most partitions that one step changes.
+  /// The maximum number of partitions that one step changes.
   private static final int STEP = 1_000;
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -42,13 +43,14 @@ final class BrokerFencing {
     this.controller = controller;
   }
 
-  /// Notes that [#fence] follows. From now on the broker must not hear that it is in service: it
-  /// would rely on that for a session, and others may lead its partitions at any moment.
+  /// Announces a call of [#fence]. From now on the broker must not be told that it is unfenced: it
+  /// would rely on that for a whole session, while other brokers may take over its partitions at
+  /// any moment.
   void announce(int brokerId) {
     note(brokerId, Long.MAX_VALUE);
   }
 
-  /// Fences a broker that was announced, without waiting for it. Calls `otherwise` if that fails.
+  /// Fences an announced broker asynchronously. Calls `otherwise` if that fails.
   void fence(int brokerId, long brokerEpoch, Runnable otherwise) {
     tasks.start(
         "fencing of broker " + brokerId,
@@ -67,7 +69,7 @@ final class BrokerFencing {
   }
 
   /// Moves the partitions of a broker that is already fenced. A new controller does so for all
-  /// fenced brokers, because the one before may not have finished.
+  /// fenced brokers, because its predecessor may not have finished.
   void finish(int brokerId, long brokerEpoch) {
     note(brokerId, Long.MAX_VALUE);
     tasks.start("fencing of broker " + brokerId, () -> replace(brokerId, brokerEpoch));
@@ -80,7 +82,7 @@ final class BrokerFencing {
       try {
         hasMore = controller.submit(step, clock.deadlineIn(LIMIT)).hasMore();
       } catch (CommandFailedException e) {
-        LOG.info("Broker {} is not replaced everywhere yet: {}", brokerId, e.getMessage());
+        LOG.info("The partitions of fenced broker {} are not all moved yet: {}", brokerId, e.getMessage());
         clock.sleep(PAUSE);
       }
     }
@@ -96,14 +98,14 @@ final class BrokerFencing {
     }
   }
 
-  /// Whether a broker is being fenced, or replaced after that.
+  /// Whether a broker is being fenced, or its partitions are still being moved.
   boolean isUnderWay(int brokerId) {
     return endOffset(brokerId) == Long.MAX_VALUE;
   }
 
-  /// The offset in the metadata by which a broker was replaced everywhere. A broker that does not
-  /// know the metadata up to there would take itself for the leader of partitions that others lead.
-  /// `Long.MAX_VALUE` while the replacement is under way, -1 if there was none.
+  /// The metadata offset by which a broker was replaced in all its partitions. A broker that has
+  /// not reached this offset would consider itself the leader of partitions that others lead.
+  /// `Long.MAX_VALUE` while the replacement is in progress, -1 if there was none.
   long endOffset(int brokerId) {
     lock.lock();
     try {

@@ -16,7 +16,7 @@ final class BrokerSession {
   /// Grows with every heartbeat.
   long beatCount;
 
-  /// The offset up to which the broker said it has applied the metadata log; -1 before it did.
+  /// The metadata offset that the broker last reported as applied; -1 before its first report.
   long metadataOffset = -1;
 
   /// When the broker is probed next.
@@ -24,7 +24,7 @@ final class BrokerSession {
 
   boolean isProbed;
 
-  /// Whether the connection for its heartbeats was closed since the last heartbeat.
+  /// Whether the heartbeat connection was closed since the last heartbeat.
   boolean isDisconnected;
 
   /// Whether the broker is in controlled shutdown, and since when.
@@ -32,8 +32,8 @@ final class BrokerSession {
 
   long leavingSinceNanos;
 
-  /// An offset in the metadata by which the broker had handed over all that others can lead.
-  /// `Long.MAX_VALUE` before that.
+  /// The metadata offset by which the broker had handed over every partition that another broker
+  /// can lead. `Long.MAX_VALUE` until then.
   long handedOverOffset = Long.MAX_VALUE;
 
   private long heardAtNanos;
@@ -69,7 +69,7 @@ final class BrokerSession {
 
   /// Notes that the broker is in controlled shutdown.
   ///
-  /// @param leaderships the number of partitions that it leads and others could
+  /// @param leaderships the number of partitions that it leads and another broker could lead
   /// @param offset the offset up to which this is known
   void leave(long nowNanos, int leaderships, long offset) {
     if (!isLeaving) {
@@ -87,14 +87,14 @@ final class BrokerSession {
     return nowNanos - endsAtNanos(timeout) >= 0;
   }
 
-  /// Whether the registered process is known to run: it sent a heartbeat to this controller, within
-  /// the timeout, and its connection is still open.
+  /// Whether the registered process is known to be running: it sent a heartbeat to this controller,
+  /// within the timeout, and its connection is still open.
   boolean isAlive(long nowNanos, Duration timeout) {
     return beatCount > 0 && !isDisconnected && !isOver(nowNanos, timeout);
   }
 
-  /// The broker as a follower of the metadata log. The two times are the current ones of both
-  /// clocks.
+  /// The broker as a follower of the metadata log. The arguments are the current monotonic and
+  /// wall-clock times.
   Quorum.Replica replica(long nowNanos, long wallMs) {
     return new Quorum.Replica(
         brokerId,

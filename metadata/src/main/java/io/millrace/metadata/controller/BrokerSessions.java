@@ -29,23 +29,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches on the active controller whether brokers are alive, and fences those that are not.
-/// Sessions are not stored anywhere: a new controller gives every broker a full session timeout.
+/// Tracks broker liveness on the active controller, and fences dead brokers. Sessions are not
+/// persisted: a new controller gives every broker a full session timeout.
 ///
-/// A broker is fenced when it was silent for a session timeout. Most dead brokers are noticed
-/// sooner. A broker is probed if its heartbeat is overdue, if its connection was closed, or if a
-/// new controller has not heard of it. If its machine refuses the connection, the process is gone,
-/// and the broker is fenced at once. Each probe is a task of its own, so that heartbeats and
-/// timeouts do not wait for it.
+/// A broker is fenced after a session timeout without a heartbeat, but most dead brokers are
+/// detected sooner. A broker is probed if its heartbeat is overdue, if its connection was closed,
+/// or if a new controller has not heard from it. If its machine refuses the connection, the process
+/// is gone, and the broker is fenced at once. Each probe runs in its own task, so that it delays
+/// neither heartbeats nor timeouts.
 ///
-/// The broker of this node is not probed, because it does not listen while it is starting.
+/// This node's own broker is not probed, because it does not listen while it is starting.
 public final class BrokerSessions implements LeadershipListener, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSessions.class);
 
-  /// How long a change that follows from a heartbeat may take to be committed.
+  /// The commit timeout for a change that a heartbeat triggers.
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
-  /// The longest time that a broker waits for others to take over its partitions before it stops.
+  /// The maximum time that a stopping broker waits for others to take over its partitions.
   private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(10);
 
   private final Host host;
@@ -62,10 +62,10 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
   @GuardedBy("lock")
   private @Nullable Term term;
 
-  /// How brokers are watched.
+  /// The settings for tracking brokers.
   ///
   /// @param nodeId this node, whose own broker is never probed
-  /// @param sessionTimeout the silence after which a broker is fenced
+  /// @param sessionTimeout the time without a heartbeat after which a broker is fenced
   /// @param heartbeatInterval the interval at which brokers send heartbeats
   /// @param balanceInterval the interval at which partitions go back to their preferred leaders;
   ///   zero for never
@@ -77,7 +77,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
       Duration balanceInterval,
       Duration retryInterval) {}
 
-  /// The answer to a heartbeat. If there is an error, the other values have no meaning.
+  /// The response to a heartbeat. If there is an error, the other values are meaningless.
   public record Heartbeat(
       ErrorCode error, boolean caughtUp, boolean fenced, boolean shouldShutDown) {
     private static Heartbeat failed(ErrorCode error) {
@@ -111,7 +111,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     this.reports = new DirectoryReports(clock, controller);
   }
 
-  /// The silence after which a broker is fenced.
+  /// The time without a heartbeat after which a broker is fenced.
   public Duration sessionTimeout() {
     return settings.sessionTimeout();
   }
@@ -161,7 +161,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     }
   }
 
-  /// Stops watching. Probes that are under way end by themselves.
+  /// Stops watching. Probes in flight finish on their own.
   @Override
   public void close() {
     Optional<Term> ended = endTerm();
@@ -190,9 +190,9 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     }
   }
 
-  // --- Brokers speak
+  // --- Requests from brokers
 
-  /// Registers a broker. Answers `DUPLICATE_BROKER_REGISTRATION` if another incarnation of it is
+  /// Registers a broker. Returns `DUPLICATE_BROKER_REGISTRATION` if another incarnation of it is
   /// alive.
   public RegisterBroker.Registration register(RegisterBroker command, Deadline deadline)
       throws CommandFailedException, InterruptedException {
@@ -200,7 +200,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
       return new RegisterBroker.Registration(
           Outcome.failed(
               ErrorCode.DUPLICATE_BROKER_REGISTRATION,
-              "Another broker with id %d is running; if it was restarted just now, this passes"
+              "Another broker with id %d is running; if it was just restarted, this error is temporary"
                   .formatted(command.brokerId())),
           -1);
     }
@@ -238,8 +238,8 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     }
   }
 
-  /// The session of a broker. Begins one if there is none: the broker has then caught up when it
-  /// knows everything that is committed by now.
+  /// Returns the session of a broker, creating it if needed. In a new session, the broker has
+  /// caught up once it has applied everything that is committed now.
   @GuardedBy("lock")
   private BrokerSession session(Term current, int brokerId, long brokerEpoch) {
     @Nullable BrokerSession found = current.sessions.find(brokerId);
@@ -252,7 +252,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     return begun;
   }
 
-  /// Takes what a heartbeat says of log directories. To be called before [#heartbeat].
+  /// Handles the log directory report in a heartbeat. Call this before [#heartbeat].
   public void report(ReportDirectories.Report report) throws CommandFailedException {
     reports.take(report);
   }
@@ -286,7 +286,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
       lock.unlock();
     }
     if (!controller.quorum().hasLeaderLease()) {
-      // Another controller may have begun to count this broker's silence.
+      // Another controller may already be counting down this broker's session.
       return Heartbeat.failed(ErrorCode.NOT_CONTROLLER);
     }
     try {
@@ -299,7 +299,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
   private Heartbeat answer(
       int brokerId, long brokerEpoch, boolean isCaughtUp, boolean wantsFence, boolean wantsShutdown)
       throws CommandFailedException, InterruptedException {
-    // Asked before the image is read: whoever is not being fenced any more is fenced there.
+    // Read before the image: if fencing has finished, the image shows the broker as fenced.
     boolean isBeingFenced = fencing.isUnderWay(brokerId);
     boolean isFenced = controller.image().broker(brokerId).filter(Broker::fenced).isPresent();
     if (isFenced) {
@@ -356,8 +356,8 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     return controller.submit(command, clock.deadlineIn(COMMIT_LIMIT));
   }
 
-  /// Whether a broker may stop: it leads no partition that another broker could lead, and all
-  /// others know that. If that takes too long, it may stop anyway.
+  /// Whether a broker may stop: it leads no partition that another broker could lead, and all other
+  /// brokers know that. If that takes too long, it may stop anyway.
   private boolean isReadyToStop(int brokerId, int leaderships) {
     ClusterImage image = controller.image();
     lock.lock();
@@ -375,7 +375,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     }
   }
 
-  /// Notes that the connection for a broker's heartbeats was closed.
+  /// Records that a broker's heartbeat connection was closed.
   public void onDisconnected(int brokerId) {
     lock.lock();
     try {
@@ -397,7 +397,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     for (SessionTable.Due due = awaitDue(watched); !due.isNothing(); due = awaitDue(watched)) {
       for (BrokerSession session : due.ended()) {
         LOG.warn(
-            "Broker {} was not heard of for {} ms: it is fenced",
+            "Broker {} sent no heartbeat for {} ms: it is fenced",
             session.brokerId,
             settings.sessionTimeout().toMillis());
         fence(session);
@@ -454,7 +454,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     } finally {
       lock.unlock();
     }
-    LOG.warn("Broker {} is gone: nobody listens where it did; it is fenced", session.brokerId);
+    LOG.warn("Broker {} is gone: its address refuses connections; it is fenced", session.brokerId);
     fence(session);
   }
 
@@ -467,8 +467,8 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     }
   }
 
-  /// Fences a broker that was announced, without waiting for it. If that fails, the broker gets a
-  /// new session, which will end again.
+  /// Fences an announced broker asynchronously. If that fails, the broker gets a new session, which
+  /// will expire again.
   private void fence(BrokerSession session) {
     fencing.fence(
         session.brokerId,

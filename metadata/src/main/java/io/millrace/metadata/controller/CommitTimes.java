@@ -1,8 +1,8 @@
 package io.millrace.metadata.controller;
 
-/// How long it took until changes were committed.
+/// The total time that appends took to commit.
 ///
-/// @param count of the appends
+/// @param count the number of appends
 public record CommitTimes(long count, long nanos) {
   static final CommitTimes NONE = new CommitTimes(0, 0);
 
@@ -10,7 +10,7 @@ public record CommitTimes(long count, long nanos) {
     return new CommitTimes(count + 1, nanos + more);
   }
 
-  /// Those after an earlier look.
+  /// The difference from an earlier reading.
   public CommitTimes minus(CommitTimes earlier) {
     return new CommitTimes(count - earlier.count, nanos - earlier.nanos);
   }

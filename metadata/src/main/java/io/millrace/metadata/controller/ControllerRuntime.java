@@ -25,18 +25,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs [Command]s: decides them, appends their records, and answers once these are committed and
-/// applied.
+/// Runs [Command]s: decides them, appends their records, and returns their results once the records
+/// are committed and applied.
 ///
-/// The task that submits a command decides it ([Proposals]). The records are then queued. One task
-/// appends all queued records at once, so that one write to disk answers however many commands
-/// wait. When the log hands the records back as committed, they are applied to the committed image,
-/// and the submitting tasks wake up. Listeners are called by a task of their own
-/// ([ImageAnnouncer]), which may lag behind.
+/// The task that submits a command decides it ([Proposals]), and the records are queued. One task
+/// appends all queued records at once, so that one disk write serves all waiting commands. When the
+/// log delivers the records as committed, they are applied to the committed image, and the
+/// submitting tasks wake up. Listeners run in a separate task ([ImageAnnouncer]), which may lag.
 public final class ControllerRuntime implements Closeable, MetadataLog.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerRuntime.class);
 
-  /// When an append is tried again that found no room on the disk.
+  /// The pause before retrying an append that failed because the disk was full.
   private static final Duration FULL_DISK_PAUSE = Duration.ofMillis(200);
 
   private final Clock clock;
@@ -55,13 +54,13 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
   /// still announces the first image. Taken before the lock of [Proposals], never after it.
   private final ReentrantLock publishing = new ReentrantLock();
 
-  /// Whether the last append found no room on the disk. Used by the writer only.
+  /// Whether the last append failed because the disk was full. Used by the writer only.
   private boolean isDiskFull;
 
   /// Written by the writer's task only.
   private volatile CommitTimes commits = CommitTimes.NONE;
 
-  /// @param started the settings that this node was started with
+  /// @param started this node's startup settings
   public ControllerRuntime(Host host, MetadataLog log, Config started) {
     this.clock = host.clock();
     this.tasks = host.tasks();
@@ -75,7 +74,7 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
     announcer.add(listener);
   }
 
-  /// Calls the listeners with the newest image again, for what they could not do before.
+  /// Calls the listeners again with the newest image, so that they can retry what failed.
   public void announceAgain() {
     announcer.announceAgain();
   }
@@ -86,8 +85,8 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
     commitListeners.add(listener);
   }
 
-  /// Adds a listener that learns whether this node is the active controller. Only allowed before
-  /// [#start].
+  /// Adds a listener for when this node becomes or stops being the active controller. Only allowed
+  /// before [#start].
   public void addLeadershipListener(LeadershipListener listener) {
     checkNotStarted();
     leadershipListeners.add(listener);
@@ -99,8 +98,8 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
     }
   }
 
-  /// Reads the log, announces the resulting image as one change from the empty one, and begins to
-  /// take commands. Throws [IOException] if the log cannot be read.
+  /// Reads the log, announces the resulting image as one change from the empty one, and starts
+  /// accepting commands. Throws [IOException] if the log cannot be read.
   public void start() throws IOException {
     log.follow(this);
     publishing.lock();
@@ -146,14 +145,14 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
       List<MetadataRecord> records = new ArrayList<>();
       group.forEach(pending -> records.addAll(pending.records));
       try {
-        // An answer without records still has to wait for the records that were appended before it.
+        // A result without records still has to wait for the records that were appended before it.
         long offset =
             records.isEmpty() ? proposals.lastAppended() : append(group.getFirst().epoch, records);
         proposals.noteAppended(group, offset);
         isDiskFull = false;
       } catch (DiskFullException e) {
         if (!isDiskFull) {
-          LOG.error("The metadata cannot change until there is room: {}", e.getMessage());
+          LOG.error("The metadata cannot change until there is free disk space: {}", e.getMessage());
           isDiskFull = true;
         }
         if (!proposals.putOff(group)) {
@@ -191,7 +190,7 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
     return offset;
   }
 
-  /// How long the commits took that this node has led.
+  /// The commit times of this node as leader.
   public CommitTimes commits() {
     return commits;
   }
@@ -209,7 +208,7 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
     commitListeners.forEach(listener -> listener.onCommitted(baseOffset, epoch, records));
   }
 
-  /// While the log is being loaded, images are not announced: what they show may be long outdated.
+  /// Images are not announced while the log is loading, because they may be long outdated.
   private void publish(ImageDelta delta) {
     publishing.lock();
     try {
@@ -240,7 +239,7 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
     leadershipListeners.forEach(LeadershipListener::onNotLeading);
   }
 
-  /// Stops taking commands, and closes the log. Waiting commands fail, but records that were
+  /// Stops accepting commands, and closes the log. Waiting commands fail, but records that were
   /// written stay written.
   @Override
   public void close() throws IOException {

@@ -15,11 +15,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings what heartbeats say of log directories into the metadata ([ReportDirectories]).
+/// Records the log directory reports from heartbeats in the metadata ([ReportDirectories]).
 ///
 /// A new impairment is recorded at once, and so is the stamp of a broker that is about to be
-/// unfenced. The stamps of serving brokers change all the time, and are recorded together: every
-/// node reads every record, so the pause between two rounds grows with the cluster.
+/// unfenced. The stamps of active brokers change constantly, so they are batched. Every node reads
+/// every record, so the interval between batches grows with the cluster.
 final class DirectoryReports {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryReports.class);
   private static final Duration PAUSE_PER_BROKER = Duration.ofMillis(50);
@@ -40,8 +40,8 @@ final class DirectoryReports {
     this.nextRound = clock.deadlineIn(Duration.ZERO);
   }
 
-  /// Takes the report of a heartbeat. Waits for no commit: whatever is decided later is committed
-  /// after it, and a report that gets lost comes again with the next heartbeat.
+  /// Handles the report in a heartbeat. Does not wait for the commit: later decisions are committed
+  /// after it, and a lost report is repeated by the next heartbeat.
   void take(ReportDirectories.Report report) throws CommandFailedException {
     ClusterImage image = controller.image();
     List<DirectoryStatus> news = report.news(image);
@@ -68,7 +68,7 @@ final class DirectoryReports {
     }
   }
 
-  /// Proposes the reports that wait. A registration is checked against them.
+  /// Proposes the pending reports, because a registration is checked against them.
   void propose() throws CommandFailedException {
     lock.lock();
     try {

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the listeners for every change of the image, in order, in a task of its own. They may take
-/// long, for example to open the logs of thousands of partitions. Meanwhile the node goes on
-/// following the log, deciding, and answering.
+/// Calls the listeners for every change of the image, in order, in a task of its own. Listeners may
+/// be slow, for example when they open the logs of thousands of partitions. Meanwhile the node
+/// keeps following the log and running commands.
 final class ImageAnnouncer implements Closeable {
   private final List<ImageListener> listeners = new ArrayList<>();
 
-  /// Empty to announce the newest image once more.
+  /// An empty element announces the newest image again.
   private final Mailbox<Optional<ImageDelta>> changes = new Mailbox<>();
 
   private Tasks.@Nullable Task task;
@@ -40,7 +40,7 @@ final class ImageAnnouncer implements Closeable {
     changes.put(Optional.of(delta));
   }
 
-  /// Calls the listeners with the newest image again, for what they could not do before.
+  /// Calls the listeners again with the newest image, so that they can retry what failed.
   void announceAgain() {
     changes.put(Optional.empty());
   }

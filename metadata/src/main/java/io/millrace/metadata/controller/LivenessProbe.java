@@ -5,7 +5,7 @@ import io.millrace.metadata.Broker;
 /// A port that finds out whether the process of a broker is gone.
 @FunctionalInterface
 public interface LivenessProbe {
-  /// Whether the broker refused a connection, which means that nobody listens there any more. False
-  /// in all other cases, also if there is no answer. Returns within about a second.
+  /// Whether the broker refused a connection, which means that no process listens there any more.
+  /// False in all other cases, including a timeout. Returns within about a second.
   boolean isGone(Broker broker) throws InterruptedException;
 }

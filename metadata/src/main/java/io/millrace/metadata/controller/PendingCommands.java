@@ -10,9 +10,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The commands that were decided and are not answered yet, in their order. First they are queued,
-/// then appended to the log together with others, then committed. Guarded by the lock of
-/// [Proposals].
+/// The commands that are decided but not yet completed, in order. They are queued, then appended to
+/// the log in groups, then committed. Guarded by the lock of [Proposals].
 final class PendingCommands {
   /// An append takes no further command once it has this many records.
   private static final int MAX_RECORDS_PER_APPEND = 20_000;
@@ -33,7 +32,7 @@ final class PendingCommands {
     this.lock = lock;
   }
 
-  /// A command that was decided and is not yet answered.
+  /// A command that is decided but not yet completed.
   static final class Pending {
     final List<MetadataRecord> records;
     final int epoch;
@@ -41,7 +40,7 @@ final class PendingCommands {
     boolean isDone;
     @Nullable CommandFailedException failure;
 
-    /// The offset of the last record that has to be committed, known once that is appended.
+    /// The offset of the last record that must be committed; known once it is appended.
     private long offset = -1;
 
     private Pending(List<MetadataRecord> records, int epoch, Condition done) {
@@ -84,9 +83,9 @@ final class PendingCommands {
     return group;
   }
 
-  /// Puts commands back that could not be appended.
+  /// Requeues commands that could not be appended.
   ///
-  /// @param oneByOne whether they are too large together
+  /// @param oneByOne whether they are too large to be appended together
   void putBack(List<Pending> group, boolean oneByOne) {
     group.reversed().forEach(queue::addFirst);
     if (oneByOne) {
@@ -94,7 +93,7 @@ final class PendingCommands {
     }
   }
 
-  /// Notes that the records of commands were appended, the last one at `offset`.
+  /// Marks the commands as appended, with their last record at `offset`.
   void noteAppended(List<Pending> group, long offset) {
     for (Pending pending : group) {
       pending.offset = offset;
@@ -102,12 +101,12 @@ final class PendingCommands {
     }
   }
 
-  /// The offset of the last record that was appended, if what is committed ends with `committed`.
+  /// The offset of the last appended record, given the last committed offset `committed`.
   long lastAppended(long committed) {
     return appended.isEmpty() ? committed : appended.getLast().offset;
   }
 
-  /// The image after everything that was appended. `committed` has a part of it.
+  /// The image after all appended records, some of which are already in `committed`.
   ClusterImage withAppended(ClusterImage committed, int epoch) {
     ClusterImage next = committed;
     for (Pending pending : appended) {
@@ -118,14 +117,14 @@ final class PendingCommands {
     return next;
   }
 
-  /// Answers the commands up to this offset.
+  /// Completes the commands up to this offset.
   void complete(long committed) {
     while (!appended.isEmpty() && appended.getFirst().offset <= committed) {
       complete(appended.removeFirst(), null);
     }
   }
 
-  /// Answers a command that is in no queue any more.
+  /// Completes a command that is no longer in any queue.
   void complete(Pending pending, @Nullable CommandFailedException failure) {
     pending.isDone = true;
     pending.failure = failure;

@@ -15,13 +15,14 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Elects leaders at intervals while this node is the active controller: gives partitions back to
-/// their preferred leaders, and tries again to find leaders for partitions without one. There is
-/// one task for as long as the node leads.
+/// Runs periodic elections while this node is the active controller: restores preferred leaders,
+/// and retries elections for partitions without a leader. One task runs for as long as the node
+/// leads.
 final class PeriodicElections {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicElections.class);
 
-  /// The most partitions that one command changes, so that other commands can run in between.
+  /// The maximum number of partitions that one command changes, so that other commands can run in
+  /// between.
   private static final int BATCH = 1000;
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -73,7 +74,7 @@ final class PeriodicElections {
         LOG.info("{} {}", count, what);
       }
     } catch (CommandFailedException e) {
-      LOG.info("Elections wait for the next time: {}", e.getMessage());
+      LOG.info("Elections are postponed to the next round: {}", e.getMessage());
     }
   }
 

@@ -21,16 +21,16 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Decides commands while this node leads, and keeps them until they are answered.
+/// Decides commands while this node leads, and holds them until they complete.
 ///
 /// The task that submits a command decides it, under the lock. The decision uses the speculative
-/// image, which is the committed one with everything that was decided since.
+/// image: the committed image plus everything decided since.
 ///
-/// A decision that changes nothing is answered when everything decided before it is committed,
-/// because it may be based on that. And it is made only while no other controller can have changed
-/// what it is based on. For a decision with records, the log finds that out.
+/// A decision without records completes only when all earlier decisions are committed, because it
+/// may depend on them. It also needs the leader lease, so that no other controller can have changed
+/// the state it depends on. For a decision with records, the append detects a lost leadership.
 final class Proposals {
-  /// If more commands than this wait, further ones are refused.
+  /// The maximum number of waiting commands; further ones are refused.
   private static final int MAX_QUEUED = 10_000;
 
   private final Host host;
@@ -51,11 +51,11 @@ final class Proposals {
   @GuardedBy("lock")
   private int leaderEpoch = -1;
 
-  /// Why commands are no longer taken; null while they are.
+  /// Why commands are no longer accepted; null while they are.
   @GuardedBy("lock")
   private @Nullable CommandFailedException stopped;
 
-  /// @param started the settings that this node was started with
+  /// @param started this node's startup settings
   Proposals(Host host, Config started, MetadataLog log, CommittedMetadata metadata) {
     this.host = host;
     this.started = started;
@@ -63,7 +63,7 @@ final class Proposals {
     this.metadata = metadata;
   }
 
-  /// Begins to take commands.
+  /// Starts accepting commands.
   void lead(int epoch) {
     lock.lock();
     try {
@@ -74,7 +74,7 @@ final class Proposals {
     }
   }
 
-  /// Takes no more commands, and fails those that wait.
+  /// Stops accepting commands, and fails the waiting ones.
   void endLeading() {
     lock.lock();
     try {
@@ -126,7 +126,7 @@ final class Proposals {
     }
     if (commands.count() >= MAX_QUEUED) {
       throw new CommandFailedException(
-          ErrorCode.THROTTLING_QUOTA_EXCEEDED, MAX_QUEUED + " changes wait already");
+          ErrorCode.THROTTLING_QUOTA_EXCEEDED, MAX_QUEUED + " changes are already queued");
     }
   }
 
@@ -144,7 +144,7 @@ final class Proposals {
     if (older.isPresent()) {
       throw new CommandFailedException(
           ErrorCode.UNSUPPORTED_VERSION,
-          "Node %d runs an older version, which cannot read this. Update it first, or unregister it"
+          "Node %d runs an older version, which cannot read this change. Upgrade it first, or unregister it"
               .formatted(older.get()));
     }
   }
@@ -157,7 +157,7 @@ final class Proposals {
     return pending;
   }
 
-  /// Waits until a command is answered.
+  /// Waits until a command completes.
   void await(Pending pending, Deadline deadline)
       throws CommandFailedException, InterruptedException {
     lock.lock();
@@ -177,7 +177,7 @@ final class Proposals {
     }
   }
 
-  /// Takes the next commands to append. Returns none when commands are no longer taken.
+  /// Takes the next commands to append. Returns none when commands are no longer accepted.
   List<Pending> takeGroup() throws InterruptedException {
     lock.lock();
     try {
@@ -190,8 +190,7 @@ final class Proposals {
     }
   }
 
-  /// Puts commands back for which the disk has no room. Returns false if commands are no longer
-  /// taken.
+  /// Requeues commands because the disk is full. Returns false if commands are no longer accepted.
   boolean putOff(List<Pending> group) {
     lock.lock();
     try {
@@ -207,7 +206,7 @@ final class Proposals {
     }
   }
 
-  /// Takes care of commands that are too large to be appended together.
+  /// Handles commands that are too large to be appended together.
   void splitOrRefuse(List<Pending> group, String why) {
     lock.lock();
     try {
@@ -221,9 +220,8 @@ final class Proposals {
     }
   }
 
-  /// Refuses a command whose records cannot be written. Commands that were decided after it have to
-  /// be decided again, because they were based on it. Those that were appended before it still
-  /// count.
+  /// Refuses a command whose records cannot be written. Commands decided after it depended on it,
+  /// so they must be decided again. Commands appended before it remain valid.
   @GuardedBy("lock")
   private void refuse(Pending pending, String why) {
     commands.complete(pending, new CommandFailedException(ErrorCode.POLICY_VIOLATION, why));
@@ -241,13 +239,13 @@ final class Proposals {
     }
   }
 
-  /// Notes that the records of commands were appended, the last one at `offset`.
+  /// Marks the commands as appended, with their last record at `offset`.
   void noteAppended(List<Pending> group, long offset) {
     lock.lock();
     try {
       if (leaderEpoch != group.getFirst().epoch) {
-        // The leadership ended during the append. Nobody else answers these commands, and their
-        // offsets may belong to records of another leader by now.
+        // Leadership ended during the append. Nothing else will complete these commands, and their
+        // offsets may hold another leader's records by now.
         group.forEach(pending -> commands.complete(pending, notController()));
         return;
       }
@@ -258,7 +256,7 @@ final class Proposals {
     }
   }
 
-  /// Answers the commands that the committed image has.
+  /// Completes the commands that are in the committed image.
   void noteCommitted() {
     lock.lock();
     try {
@@ -268,8 +266,8 @@ final class Proposals {
     }
   }
 
-  /// Fails everything that was decided in the epoch of `group`, because this node does not lead in
-  /// it any more. By now it may lead in another, which has commands of its own.
+  /// Fails everything decided in the epoch of `group`, because this node no longer leads in that
+  /// epoch. It may lead in a later one by now, whose commands are unaffected.
   void failEpoch(List<Pending> group) {
     lock.lock();
     try {
@@ -290,9 +288,9 @@ final class Proposals {
     speculative = metadata.committed();
   }
 
-  /// Takes no commands ever again, and fails those that wait.
+  /// Stops accepting commands for good, and fails the waiting ones.
   ///
-  /// @param group those of them that are not in the queue
+  /// @param group waiting commands that are no longer in the queue
   void stop(List<Pending> group, CommandFailedException failure) {
     lock.lock();
     try {

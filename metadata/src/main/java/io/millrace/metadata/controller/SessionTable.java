@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions of all brokers during one term of the active controller, and what is due for them.
+/// The sessions of all brokers during one term of the active controller, with their deadlines.
 /// Guarded by the lock of [BrokerSessions].
 final class SessionTable {
   private final BrokerSessions.Settings settings;
@@ -18,7 +18,7 @@ final class SessionTable {
     this.settings = settings;
   }
 
-  /// Sessions that have ended, and brokers that have to be probed.
+  /// Expired sessions, and brokers that have to be probed.
   record Due(List<BrokerSession> ended, List<BrokerSession> suspects) {
     static final Due NOTHING = new Due(List.of(), List.of());
 
@@ -32,15 +32,15 @@ final class SessionTable {
     return sessions.get(brokerId);
   }
 
-  /// Begins a session. The broker has caught up when it knows the metadata up to `offset`.
+  /// Starts a session. The broker has caught up once it has applied the metadata up to `offset`.
   BrokerSession begin(int brokerId, long brokerEpoch, long offset, long nowNanos) {
     BrokerSession begun = new BrokerSession(brokerId, brokerEpoch, offset, nowNanos);
     sessions.put(brokerId, begun);
     return begun;
   }
 
-  /// The brokers that have sent heartbeats, as followers of the metadata log. The two times are the
-  /// current ones of both clocks.
+  /// The brokers that have sent heartbeats, as followers of the metadata log. The arguments are the
+  /// current monotonic and wall-clock times.
   List<Quorum.Replica> replicas(long nowNanos, long wallMs) {
     return sessions.values().stream()
         .filter(session -> session.beatCount > 0)
@@ -48,8 +48,7 @@ final class SessionTable {
         .toList();
   }
 
-  /// Whether all brokers in service, apart from `brokerId`, have acted upon the metadata up to
-  /// `offset`.
+  /// Whether all active brokers other than `brokerId` have applied the metadata up to `offset`.
   boolean isKnownToOthers(ClusterImage image, int brokerId, long offset) {
     for (BrokerSession other : sessions.values()) {
       if (other.brokerId != brokerId
@@ -61,7 +60,7 @@ final class SessionTable {
     return true;
   }
 
-  /// Takes what is due. Sessions that have ended are removed, and suspects are marked as being
+  /// Collects the work that is due. Expired sessions are removed, and suspects are marked as being
   /// probed.
   Due due(ClusterImage image, long nowNanos) {
     List<BrokerSession> ended = new ArrayList<>();

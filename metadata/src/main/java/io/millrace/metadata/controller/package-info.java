@@ -1,4 +1,4 @@
-/// How the metadata change: each [io.millrace.metadata.controller.decision.Command] decides which
+/// How the metadata changes: each [io.millrace.metadata.controller.decision.Command] decides which
 /// records make the change, and [ControllerRuntime] writes and applies them.
 @NullMarked
 package io.millrace.metadata.controller;

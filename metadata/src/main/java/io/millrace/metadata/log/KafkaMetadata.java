@@ -52,11 +52,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The metadata of an Apache Kafka cluster, read from the log directory of a controller, and the
-/// first records of a Millrace node that takes its topics over.
+/// The metadata of an Apache Kafka cluster, read from a controller's log directory, and the initial
+/// records of a Millrace node that imports its topics.
 ///
-/// The records of both have the same schemas. [#leftOut] lists the metadata that Millrace does not
-/// use yet.
+/// Both use the same record schemas. [#leftOut] lists the metadata that Millrace does not use yet.
 public final class KafkaMetadata implements MetadataLog.Follower {
   /// The epoch of the broker in [#recordsFor]: the offset of its registration.
   public static final long BROKER_EPOCH = 0;
@@ -66,7 +65,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
 
   private ClusterImage image = ClusterImage.EMPTY;
 
-  /// What cannot be taken over, by what it is about.
+  /// The metadata that cannot be imported, by subject.
   private final TreeMap<String, String> others = new TreeMap<>();
 
   /// The records since a transaction began (KIP-868); null outside of one.
@@ -74,8 +73,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
 
   private KafkaMetadata() {}
 
-  /// Reads the metadata log in a log directory. On a host where changes are only tried, the
-  /// directory stays as it is.
+  /// Reads the metadata log in a log directory. On a dry-run host the directory is not modified.
   ///
   /// Throws [MetadataLogException] if the log is damaged, or was written by a version of Kafka that
   /// is not known yet.
@@ -87,7 +85,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
     return metadata;
   }
 
-  /// The metadata that these records make, the first one being at offset 0.
+  /// The metadata that results from these records, the first of which is at offset 0.
   static KafkaMetadata of(List<MetadataRecord> records) {
     KafkaMetadata metadata = new KafkaMetadata();
     metadata.onCommitted(0, 1, records);
@@ -108,7 +106,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
     image = image.applyAll(epoch, known);
   }
 
-  /// Adds a record to `known` if it is about what Millrace has too.
+  /// Adds a record to `known` if Millrace supports its subject.
   private void take(MetadataRecord record, List<MetadataRecord> known) {
     List<MetadataRecord> open = transaction;
     if (record instanceof BeginTransactionRecord) {
@@ -136,7 +134,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
           RemoveTopicRecord _,
           UserScramCredentialRecord _,
           RemoveUserScramCredentialRecord _,
-          // Their secrets are made of their ids and delegation.token.secret.key, as in Kafka.
+          // Their HMACs are derived from their ids and delegation.token.secret.key, as in Kafka.
           DelegationTokenRecord _,
           RemoveDelegationTokenRecord _,
           AccessControlEntryRecord _,
@@ -185,7 +183,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
     return image.topics().all();
   }
 
-  /// The partitions of which a broker has no replica with all committed records.
+  /// The partitions for which the broker has no replica with all committed records.
   public List<TopicPartition> incompleteOn(int broker) {
     List<TopicPartition> found = new ArrayList<>();
     for (Topic topic : topics()) {
@@ -240,7 +238,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
     return lines;
   }
 
-  /// Why settings are of no use for a cluster that has only this broker, by name.
+  /// Returns why settings are unusable in a cluster of only this broker, by name.
   private Map<String, String> complaints(ConfigResource resource, int broker) {
     boolean isOfOther =
         resource.type() == ConfigResource.Type.BROKER
@@ -248,14 +246,14 @@ public final class KafkaMetadata implements MetadataLog.Follower {
             && !resource.equals(ConfigResource.broker(broker));
     if (isOfOther) {
       Map<String, String> all = new TreeMap<>();
-      image.config(resource).keySet().forEach(name -> all.put(name, "that broker is not here"));
+      image.config(resource).keySet().forEach(name -> all.put(name, "that broker is not imported"));
       return all;
     }
     Config defaults = BrokerConfigs.read(Map.of());
     Map<String, String> complaints =
         new TreeMap<>(StoredSettings.complaints(defaults, image, resource));
     for (String name : image.config(resource).keySet()) {
-      // The files may be elsewhere here, and nobody has checked them.
+      // The files may be at other paths here, and have not been validated.
       if (resource.type() == ConfigResource.Type.BROKER && StoreKeys.contains(name)) {
         complaints.put(name, "put it into server.properties, or set it again");
       }
@@ -263,14 +261,14 @@ public final class KafkaMetadata implements MetadataLog.Follower {
     return complaints;
   }
 
-  /// The first records of a cluster in which `broker` is alone and holds all partitions, in one log
-  /// directory. It counts as closed in order.
+  /// The initial records of a cluster in which `broker` is the only broker and holds all partitions
+  /// in one log directory. The broker counts as shut down cleanly.
   public List<MetadataRecord> recordsFor(int broker, Uuid directory) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(
         new Broker(
                 broker,
-                directory, // any id but that of the next process
+                directory, // any id other than the next process's
                 BROKER_EPOCH,
                 List.of(),
                 Optional.empty(),

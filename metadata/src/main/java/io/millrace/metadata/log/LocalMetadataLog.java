@@ -18,35 +18,34 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The metadata log of a cluster of one node: files in directory `__cluster_metadata-0` of the log
-/// directory, in Kafka's format, so that `kafka-dump-log --cluster-metadata-decoder` reads them.
+/// The metadata log of a single-node cluster: files in directory `__cluster_metadata-0` of the log
+/// directory, in Kafka's format, so that `kafka-dump-log --cluster-metadata-decoder` can read them.
 ///
-/// `<base offset>.log` holds record batches, one per append. An append is forced to disk before it
-/// counts as committed, and the next one begins after that. So a crash can leave at most one
-/// unfinished batch, at the end. `<end offset>-<epoch>.checkpoint` is a snapshot of everything
-/// below its end offset. A file with that name is complete, because it is written and forced under
-/// another name first. After a snapshot the log continues in a new file, and older files are
-/// deleted.
+/// `<base offset>.log` holds record batches, one per append. An append is fsynced before it counts
+/// as committed and before the next one starts. So a crash leaves at most one incomplete batch, at
+/// the end. `<end offset>-<epoch>.checkpoint` is a snapshot of everything below its end offset. A
+/// file with that name is complete, because it is written and fsynced under another name first.
+/// After a snapshot the log continues in a new file, and older files are deleted.
 ///
-/// The cases at the start:
+/// The recovery cases at startup:
 ///
-/// - A: There are no files. An empty log begins.
-/// - B: The last log file ends with part of a batch: an append that was interrupted, and never
-///   acknowledged. It is cut off.
-/// - C: The log is damaged: a whole batch is not intact, an invalid batch has an intact one after
-///   it or is not in the last file, or offsets do not continue. The node does not start.
+/// - A: There are no files. The log starts empty.
+/// - B: The last log file ends with a partial batch, from an interrupted append that was never
+///   acknowledged. It is truncated.
+/// - C: The log is damaged: a complete batch is corrupt, an invalid batch is followed by an intact
+///   one or is not in the last file, or offsets are not contiguous. The node does not start.
 /// - D: The log begins after the end of the snapshot or, without a snapshot, after offset 0. A file
 ///   is missing. The node does not start.
-/// - E: The snapshot is damaged or has no end. The node does not start.
+/// - E: The snapshot is damaged or has no footer. The node does not start.
 /// - F: There is an unfinished snapshot, or there are files older than the snapshot. They are
 ///   deleted.
 ///
-/// After it is read, the log is forced to disk before it is used, because after a crash it may have
-/// been in the page cache only. Each start begins a new leader epoch. A failed write or force is
-/// final: the log refuses every append after it. Only when the disk is full nothing is lost, and
-/// the next append may succeed.
+/// The log is fsynced after it is read and before it is used, because after a crash it may have
+/// been only in the page cache. Each start begins a new leader epoch. A failed write or fsync is
+/// fatal: the log refuses all later appends. The exception is a full disk: nothing is lost, and the
+/// next append may succeed.
 public final class LocalMetadataLog implements MetadataLog {
-  /// The name of the directory, which is like that of a partition.
+  /// The name of the directory, which looks like a partition's.
   public static final TopicPartition PARTITION = new TopicPartition(TopicNames.CLUSTER_METADATA, 0);
 
   private static final String LOG_SUFFIX = ".log";
@@ -69,7 +68,7 @@ public final class LocalMetadataLog implements MetadataLog {
   private long bytesSinceSnapshot;
   private boolean isFailed;
 
-  /// Whether the file may have part of a batch at its end, for which there was no room.
+  /// Whether the file may end with a partial batch, because the disk was full.
   private boolean isTooLong;
 
   /// Creates a log that no other node follows.
@@ -77,12 +76,12 @@ public final class LocalMetadataLog implements MetadataLog {
     this(Quorum.Voter.withoutAddress(nodeId), host, logDirectory, bytesBetweenSnapshots);
   }
 
-  /// Creates a log, which [#follow] then reads.
+  /// Creates a log, which is read by [#follow].
   ///
   /// @param self this node, which always leads, with the address where others can follow
   /// @param logDirectory the log directory, which this process has locked
-  /// @param bytesBetweenSnapshots the bytes of log after which an append first makes a snapshot, at
-  ///   least 1
+  /// @param bytesBetweenSnapshots the bytes of log after which an append first writes a snapshot,
+  ///   at least 1
   public LocalMetadataLog(
       Quorum.Voter self, Host host, Path logDirectory, long bytesBetweenSnapshots) {
     this.self = self;
@@ -93,13 +92,13 @@ public final class LocalMetadataLog implements MetadataLog {
     this.bytesBetweenSnapshots = bytesBetweenSnapshots;
   }
 
-  /// Whether this log directory has the log of a node that kept the metadata alone.
+  /// Whether this log directory holds a single-node metadata log.
   public static boolean exists(Host host, Path logDirectory) throws IOException {
     return host.disk().exists(logDirectory.resolve(PARTITION.toString()));
   }
 
-  /// Renames the log of a node that has brought its metadata into a quorum, if the log is still
-  /// there. So nobody starts from it again.
+  /// Renames the log, if it still exists, after the node has moved its metadata into a quorum. This
+  /// prevents starting from it again.
   public static void setAside(Host host, Path logDirectory) throws IOException {
     if (exists(host, logDirectory)) {
       host.disk()
@@ -168,7 +167,7 @@ public final class LocalMetadataLog implements MetadataLog {
     }
     if (baseOffsets.isEmpty() || next < snapshotEnd) {
       closeFile();
-      openNewFile(snapshotEnd); // A, or all of the log is in the snapshot
+      openNewFile(snapshotEnd); // A, or the snapshot covers the whole log
     } else {
       nextOffset = next;
     }
@@ -266,7 +265,7 @@ public final class LocalMetadataLog implements MetadataLog {
       throw new NotLeaderException("this node leads in epoch " + epoch + ", not in " + appendEpoch);
     }
     if (bytesSinceSnapshot >= bytesBetweenSnapshots) {
-      // The snapshot comes before the append. So if it fails, the records are certainly not
+      // Snapshot before appending, so that if the snapshot fails, the records are certainly not
       // written.
       writeSnapshotIfPossible(Objects.requireNonNull(follower).snapshot());
     }
@@ -307,8 +306,8 @@ public final class LocalMetadataLog implements MetadataLog {
     return new SingleVoter(self, () -> new SingleVoter.Position(epoch, nextOffset));
   }
 
-  /// If there is no room for a snapshot, the log goes on without, and the next one is due after as
-  /// many bytes as usual.
+  /// If the disk is too full for a snapshot, the log continues without it, and the next one is due
+  /// after the usual number of bytes.
   private void writeSnapshotIfPossible(Snapshot taken) throws IOException {
     try {
       writeSnapshot(taken);

@@ -40,8 +40,8 @@ public final class MetadataBatches {
     return builder.build();
   }
 
-  /// The batches of a snapshot, which stands for everything that was written up to `epoch`. They
-  /// are made one by one, so that they are not all in memory.
+  /// The batches of a snapshot that covers everything written up to `epoch`. They are built lazily,
+  /// so that they are not all in memory at once.
   public static Iterable<ByteBuffer> snapshot(int epoch, long nowMs, List<MetadataRecord> records) {
     int parts = (records.size() + SNAPSHOT_BATCH_RECORDS - 1) / SNAPSHOT_BATCH_RECORDS;
     return () ->

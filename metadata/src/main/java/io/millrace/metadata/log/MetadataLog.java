@@ -6,35 +6,35 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/// The port to the log of metadata records, which orders and keeps the decisions of controllers.
-/// The leader appends, and all nodes follow. Nothing may be assumed about where the log is: in a
-/// quorum, appended records may never be committed, and the leader may change at any time. Each
-/// node that keeps the log asks its follower for snapshots.
+/// The port to the metadata log, which orders and stores controller decisions. The leader appends,
+/// and all nodes follow. Callers must not assume that the log is local: in a quorum, appended
+/// records may never be committed, and the leader may change at any time. Each node that stores the
+/// log asks its follower for snapshots.
 public interface MetadataLog extends Closeable {
 
-  /// Begins to deliver the log to `follower`: the newest snapshot, if there is one, then all
-  /// committed records after it, in order. Returns when everything is delivered that this node
-  /// already knows to be committed. Later records are delivered by one task at a time. Called once.
+  /// Starts delivering the log to `follower`: the newest snapshot, if there is one, then all
+  /// committed records after it, in order. Returns once all records that this node knows to be
+  /// committed have been delivered. Later records are delivered by one task at a time. Called once.
   ///
   /// Throws [MetadataLogException] if the stored log cannot be read.
   void follow(Follower follower) throws IOException;
 
-  /// Appends records as the leader of `epoch`, all or none of them. Returns the offset of the last
-  /// one. They are committed when the follower receives them, which may be before this returns.
-  /// Called by one task at a time.
+  /// Appends records atomically as the leader of `epoch`. Returns the offset of the last one. They
+  /// are committed when the follower receives them, which may be before this returns. Called by one
+  /// task at a time.
   ///
   /// Throws [NotLeaderException] if this node does not lead in that epoch, and [TooLargeException]
   /// if the append is too large for the log. After a [DiskFullException] nothing was written, and
-  /// the same append can be tried again. After any other `IOException` the log can no longer be
+  /// the same append can be retried. After any other `IOException` the log can no longer be
   /// written, and the records may or may not be in it.
   long append(int epoch, List<MetadataRecord> records) throws IOException, NotLeaderException;
 
-  /// The nodes that keep the log.
+  /// The nodes that store the log.
   Quorum quorum();
 
   /// Receives the log.
   interface Follower {
-    /// Replaces everything that came before by the state up to and including `offset`.
+    /// Replaces all earlier state with the state up to and including `offset`.
     void onSnapshot(long offset, int epoch, List<MetadataRecord> records);
 
     /// Receives committed records. The first is at `baseOffset`, and the leader of `epoch` wrote
@@ -48,12 +48,12 @@ public interface MetadataLog extends Closeable {
     /// This node no longer leads.
     void onNotLeading();
 
-    /// Returns everything that was delivered so far, in as few records as possible. Called by the
-    /// delivering task when the log wants to drop the records that these can replace.
+    /// Returns the state delivered so far, in as few records as possible. Called by the delivering
+    /// task when the log wants to replace old records with a snapshot.
     Snapshot snapshot();
   }
 
-  /// Records that stand for everything up to and including `offset`, which was written in `epoch`.
+  /// Records that cover everything up to and including `offset`, which was written in `epoch`.
   record Snapshot(long offset, int epoch, List<MetadataRecord> records) {}
 
   /// This node does not lead the metadata log in that epoch.

@@ -6,14 +6,13 @@ import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Optional;
 
-/// The nodes that keep the metadata log together: their state, their leader, and changes of the
-/// voters.
+/// The nodes that replicate the metadata log: their state, their leader, and changes of the voters.
 public interface Quorum {
   /// No node.
   int NOBODY = -1;
 
-  /// Describes the quorum as this node knows it. Cheap. Only the leader knows how far the other
-  /// replicas are.
+  /// Describes the quorum as this node knows it. Cheap. Only the leader knows the progress of the
+  /// other replicas.
   Description describe();
 
   /// Whether this node leads, and has heard from a majority so recently that no other node can lead
@@ -26,8 +25,8 @@ public interface Quorum {
   /// `UNSUPPORTED_VERSION` if the quorum cannot be changed, or `REQUEST_TIMED_OUT`.
   void addVoter(Voter voter, Deadline deadline) throws CommandFailedException, InterruptedException;
 
-  /// Removes a voter (KIP-853). Only the leader can do that, and it may remove itself. The node
-  /// becomes an observer. Removing an observer makes the quorum forget it.
+  /// Removes a voter (KIP-853). Only the leader can do that, and it may remove itself. The removed
+  /// node becomes an observer. Removing an observer makes the quorum forget it.
   ///
   /// Throws [CommandFailedException] like [#addVoter], and with `VOTER_NOT_FOUND`.
   void removeVoter(int nodeId, Uuid directoryId, Deadline deadline)
@@ -36,7 +35,7 @@ public interface Quorum {
   /// A voter and the address of its controller listener. `directoryId` is [Uuid#ZERO] if voters are
   /// distinguished by node id only.
   record Voter(int nodeId, Uuid directoryId, String listener, String host, int port) {
-    /// A voter that keeps the log for itself, so that no other node has to find it.
+    /// A sole voter that no other node needs to reach.
     public static Voter withoutAddress(int nodeId) {
       return new Voter(nodeId, Uuid.ZERO, "", "", -1);
     }
@@ -46,12 +45,12 @@ public interface Quorum {
   /// -1.
   record Replica(
       int nodeId, Uuid directoryId, long logEndOffset, long lastFetchMs, long lastCaughtUpMs) {
-    /// This replica, which is known to have everything at this time.
+    /// Returns a copy that is marked as caught up at this time.
     public Replica seenAt(long wallMs) {
       return new Replica(nodeId, directoryId, logEndOffset, wallMs, wallMs);
     }
 
-    /// This replica, with the id of its directory.
+    /// Returns a copy with the given directory id.
     public Replica in(Uuid directory) {
       return new Replica(nodeId, directory, logEndOffset, lastFetchMs, lastCaughtUpMs);
     }

@@ -6,8 +6,8 @@ import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.MessageWriter;
 import java.nio.ByteBuffer;
 
-/// The frame of a metadata record in the value of a log record, as in Kafka: the version of the
-/// frame, the kind and the version of the record, each as an unsigned varint, then the record.
+/// The frame of a metadata record in the value of a log record, as in Kafka: frame version, record
+/// type and record version, each as an unsigned varint, then the record.
 public final class RecordFrame {
   private static final int FRAME_VERSION = 1;
 

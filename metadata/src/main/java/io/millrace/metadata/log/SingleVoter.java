@@ -7,7 +7,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The quorum of a cluster with a single voter: it always leads, and no other node joins it.
+/// The quorum of a cluster with a single voter: it always leads, and no other node can join.
 ///
 /// @param position the current position of its log
 public record SingleVoter(Voter self, Supplier<Position> position) implements Quorum {

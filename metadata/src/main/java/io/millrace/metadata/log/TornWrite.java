@@ -2,10 +2,9 @@ package io.millrace.metadata.log;
 
 import java.nio.ByteBuffer;
 
-/// Distinguishes a write that a crash interrupted from one that was complete and is damaged now.
+/// Distinguishes a write that a crash interrupted from a complete write that was damaged later.
 public final class TornWrite {
-  /// The unit that a disk writes completely or not at all. Larger units consist of several of
-  /// these.
+  /// The unit that a disk writes atomically. Larger units consist of several of these.
   public static final int SECTOR = 512;
 
   private TornWrite() {}

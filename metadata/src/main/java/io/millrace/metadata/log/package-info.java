@@ -1,5 +1,4 @@
-/// The log of metadata records: the port [MetadataLog], and the log of a node that keeps the
-/// metadata alone.
+/// The metadata log: the port [MetadataLog], and its single-node implementation.
 @NullMarked
 package io.millrace.metadata.log;
 

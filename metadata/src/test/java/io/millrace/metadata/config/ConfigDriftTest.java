@@ -18,8 +18,8 @@ import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.Test;
 
-/// Our tables of settings against those of the Kafka version whose protocol is spoken: names,
-/// types, defaults, and what is accepted for a list of values.
+/// Compares our settings tables with those of the Kafka version whose protocol we speak: names,
+/// types, defaults, and which of a list of sample values are accepted.
 class ConfigDriftTest {
   /// Defaults that differ on purpose: a broker starts without any settings, on the loopback
   /// interface only, and a broker that died is noticed soon.
@@ -178,7 +178,7 @@ class ConfigDriftTest {
     assertThat(differences).isEmpty();
   }
 
-  /// A lone comma is no list of pairs, but Kafka lets it pass.
+  /// A lone comma is not a list of pairs, but Kafka accepts it.
   private static boolean isThrottle(String name) {
     return name.endsWith(".throttled.replicas");
   }

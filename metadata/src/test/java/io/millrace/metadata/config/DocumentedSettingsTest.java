@@ -11,7 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// The list of settings without effect in `docs/configuration.md`, against the tables.
+/// Checks the list of settings without effect in `docs/configuration.md` against the tables.
 class DocumentedSettingsTest {
   private static final Path PAGE = Path.of("..", "docs", "configuration.md");
   private static final Pattern NAME = Pattern.compile("`([^`]+)`");
@@ -50,8 +50,8 @@ class DocumentedSettingsTest {
     }
   }
 
-  /// Settings that ask for protection are refused, and have a list of their own. Those that are
-  /// only for Kafka's tests are not described to anybody.
+  /// Unsupported security settings are refused, and have their own list. Settings that exist only
+  /// for Kafka's tests are not documented.
   @Test
   void everySettingWithoutEffectIsInTheList() throws IOException {
     List<Pattern> documented = documented();

@@ -108,7 +108,7 @@ class BrokerSessionsTest {
     return sessions.heartbeat(id, broker.epoch(), runtime.image().offset(), false, false);
   }
 
-  /// Sends heartbeats of those brokers for that long.
+  /// Sends heartbeats from the given brokers for the given time.
   private void beat(
       ControllerRuntime runtime, BrokerSessions sessions, Duration howLong, int... ids)
       throws InterruptedException {
@@ -205,8 +205,8 @@ class BrokerSessionsTest {
         });
   }
 
-  /// Another controller may lead by then, and fence this broker before it thinks itself out of
-  /// touch.
+  /// Another controller may lead by then, and fence this broker before the broker considers its
+  /// session expired.
   @Test
   void aControllerThatMayHaveBeenReplacedTellsNoBrokerThatItIsInService() {
     run(
@@ -220,7 +220,8 @@ class BrokerSessionsTest {
         });
   }
 
-  /// It would count on that for a session, while others may lead its partitions at any moment.
+  /// The broker would rely on that for a whole session, while others may take over its partitions
+  /// at any moment.
   @Test
   void aBrokerThatIsBeingFencedIsNotToldThatItIsInService() {
     run(

@@ -37,9 +37,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Random histories of clusters whose brokers come and go, crash, lose what was not on stable
-/// storage, are fenced without a reason, hand over, are reassigned to: whoever is elected without
-/// being called unclean has everything that was committed.
+/// Random histories of clusters whose brokers join, leave, crash, lose unflushed data, are fenced
+/// spuriously, hand over, and receive reassignments. Every cleanly elected leader must have all
+/// committed records.
 class ClusterHistoryTest {
   private static final int SEEDS = 80;
   private static final int STEPS = 250;
@@ -52,7 +52,7 @@ class ClusterHistoryTest {
     }
   }
 
-  /// One history. Each of its traits is the seed's choice.
+  /// One history. The seed determines all its parameters.
   private static final class History {
     private final long seed;
     private final SplittableRandom random;
@@ -196,7 +196,7 @@ class ClusterHistoryTest {
         return;
       }
       RegisterBroker base = Clusters.broker(broker, "");
-      // A crashed broker proves nothing.
+      // A crashed broker cannot prove a clean shutdown.
       long proven = provenEpochs.getOrDefault(broker, -1L);
       provenEpochs.remove(broker);
       crashed.remove(broker);
@@ -281,7 +281,8 @@ class ClusterHistoryTest {
               before.topic(topic.id()).map(each -> each.partition(entry.getKey())).orElse(null);
           Partition partition = entry.getValue();
           ReplicaModel.checkShape(image, earlier, partition, where);
-          // What nobody else has can only be lost or kept: there is no choice to be wrong about.
+          // Records that no other replica has are either lost or kept: no election can get that
+          // wrong.
           boolean isChoice = isFsync || (partition.replicas().size() > 1 && !reassigns);
           if (isChoice) {
             boolean keepsEnough = isFsync && !reassigns && !changesMinIsr;

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Makes images and commands for tests.
+/// Creates images and commands for tests.
 public final class Clusters {
   public static final Config DEFAULTS = BrokerConfigs.read(Map.of());
 
@@ -47,7 +47,7 @@ public final class Clusters {
     return new FenceBroker(broker, image.broker(broker).orElseThrow().epoch());
   }
 
-  /// The records that register a broker and put it into service.
+  /// The records that register and unfence a broker.
   public static List<MetadataRecord> started(ClusterImage image, Entropy entropy, int id) {
     TestController controller = new TestController(DEFAULTS);
     List<MetadataRecord> records =
@@ -57,7 +57,7 @@ public final class Clusters {
     return records;
   }
 
-  /// Registers a broker and puts it into service.
+  /// Registers and unfences a broker.
   public static void start(ControllerRuntime runtime, int id)
       throws CommandFailedException, InterruptedException {
     runtime.submit(broker(id, ""), Deadline.NEVER);
@@ -81,8 +81,8 @@ public final class Clusters {
     return next;
   }
 
-  /// The image after commands that the default controller decides; a broker that registers is put
-  /// into service.
+  /// The image after commands that the default controller decides; a broker that registers is also
+  /// unfenced.
   public static ClusterImage after(ClusterImage image, Entropy entropy, Command<?>... commands) {
     TestController controller = new TestController(DEFAULTS);
     ClusterImage next = image;

@@ -120,7 +120,7 @@ class ControllerRuntimeTest {
     }
   }
 
-  /// Only what is too large is refused, also if it came together with others.
+  /// Only the oversized command is refused, even if it was grouped with others.
   @Test
   void aCommandThatIsTooLargeForTheLogIsRefusedAndNothingElse() throws Exception {
     ManualLog log = new ManualLog();
@@ -137,7 +137,7 @@ class ControllerRuntimeTest {
           .isInstanceOfSatisfying(
               CommandFailedException.class,
               e -> assertThat(e.error()).isEqualTo(ErrorCode.POLICY_VIOLATION));
-      // What was on its way then still counts: the broker is registered, not for the first time.
+      // The append that was in flight still counts: this is not the broker's first registration.
       Thread again = submitting(runtime, Clusters.broker(2, ""), outcomes);
       commit(log, 3, before);
       again.join();
@@ -156,7 +156,7 @@ class ControllerRuntimeTest {
     submitting.join();
   }
 
-  /// A log that commits when told to, and then not all: as a quorum may.
+  /// A log that commits only on request, and not necessarily everything, as a quorum may.
   private static final class ManualLog implements MetadataLog {
     private final List<List<MetadataRecord>> appends = new ArrayList<>();
     private Follower follower = new LocalFollower();
@@ -292,7 +292,7 @@ class ControllerRuntimeTest {
     }
   }
 
-  /// For example, a topic may have been created that it does not know.
+  /// For example, a topic may have been created without its knowledge.
   @Test
   void aControllerThatMayHaveBeenReplacedDeniesNothing() throws Exception {
     AtomicBoolean hasLease = new AtomicBoolean(true);

@@ -421,7 +421,7 @@ class ControllerTest {
         .isGreaterThan(single.broker(1).orElseThrow().epoch());
   }
 
-  /// Each start of a controller asks for the first levels again.
+  /// Each controller start proposes the initial levels again.
   @Test
   void featuresKeepTheLevelsThatUsersGiveThem() {
     TreeMap<String, Short> first =

@@ -182,7 +182,7 @@ class DirectoryDecisionsTest {
     assertThat(partition("t", 0).elr()).containsExactly(1);
   }
 
-  /// Each broker has found damage before it could hear of the other's.
+  /// Each broker found damage before it learned of the other's.
   @Test
   void theLastOfSeveralDamagedReplicasGoesOnLeading() {
     create("t", "fsync", 1, 1, 2);
@@ -191,7 +191,7 @@ class DirectoryDecisionsTest {
     assign(2, "t", 0, Uuid.LOST_DIRECTORY);
     int epoch = partition("t", 0).leaderEpoch();
     assign(1, "t", 0, first(1));
-    // The leader must not count on what the replica had before.
+    // The leader must not rely on the replica's earlier position.
     assertThat(partition("t", 0).leaderEpoch()).isGreaterThan(epoch);
     assign(2, "t", 0, first(2));
     assertThat(partition("t", 0).leader()).isEqualTo(2);
@@ -199,7 +199,7 @@ class DirectoryDecisionsTest {
     assertThat(partition("t", 0).elr()).isEmpty();
   }
 
-  /// Its broker has found the damage before it could hear that no other replica is in sync.
+  /// Its broker found the damage before it learned that no other replica is in sync.
   @Test
   void aDamagedReplicaGoesOnLeadingIfItIsAloneInSync() {
     create("t", "fsync", "1", 1, 1, 2);
@@ -236,7 +236,7 @@ class DirectoryDecisionsTest {
     assertThat(partition("t", 0).leader()).isEqualTo(2);
   }
 
-  /// Its disk was replaced, and it was made anew.
+  /// Its disk was replaced, and the replica was recreated.
   @Test
   void oneThatCouldNotBeOpenedAndIsGoneDoesNotLead() {
     create("t", "fsync", "1", 1, 1, 2);

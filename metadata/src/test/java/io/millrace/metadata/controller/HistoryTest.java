@@ -28,8 +28,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Random histories of commands: what the live image became is what replay, a snapshot and a
-/// comparison of images give.
+/// Random histories of commands: replay, a snapshot and a comparison of images must all agree with
+/// the live image.
 class HistoryTest {
   private static final int SEEDS = 60;
   private static final int COMMANDS = 60;
@@ -72,7 +72,8 @@ class HistoryTest {
         .isEqualTo(live);
   }
 
-  /// Noting what records touch finds at least what differs, and the same topics come and go.
+  /// A delta tracked from records contains at least the real differences, and the same created and
+  /// deleted topics.
   private static void checkDelta(ImageDelta noted, long seed) {
     ImageDelta compared = ImageDelta.between(noted.before(), noted.after());
     assertThat(noted.changedTopics()).as("seed %d", seed).containsAll(compared.changedTopics());

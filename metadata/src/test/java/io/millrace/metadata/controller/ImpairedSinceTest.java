@@ -13,8 +13,8 @@ import io.millrace.protocol.OwnField;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Since when a partition lacks something: part of what the cluster agrees on, so that no change of
-/// controllers and no restart forgets it.
+/// The time since when a partition is impaired is part of the metadata, so it survives controller
+/// changes and restarts.
 final class ImpairedSinceTest {
   private final SeededEntropy entropy = new SeededEntropy(3);
   private ClusterImage image =

@@ -135,7 +135,7 @@ class PartitionDecisionsTest {
     assertThat(answer.outcome()).isEqualTo(Outcome.DONE);
   }
 
-  /// So that others get their turn in between.
+  /// So that other commands can run in between.
   @Test
   void aBrokerWithManyPartitionsIsReplacedStepByStep() {
     for (int i = 0; i < 25; i++) {

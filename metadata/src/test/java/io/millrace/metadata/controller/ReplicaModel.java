@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the replicas of one partition hold, in a world without delays: every broker knows the
-/// newest image. Says whether those that the controller trusts have all that was committed.
+/// Models the logs of one partition's replicas without delays: every broker knows the newest image.
+/// Checks that the replicas the controller trusts have all committed records.
 final class ReplicaModel {
   private final TreeMap<Integer, List<Integer>> logs = new TreeMap<>();
   private List<Integer> committed = List.of();
@@ -28,7 +28,8 @@ final class ReplicaModel {
     log(leader).add(nextRecord++);
   }
 
-  /// The follower throws away what the leader does not have, and gets some of what it has.
+  /// The follower truncates what the leader does not have, and fetches some of the leader's
+  /// records.
   void replicate(int leader, int follower, SplittableRandom random) {
     List<Integer> from = log(leader);
     List<Integer> to = log(follower);
@@ -44,7 +45,7 @@ final class ReplicaModel {
     return log(leader).equals(log(follower));
   }
 
-  /// What all replicas in sync have is committed, if they are enough.
+  /// Commits the records that all ISR members have, if the ISR is large enough.
   void commit(Partition partition, int minIsr) {
     if (partition.isr().size() < Math.min(minIsr, partition.replicas().size())) {
       return;
@@ -69,12 +70,12 @@ final class ReplicaModel {
     logs.put(broker, new ArrayList<>(log.subList(0, random.nextInt(log.size() + 1))));
   }
 
-  /// Checks the partition, `before` which was changed into `after`.
+  /// Checks the change of a partition from `before` to `after`.
   void check(@Nullable Partition before, Partition after, Trust trust, String where) {
     boolean isElected =
         after.hasLeader() && (before == null || before.leaderEpoch() < after.leaderEpoch());
     if (isElected && after.recovering()) {
-      // An unclean election: what its leader lacks is lost, and known to be.
+      // An unclean election: the records that the new leader lacks are known to be lost.
       committed = common(committed, log(after.leader()));
       wasReached = false;
     }
@@ -113,14 +114,14 @@ final class ReplicaModel {
   }
 
   /// @param crashed brokers that lost records, and have not registered since
-  /// @param keepsEnough whether nothing happens that makes fewer eligible than are needed
+  /// @param keepsEnough whether enough replicas always stay eligible
   record Trust(HashSet<Integer> crashed, int minIsr, boolean keepsEnough) {
     boolean isTrusted(int broker) {
       return !crashed.contains(broker);
     }
   }
 
-  /// What holds of every partition in every image.
+  /// Checks the invariants of every partition in every image.
   static void checkShape(
       ClusterImage image, @Nullable Partition before, Partition after, String where) {
     String as = after + ", " + where;

@@ -3,7 +3,7 @@ package io.millrace.metadata.controller;
 import io.millrace.host.Entropy;
 import java.util.SplittableRandom;
 
-/// Draws that a seed repeats.
+/// Random numbers that are reproducible from a seed.
 public final class SeededEntropy implements Entropy {
   private final SplittableRandom random;
 

@@ -11,7 +11,7 @@ import io.millrace.protocol.OwnField;
 /// Decides commands without a log, on a node that was started with these settings.
 public record TestController(Config started) {
 
-  /// A decision that notes no time.
+  /// Decides without a timestamp.
   public <A> Decision<A> decide(ClusterImage image, Command<A> command, Entropy entropy) {
     return command.decide(new Situation(image, started, entropy, OwnField.ABSENT));
   }

@@ -87,7 +87,7 @@ final class KafkaMetadataTest {
     assertThat(metadata.leftOut(5))
         .hasSize(2)
         .anyMatch(line -> line.startsWith("setting retention.bytes=many of TOPIC 'orders': "))
-        .anyMatch(line -> line.contains("log.cleaner.threads=2") && line.contains("not here"));
+        .anyMatch(line -> line.contains("log.cleaner.threads=2") && line.contains("not imported"));
   }
 
   @Test

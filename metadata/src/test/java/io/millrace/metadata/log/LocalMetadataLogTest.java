@@ -40,7 +40,7 @@ class LocalMetadataLogTest {
 
   @TempDir Path directory;
 
-  /// Collects what the log hands over into an image.
+  /// Builds an image from what the log delivers.
   private static final class Reader implements MetadataLog.Follower {
     ClusterImage image = ClusterImage.EMPTY;
     int epoch = -1;
@@ -199,7 +199,7 @@ class LocalMetadataLogTest {
     for (int at = 8; at < whole.length; at += 11) {
       boolean isLastLength = at >= lastBatch && at < lastBatch + 12;
       if (isLeaderEpoch(whole, at) || isLastLength) {
-        continue; // Not covered by the checksum, or like an append that was cut short.
+        continue; // Not covered by the checksum, or indistinguishable from an interrupted append.
       }
       byte[] damaged = whole.clone();
       damaged[at] ^= 0x55;
@@ -255,7 +255,7 @@ class LocalMetadataLogTest {
     Files.write(oldLog, old);
     assertThat(read()).isEqualTo(after);
     assertThat(Files.exists(oldLog)).isFalse();
-    // The new log was not made yet.
+    // The new log was not created yet.
     Files.delete(files(".log").getFirst());
     Files.write(oldLog, old);
     assertThat(read()).isEqualTo(before);
@@ -263,7 +263,7 @@ class LocalMetadataLogTest {
     assertThat(read()).isEqualTo(more);
   }
 
-  /// With the classes that Kafka's dump tool reads the files by.
+  /// Uses the classes with which Kafka's dump tool reads the files.
   @Test
   void kafkaReadsLogAndSnapshot() throws Exception {
     ClusterImage last = write(8, 1_000).getLast();

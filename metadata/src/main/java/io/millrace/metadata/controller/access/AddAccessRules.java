@@ -12,14 +12,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Adds access rules. Existing rules stay as they are.
+/// Adds ACLs. Existing ACLs are unchanged.
 public record AddAccessRules(List<AccessRule> rules) implements Command<Outcome> {
   @Override
   public Decision<Outcome> decide(Situation situation) {
     return new Decision<>(records(situation, rules), Outcome.DONE);
   }
 
-  /// The records that add those rules that there are not.
+  /// The records that add the ACLs that do not exist yet.
   static List<MetadataRecord> records(Situation situation, List<AccessRule> rules) {
     Set<AccessRule> known = new HashSet<>(situation.image().accessRules().byId().values());
     List<MetadataRecord> records = new ArrayList<>();

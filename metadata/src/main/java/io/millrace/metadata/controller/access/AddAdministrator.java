@@ -9,8 +9,8 @@ import io.millrace.metadata.record.UserScramCredentialRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes the first user of a cluster, with the rules that let it do everything. Does nothing once
-/// there is a user.
+/// Creates the first user of a cluster, with ACLs that allow it everything. Does nothing once a
+/// user exists.
 public record AddAdministrator(List<UserScramCredentialRecord> passwords, List<AccessRule> rules)
     implements Command<Boolean> {
   @Override

@@ -16,8 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Adds, changes and removes users with their passwords (KIP-554). The changes to one user are
-/// atomic.
+/// Adds, changes and removes SCRAM credentials (KIP-554). The changes to one user are atomic.
 ///
 /// @param refused users whose part of the request is not valid, with the reason
 public record AlterPasswords(
@@ -26,7 +25,7 @@ public record AlterPasswords(
     SortedMap<String, Outcome> refused)
     implements Command<SortedMap<String, Outcome>> {
 
-  /// Removes the password of a user for one SCRAM mechanism. The user is gone with the last.
+  /// Removes a user's credential for one SCRAM mechanism. Removing the last one removes the user.
   public record Removal(String user, byte mechanism) {}
 
   private record Subject(String user, byte mechanism) {}
@@ -43,7 +42,7 @@ public record AlterPasswords(
               ? checkOnce(seen, subject)
               : Outcome.failed(
                   ErrorCode.RESOURCE_NOT_FOUND,
-                  "User " + removal.user() + " has no such password to delete");
+                  "User " + removal.user() + " has no such SCRAM credential to delete");
       outcomes.merge(removal.user(), outcome, AlterPasswords::worse);
     }
     for (UserScramCredentialRecord change : changes) {
@@ -81,6 +80,6 @@ public record AlterPasswords(
         ? Outcome.DONE
         : Outcome.failed(
             ErrorCode.DUPLICATE_RESOURCE,
-            "The request names the same password of user " + subject.user() + " twice");
+            "The request names the same SCRAM credential of user " + subject.user() + " twice");
   }
 }

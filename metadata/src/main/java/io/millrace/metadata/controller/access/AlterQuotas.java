@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Sets and removes quotas of clients.
+/// Sets and removes client quotas.
 public record AlterQuotas(List<Change> changes) implements Command<Outcome> {
   /// A new value for a quota; empty to remove it.
   public record Change(QuotaOwner owner, String key, Optional<Double> value) {}

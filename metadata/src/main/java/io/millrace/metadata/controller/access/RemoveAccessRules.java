@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Removes access rules. The answer has those that each filter fits.
+/// Removes ACLs. The result lists the ACLs that each filter matched.
 public record RemoveAccessRules(List<AccessRuleFilter> filters)
     implements Command<List<List<AccessRule>>> {
   @Override

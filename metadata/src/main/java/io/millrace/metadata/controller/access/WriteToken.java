@@ -12,9 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes a delegation token, as a broker has decided. Removes some that have expired as well.
+/// Writes a change to a delegation token that a broker has decided on. Also removes some expired
+/// tokens.
 ///
-/// @param token of one that exists, only the id and the end count
+/// @param token for an existing token, only the id and the expiry time are used
 public record WriteToken(DelegationTokenRecord token, Change change) implements Command<ErrorCode> {
   private static final int MOST_EXPIRED = 100;
 
@@ -30,7 +31,7 @@ public record WriteToken(DelegationTokenRecord token, Change change) implements 
       this.id = (byte) id;
     }
 
-    /// The number in requests.
+    /// The code used in requests.
     public byte id() {
       return id;
     }

@@ -15,7 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Replaces all settings of resources. Settings that the command does not name go back to their
+/// Replaces all settings of resources. Settings that the command does not name revert to their
 /// defaults.
 public record AlterConfigs(List<NewConfig> resources, boolean validateOnly)
     implements Command<List<ConfigOutcome>> {

@@ -25,10 +25,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Checks the settings that clients give to resources. Only known settings are allowed, and none
+/// Validates the settings that clients set on resources. Only known settings are allowed, and none
 /// that would make a broker load a class, open a file or run a program of the client's choice. Such
-/// settings have to be in `server.properties`. The exception is the [StoreKeys] of a listener,
-/// which the broker itself has checked before.
+/// settings must be in `server.properties`. The exception is the [StoreKeys] of a listener, which
+/// the broker itself has already checked.
 final class ConfigRules {
   /// The ids of SSL and SASL_SSL.
   private static final List<Short> TLS_PROTOCOLS = List.of((short) 1, (short) 3);
@@ -43,7 +43,7 @@ final class ConfigRules {
     this.image = situation.image();
   }
 
-  /// Done if the resource exists, or need not exist to have settings.
+  /// Succeeds if the resource exists, or need not exist to have settings.
   Outcome checkResource(ConfigResource resource) {
     return switch (resource.type()) {
       case TOPIC ->
@@ -72,15 +72,15 @@ final class ConfigRules {
               ErrorCode.BROKER_ID_NOT_REGISTERED,
               "There is no broker or controller with id " + name);
     } catch (NumberFormatException e) {
-      return invalidRequest("'" + name + "' is not the number of a broker");
+      return invalidRequest("'" + name + "' is not a broker id");
     }
   }
 
-  /// Done if the settings of a resource may change from `before` to `after`.
+  /// Succeeds if the settings of a resource may change from `before` to `after`.
   Outcome checkSettings(
       ConfigResource resource, SortedMap<String, String> before, SortedMap<String, String> after) {
     try {
-      // Stored settings that are not valid must not prevent changes of other settings.
+      // Invalid stored settings must not block changes to other settings.
       SortedMap<String, String> relevant = new TreeMap<>(after);
       StoredSettings.complaints(started, image, resource)
           .keySet()
@@ -99,13 +99,13 @@ final class ConfigRules {
     }
   }
 
-  /// Checks only what changes, because settings that were accepted before may stay.
+  /// Checks only the changed settings, because previously accepted ones may stay.
   private Outcome checkBrokerSettings(
       ConfigResource resource, SortedMap<String, String> before, SortedMap<String, String> after) {
     for (String name : before.keySet()) {
       if (!after.containsKey(name) && isFixed(image, resource, name)) {
         return invalidConfig(
-            name + " has to be the same on all brokers: change it, but do not take it away");
+            name + " has to be the same on all brokers: it can be changed, but not deleted");
       }
     }
     for (Map.Entry<String, String> entry : after.entrySet()) {
@@ -162,7 +162,7 @@ final class ConfigRules {
     return Outcome.DONE;
   }
 
-  /// A broker registers neither its listener for HTTPS nor the one where it reaches the
+  /// A broker registers neither its HTTPS listener nor the listener through which it reaches the
   /// controllers.
   private boolean mayHaveTls(ConfigResource node, String listener) {
     return listener.equals("HTTPS")

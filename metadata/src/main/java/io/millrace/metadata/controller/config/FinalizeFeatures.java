@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// Gives the features of a new cluster their first levels, and sets the settings that must be the
-/// same on all nodes ([SharedSettings]). It is the first command of a new controller.
+/// Sets the initial feature levels of a new cluster, and the settings that must be the same on all
+/// nodes ([SharedSettings]). This is the first command of a new controller.
 ///
-/// Later only users change levels. A feature without a level may be one whose use they have ended.
+/// After that only users change levels: a feature without a level may have been disabled on
+/// purpose.
 public record FinalizeFeatures(SortedMap<String, Short> levels) implements Command<Outcome> {
 
   @Override

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Changes single settings of resources (KIP-339).
+/// Changes individual settings of resources (KIP-339).
 public record IncrementalAlterConfigs(List<ConfigChange> resources, boolean validateOnly)
     implements Command<List<IncrementalAlterConfigs.ConfigOutcome>> {
 
@@ -128,7 +128,7 @@ public record IncrementalAlterConfigs(List<ConfigChange> resources, boolean vali
     if (key.get().type() != ConfigType.LIST) {
       return Outcome.failed(
           ErrorCode.INVALID_CONFIG,
-          "%s is not a list: nothing can be added to it or taken from it".formatted(edit.name()));
+          "%s is not a list: APPEND and SUBTRACT do not apply to it".formatted(edit.name()));
     }
     LinkedHashSet<String> elements =
         new LinkedHashSet<>(
@@ -167,14 +167,14 @@ public record IncrementalAlterConfigs(List<ConfigChange> resources, boolean vali
     }
   }
 
-  /// The changes of partitions that follow from new settings:
+  /// The partition changes that follow from new settings:
   ///
   /// - If fewer replicas have to be in sync, others may no longer be eligible to lead, because the
   ///   leader may commit without them.
-  /// - If any replica may lead from now on, partitions without a leader get one.
+  /// - If unclean elections are now allowed, partitions without a leader get one.
   /// - If committed records were not on stable storage until now, a replica that is down may have
   ///   lost some.
-  /// - A reassignment may have waited until fewer replicas have to be in sync.
+  /// - A reassignment may complete now that fewer replicas have to be in sync.
   private static List<MetadataRecord> consequences(
       Situation situation, List<MetadataRecord> settings) {
     if (settings.stream().noneMatch(IncrementalAlterConfigs::isAboutLeaders)) {

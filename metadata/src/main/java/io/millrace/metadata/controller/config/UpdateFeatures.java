@@ -18,14 +18,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Changes levels of features (KIP-584), all or none of them.
+/// Changes feature levels atomically (KIP-584).
 ///
 /// @param supported the levels that the active controller supports, by name
 public record UpdateFeatures(
     List<FeatureUpdate> updates, SortedMap<String, FeatureRange> supported, boolean validateOnly)
     implements Command<UpdateFeatures.UpdatedFeatures> {
 
-  /// The new level of a feature; 0 ends its use.
+  /// The new level of a feature; 0 disables it.
   public record FeatureUpdate(String name, short level, UpgradeType type) {}
 
   /// The direction in which a level may change, in the order of the protocol's ids.
@@ -91,7 +91,7 @@ public record UpdateFeatures(
     }
     if (update.level() > before && update.type() != UpgradeType.UPGRADE) {
       return invalid(
-          "%s is at level %d: %d is no downgrade".formatted(update.name(), before, update.level()));
+          "%s is at level %d: %d is not a downgrade".formatted(update.name(), before, update.level()));
     }
     return checkNodes(image, update);
   }

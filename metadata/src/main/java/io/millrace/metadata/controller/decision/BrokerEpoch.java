@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class BrokerEpoch {
   private BrokerEpoch() {}
 
-  /// Done if `epoch` is that of the broker's latest registration.
+  /// Succeeds if `epoch` is the epoch of the broker's latest registration.
   public static Outcome check(ClusterImage image, int broker, long epoch) {
     Optional<Broker> found = image.broker(broker);
     if (found.isEmpty()) {

@@ -1,14 +1,14 @@
 package io.millrace.metadata.controller.decision;
 
-/// A request to change the metadata, for the active controller. Each kind of command is a class of
-/// its own, with the types of its answer and the method that decides.
+/// A request to the active controller to change the metadata. Each kind of command is its own
+/// class, with its result types and its decision logic.
 ///
-/// If a command names several things, each has its own [Outcome], and a failure of one does not
-/// affect the others. The error codes are those of Kafka for the same mistakes.
+/// If a command names several items, each has its own [Outcome], and one failure does not affect
+/// the others. The error codes match Kafka's for the same mistakes.
 ///
-/// @param <A> the answer
+/// @param <A> the result type
 public interface Command<A> {
-  /// Decides which records make the change, and what to answer once they are committed. Changes
-  /// nothing itself. Equal situations give equal decisions.
+  /// Decides which records make the change, and what to return once they are committed. Has no side
+  /// effects, and is deterministic for a given situation.
   Decision<A> decide(Situation situation);
 }

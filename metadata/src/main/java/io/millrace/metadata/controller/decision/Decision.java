@@ -3,8 +3,8 @@ package io.millrace.metadata.controller.decision;
 import io.millrace.metadata.record.MetadataRecord;
 import java.util.List;
 
-/// The controller's decision on a [Command]: the records to write, all or none of them, and the
-/// answer to give once they are committed.
+/// The controller's decision on a [Command]: the records to write atomically, and the result to
+/// return once they are committed.
 public record Decision<A>(List<MetadataRecord> records, A answer) {
   public Decision {
     records = List.copyOf(records);

@@ -2,8 +2,7 @@ package io.millrace.metadata.controller.decision;
 
 import io.millrace.protocol.message.ErrorCode;
 
-/// Whether one part of a command succeeded: an error code of the protocol and, if it failed, a
-/// sentence for people.
+/// The result of one part of a command: a protocol error code and, on failure, an error message.
 public record Outcome(ErrorCode error, String message) {
   public static final Outcome DONE = new Outcome(ErrorCode.NONE, "");
 

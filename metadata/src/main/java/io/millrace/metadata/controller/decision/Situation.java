@@ -7,20 +7,20 @@ import io.millrace.metadata.config.Config;
 import io.millrace.metadata.record.MetadataRecord;
 import java.util.List;
 
-/// Everything that a decision of the controller may depend on.
+/// Everything that a controller decision may depend on.
 ///
-/// @param image the cluster with everything that was decided before, committed or not
-/// @param started the settings that this node was started with
-/// @param entropy for topic ids, and for the start of the placement of replicas
-/// @param nowMs the wall-clock time, which changes of partitions record
+/// @param image the cluster after all earlier decisions, committed or not
+/// @param started this node's startup settings
+/// @param entropy for topic ids and the starting point of replica placement
+/// @param nowMs the wall-clock time, which is recorded in partition changes
 public record Situation(ClusterImage image, Config started, Entropy entropy, long nowMs) {
 
-  /// The situation after the first records of a decision, for the records that follow from them.
+  /// The situation after the first records of a decision, for deciding the follow-up records.
   public Situation after(List<MetadataRecord> records) {
     return new Situation(image.applyAll(image.epoch(), records), started, entropy, nowMs);
   }
 
-  /// The settings of a broker without settings of its own.
+  /// The effective settings of a broker without overrides.
   public Config brokerSettings() {
     return SharedSettings.ofAllBrokers(started, image);
   }

@@ -10,19 +10,19 @@ import io.millrace.metadata.record.ProducerIdsRecord;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 
-/// Reserves the next block of producer ids for a broker, which gives them to producers.
+/// Reserves the next block of producer ids for a broker, which hands them out to producers.
 public record AllocateProducerIds(int brokerId, long brokerEpoch)
     implements Command<AllocateProducerIds.ProducerIdBlock> {
 
   /// The number of producer ids in a block, as in Kafka.
   static final int BLOCK_SIZE = 1000;
 
-  /// Ids follow the clock, so that metadata from a backup do not give out an id again: a partition
-  /// would take the new producer's batches for retries, acknowledge them and store nothing. At this
-  /// rate ids stay exact as JavaScript numbers.
+  /// Ids follow the clock, so that metadata restored from a backup never allocates an id twice.
+  /// Otherwise a partition would treat the new producer's batches as retries, and acknowledge them
+  /// without storing them. At this rate ids stay exact as JavaScript numbers.
   static final long IDS_PER_MS = 100;
 
-  /// A block of `count` producer ids from `first` on, which nobody else has or will get.
+  /// An exclusive block of `count` producer ids starting at `first`.
   public record ProducerIdBlock(Outcome outcome, long first, int count) {}
 
   @Override

@@ -14,11 +14,11 @@ import io.millrace.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Moves the leaderships of a broker to others before it stops. May be repeated.
+/// Moves a broker's leaderships to other brokers before it stops. May be repeated.
 ///
 /// If another replica is in sync, it becomes the leader, and the broker leaves the ISR. Otherwise
-/// the broker goes on leading until another one is in sync, or until it stops. The only broker of a
-/// cluster hands over nothing.
+/// the broker keeps leading until another replica is in sync, or until it stops. The only broker of
+/// a cluster hands over nothing.
 public record BeginControlledShutdown(int brokerId, long brokerEpoch)
     implements Command<BeginControlledShutdown.ShutdownProgress> {
 

@@ -12,8 +12,8 @@ import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reports failed log directories of a broker (KIP-858). Its replicas there no longer lead, and are
-/// no longer in sync. A broker without any directory is fenced.
+/// Reports failed log directories of a broker (KIP-858). Its replicas there lose leadership and
+/// leave the ISR. A broker without any directory is fenced.
 public record FailDirectories(int brokerId, long brokerEpoch, List<Uuid> directories)
     implements Command<Outcome> {
 

@@ -11,8 +11,8 @@ import io.millrace.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Fences a broker that is gone: it leads nothing any more, and is in sync nowhere. This command
-/// moves up to `limit` partitions; [ReplaceFenced] moves the rest.
+/// Fences a broker that is gone: it loses all leaderships and leaves all ISRs. This command moves
+/// up to `limit` partitions; [ReplaceFenced] moves the rest.
 public record FenceBroker(int brokerId, long brokerEpoch, int limit) implements Command<Outcome> {
 
   /// Moves all partitions of the broker at once.

@@ -7,7 +7,7 @@ import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
 
 /// Fences a broker that is about to stop. The only broker of a cluster is not fenced, so that it
-/// goes on leading after its restart.
+/// keeps leading after its restart.
 public record FinishControlledShutdown(int brokerId, long brokerEpoch) implements Command<Outcome> {
 
   @Override

@@ -4,8 +4,8 @@ import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
 
-/// Asks whether an offset is beyond all that this quorum has decided. A broker that has seen such
-/// an offset has it from other metadata: the controllers came back empty or from a backup.
+/// Checks whether an offset is beyond everything this quorum has decided. A broker that has seen
+/// such an offset got it from different metadata: the controllers restarted empty or from a backup.
 public record IsBeyondLog(long offset) implements Command<Boolean> {
   @Override
   public Decision<Boolean> decide(Situation situation) {

@@ -26,12 +26,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Registers a new broker, or a new process of a known one, which has another `incarnationId`. The
-/// broker is fenced until [UnfenceBroker]. The caller has made sure that no other process runs
+/// Registers a new broker, or a new process of a known one, which has a different `incarnationId`.
+/// The broker is fenced until [UnfenceBroker]. The caller has made sure that no other process runs
 /// under its id ([BrokerSessions#register]).
 ///
 /// @param features the feature levels that it supports, by name
-/// @param proof what shows that its log directories are those that the cluster last saw
+/// @param proof evidence that its log directories are the ones that the cluster last saw
 public record RegisterBroker(
     int brokerId,
     Uuid incarnationId,
@@ -44,14 +44,14 @@ public record RegisterBroker(
 
   /// The epoch under which a broker is registered, -1 if it is not.
   ///
-  /// @param wentBack its log directories that are older than the cluster has seen them
+  /// @param wentBack its log directories that are older than the state the cluster last saw
   public record Registration(Outcome outcome, long brokerEpoch, Set<Uuid> wentBack) {
     public Registration(Outcome outcome, long brokerEpoch) {
       this(outcome, brokerEpoch, Set.of());
     }
   }
 
-  /// A broker that shows only the epoch of its last clean shutdown.
+  /// For a broker that reports only the epoch of its last clean shutdown.
   public RegisterBroker(
       int brokerId,
       Uuid incarnationId,
@@ -70,7 +70,7 @@ public record RegisterBroker(
         StorageProof.of(previousBrokerEpoch));
   }
 
-  /// A broker without data on features and on its last shutdown.
+  /// For a broker that reports neither features nor its last shutdown.
   public RegisterBroker(
       int brokerId,
       Uuid incarnationId,
@@ -142,7 +142,7 @@ public record RegisterBroker(
   private static Optional<Outcome> unsupportedFeature(ClusterImage image, Broker broker) {
     for (Map.Entry<String, FeatureRange> feature : broker.features().entrySet()) {
       short level = image.features().level(feature.getKey());
-      // A level below the range is accepted: the broker then only supports more than is used.
+      // A level below the range is accepted: the broker just supports more than the cluster uses.
       if (level > feature.getValue().max()) {
         return Optional.of(
             Outcome.failed(
@@ -154,23 +154,23 @@ public record RegisterBroker(
     return Optional.empty();
   }
 
-  /// Changes the partitions of a broker that was started again. Its last process may have lost
-  /// records that were not on stable storage. So its replicas stay eligible to lead only in two
-  /// cases: the broker proves, by its epoch, that it shut down cleanly, or the topic acknowledges
-  /// records only when they are on stable storage. Neither helps a replica in a directory that went
-  /// back in time: it leads again only after it has copied what it lacks.
+  /// Updates the partitions of a restarted broker. Its previous process may have lost records that
+  /// were not on stable storage. So its replicas stay eligible to lead in only two cases: the
+  /// broker's epoch proves a clean shutdown, or the topic acknowledges records only once they are
+  /// on stable storage. Neither helps a replica in a directory that was rolled back: it leads again
+  /// only after it has replicated the missing records.
   ///
-  /// If only this broker holds a partition, nobody else can lead it, and its leadership and leader
-  /// epoch go on. So a cluster of one broker restarts without a record for each partition. Replicas
-  /// in directories that the broker does not name any more are not active. The broker finds out
-  /// whether these directories come back or are gone for good ([AssignReplicas]).
+  /// If only this broker holds a partition, no other broker can lead it, so its leadership and
+  /// leader epoch continue. A single-broker cluster thus restarts without a record per partition.
+  /// Replicas in directories that the broker no longer lists are not active. The broker finds out
+  /// whether these directories return or are gone for good ([AssignReplicas]).
   private List<MetadataRecord> restarted(
       Situation situation, Broker broker, Optional<Broker> before, Set<Uuid> wentBack) {
     long lastEpoch = before.map(Broker::epoch).orElse(-1L);
     long cleanEpoch = proof.previousBrokerEpoch();
     boolean isClean = before.isPresent() && lastEpoch == cleanEpoch;
-    // All that tells an old copy of a directory from a version without stamps. It is also true
-    // after a start that was cut short before the answer to its registration, so it counts only
+    // The only sign of an old copy of a directory written by a version without stamps. It also
+    // holds after a start that was interrupted before the registration response, so it counts only
     // where another replica has the records.
     boolean looksOld =
         cleanEpoch >= 0

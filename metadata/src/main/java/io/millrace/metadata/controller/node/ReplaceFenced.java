@@ -6,7 +6,7 @@ import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.controller.partition.Moved;
 
 /// Removes a fenced broker as leader and from the ISR of up to `limit` more partitions. Does
-/// nothing if the broker is in service, or has registered again.
+/// nothing if the broker is active, or has registered again.
 public record ReplaceFenced(int brokerId, long brokerEpoch, int limit) implements Command<Moved> {
 
   @Override

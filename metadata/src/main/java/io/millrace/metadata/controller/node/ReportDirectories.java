@@ -16,16 +16,16 @@ import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Records what brokers report of their log directories. Replicas in a directory that has become
-/// impaired give up their leaderships and leave the ISRs that they would stall, as far as other
-/// replicas are better off ([PartitionChange]).
+/// Records the log directory reports of brokers. Replicas in a newly impaired directory give up
+/// leadership and leave the ISRs that they would stall, provided that other replicas are less
+/// impaired ([PartitionChange]).
 ///
-/// @param reports at most one for each broker
+/// @param reports at most one per broker
 public record ReportDirectories(List<Report> reports) implements Command<Outcome> {
   /// The report of a broker. It is ignored if the broker has registered again since.
   public record Report(int brokerId, long brokerEpoch, List<DirectoryStatus> directories) {
-    /// The directories of which the image knows less. A stamp never goes down, because heartbeats
-    /// may overtake each other.
+    /// The statuses that add something to the image. A stamp never decreases, because heartbeats
+    /// may be reordered.
     public List<DirectoryStatus> news(ClusterImage image) {
       if (!BrokerEpoch.check(image, brokerId, brokerEpoch).isDone()) {
         return List.of();

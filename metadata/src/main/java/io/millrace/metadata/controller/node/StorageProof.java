@@ -16,20 +16,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// What a registering broker shows of its storage, so that the controller can tell whether the
-/// broker and the metadata belong together, and which of them has gone back in time.
+/// The evidence about its storage that a broker sends when it registers. It lets the controller
+/// tell whether the broker and the metadata belong together, and which of them was rolled back.
 ///
 /// @param storage the stamps that its directories had before it registered
 /// @param previousBrokerEpoch the epoch under which it last shut down cleanly, -1 if it did not
 ///   (KIP-966)
-/// @param heldTopics the ids of some topics that it has logs of
+/// @param heldTopics the ids of some topics for which it has logs
 /// @param recordedStamps the last stamp of each directory that it has seen in the metadata
 public record StorageProof(
     BrokerStorage storage,
     long previousBrokerEpoch,
     List<Uuid> heldTopics,
     Map<Uuid, Long> recordedStamps) {
-  /// The proof of a broker that shows only the epoch of its last clean shutdown.
+  /// The proof of a broker that reports only the epoch of its last clean shutdown.
   public static StorageProof of(long previousBrokerEpoch) {
     return new StorageProof(BrokerStorage.UNKNOWN, previousBrokerEpoch, List.of(), Map.of());
   }
@@ -67,8 +67,9 @@ public record StorageProof(
     return fields;
   }
 
-  /// Why the metadata cannot be those under which the broker wrote its data, if they cannot: they
-  /// are an older copy, or those of controllers that began empty under the same cluster id.
+  /// Returns why the broker cannot have written its data under this metadata; empty if it can. The
+  /// metadata is then an older copy, or comes from controllers that started empty under the same
+  /// cluster id.
   Optional<String> objection(int brokerId, ClusterImage image) {
     for (DirectoryStatus each : storage.directories()) {
       if (each.stamp() != DirectoryStatus.TRUSTED && each.stamp() > image.offset()) {
@@ -83,7 +84,7 @@ public record StorageProof(
       long seen = recordedStamps.getOrDefault(known.id(), DirectoryStatus.NO_STAMP);
       if (seen > known.stamp()) {
         return Optional.of(
-            "its log directory %s has seen stamp %d in the metadata, which have %d here"
+            "its log directory %s has seen stamp %d in the metadata, which has %d here"
                 .formatted(known.id(), seen, known.stamp()));
       }
     }
@@ -92,11 +93,11 @@ public record StorageProof(
             && !heldTopics.isEmpty()
             && heldTopics.stream().allMatch(id -> image.topic(id).isEmpty());
     return isStranger
-        ? Optional.of("it holds partitions, but the metadata know neither it nor its topics")
+        ? Optional.of("it holds partitions, but the metadata contains neither it nor its topics")
         : Optional.empty();
   }
 
-  /// The directories that are older than the cluster has seen them.
+  /// The directories that are older than the state the cluster last saw.
   Set<Uuid> wentBack(BrokerStorage recorded) {
     Set<Uuid> found = new TreeSet<>();
     for (DirectoryStatus each : storage.directories()) {
@@ -107,7 +108,7 @@ public record StorageProof(
     return found;
   }
 
-  /// What to record: the directories as they are now, and those that are offline as they were.
+  /// The storage to record: online directories as they are now, offline ones as last recorded.
   BrokerStorage toRecord(BrokerStorage recorded, Predicate<Uuid> holdsReplicas) {
     if (storage.directories().isEmpty()) {
       return storage;

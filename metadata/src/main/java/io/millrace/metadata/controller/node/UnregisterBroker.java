@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Removes a fenced broker from the metadata. Its replicas stay in their assignments, but are in
-/// sync nowhere.
+/// Removes a fenced broker from the metadata. Its replicas stay in their assignments, but leave all
+/// ISRs.
 ///
 /// Kafka also removes running brokers. Here that is refused, because such a broker would only
 /// register again.

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> partitions)
     implements Command<AlterPartition.AlteredPartitions> {
 
-  /// An ISR that the leader of `leaderEpoch` proposes. `partitionEpoch` says which state of the
-  /// partition it knows, and `recovering` whether it is still recovering.
+  /// An ISR that the leader of `leaderEpoch` proposes. `partitionEpoch` identifies the partition
+  /// state that it knows, and `recovering` says whether it is still recovering.
   public record IsrProposal(
       Uuid topicId,
       int partition,
@@ -36,8 +36,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
   /// A broker in a proposed ISR, and its epoch when it last fetched; -1 if that is unknown.
   public record IsrMember(int brokerId, long brokerEpoch) {}
 
-  /// The outcome of the whole command, which fails if the broker's epoch is not the newest, and
-  /// that of each proposal.
+  /// The outcome of the whole command, which fails if the broker epoch is stale, and of each
+  /// proposal.
   public record AlteredPartitions(Outcome outcome, List<AlteredPartition> partitions) {}
 
   /// The outcome of a proposal. If there is no error, `state` is the partition after it.
@@ -115,7 +115,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
     if (proposal.leaderEpoch() > partition.leaderEpoch()
         || proposal.partitionEpoch() > partition.partitionEpoch()) {
       return Outcome.failed(
-          ErrorCode.NOT_CONTROLLER, "The leader has seen what this controller has not");
+          ErrorCode.NOT_CONTROLLER, "The leader has newer metadata than this controller");
     }
     if (proposal.leaderEpoch() < partition.leaderEpoch()) {
       return Outcome.failed(
@@ -169,8 +169,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
     return Outcome.DONE;
   }
 
-  /// Why a broker cannot be in sync. The leader can, even while its broker shuts down: it proposes
-  /// other replicas so that one of them can lead.
+  /// Returns why a broker cannot be in the ISR. The leader always can, even during controlled
+  /// shutdown: it proposes other replicas so that one of them can take over.
   private Optional<String> complaint(
       ClusterImage image, String topic, Partition partition, IsrMember member) {
     Optional<Broker> broker = image.broker(member.brokerId());
@@ -181,8 +181,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
       return Optional.of(
           "has epoch %d, not %d".formatted(broker.get().epoch(), member.brokerEpoch()));
     }
-    // The leader of a partition with one replica goes on, even while its broker is fenced after a
-    // restart.
+    // The leader of a single-replica partition keeps leading, even while its broker is fenced after
+    // a restart.
     if (member.brokerId() == brokerId) {
       return Optional.empty();
     }

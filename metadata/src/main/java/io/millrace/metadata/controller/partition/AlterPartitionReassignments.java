@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Moves partitions to other brokers, or cancels such a reassignment (KIP-455).
 ///
-/// During a reassignment, the list of replicas has the new brokers first, and then those that the
-/// partition leaves. The reassignment ends with the change of the ISR that has all new replicas in
-/// sync ([PartitionChange]).
+/// During a reassignment, the replica list has the target brokers first, followed by those being
+/// removed. The reassignment ends with the ISR change that brings all new replicas in sync
+/// ([PartitionChange]).
 public record AlterPartitionReassignments(
     List<ReassignPartition> partitions, boolean allowReplicationFactorChange)
     implements Command<List<PartitionOutcome>> {
 
-  /// The brokers that a partition is to move to, the preferred leader first. Null cancels the
-  /// current reassignment.
+  /// The target brokers of a partition, the preferred leader first. Null cancels the current
+  /// reassignment.
   public record ReassignPartition(String topic, int partition, @Nullable List<Integer> replicas) {}
 
   @Override
@@ -73,7 +73,7 @@ public record AlterPartitionReassignments(
     if (!allowReplicationFactorChange && target.size() != partition.replicationFactor()) {
       return Outcome.failed(
           ErrorCode.INVALID_REPLICATION_FACTOR,
-          "The partition has %d replicas; %d are not allowed to be assigned"
+          "The partition has %d replicas; changing the replication factor to %d is not allowed"
               .formatted(partition.replicationFactor(), target.size()));
     }
     List<Integer> removing = minus(original, target);
@@ -81,7 +81,7 @@ public record AlterPartitionReassignments(
     replicas.addAll(removing);
     if (loses(change, replicas)) {
       return invalid(
-          "Only %s are in sync, of which the assignment of partition %d has too few"
+          "Only %s are in sync, and the assignment of partition %d keeps too few of them"
               .formatted(partition.isr(), wanted.partition()));
     }
     outcome = changes.limits().take(wanted.topic(), List.of(minus(target, partition.replicas())));

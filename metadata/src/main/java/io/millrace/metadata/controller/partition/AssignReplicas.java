@@ -20,20 +20,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Corrects the log directories of a broker's replicas in the metadata (KIP-858).
 ///
-/// If the old directory is offline, the replica was created again in the new one, and has lost its
+/// If the old directory is offline, the replica was recreated in the new one, and has lost its
 /// records. The broker sends this only when it knows that the old directory is gone for good.
 ///
 /// [Uuid#LOST_DIRECTORY] says that the log of a replica lacks records that others have, and
 /// [Uuid#asUnusable] that it cannot be opened for now. In the latter case the replica stays
-/// eligible to lead: it has its records when it comes back.
+/// eligible to lead: it still has its records when it returns.
 public record AssignReplicas(int brokerId, long brokerEpoch, List<ReplicaDirectory> replicas)
     implements Command<AssignReplicas.AssignedReplicas> {
 
   /// The log directory of a broker's replica.
   public record ReplicaDirectory(Uuid topicId, int partition, Uuid directory) {}
 
-  /// The outcome of the whole command, which fails if the broker's epoch is not the newest, and
-  /// that of each replica in the order of the command.
+  /// The outcome of the whole command, which fails if the broker epoch is stale, and of each
+  /// replica in request order.
   public record AssignedReplicas(Outcome outcome, List<Outcome> replicas) {}
 
   private record ReplicaId(Uuid topicId, int partition) {}
@@ -76,8 +76,8 @@ public record AssignReplicas(int brokerId, long brokerEpoch, List<ReplicaDirecto
     if (replica.directory().equals(Uuid.LOST_DIRECTORY)
         && partition.isComplete(brokerId)
         && !partition.isCompleteWithout(brokerId)) {
-      // The others were lost as well, or have fallen behind, which the broker does not know yet.
-      // What is left here is the best there is.
+      // The other replicas are lost too or out of sync, which the broker does not know yet. This
+      // replica is the best that remains.
       return Outcome.DONE;
     }
     PartitionChange change =

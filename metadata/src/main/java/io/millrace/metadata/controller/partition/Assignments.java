@@ -15,7 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
 
-/// Checks replicas that a user has chosen, and creates partitions with given replicas.
+/// Validates manual replica assignments, and creates partitions from assignments.
 public final class Assignments {
   private Assignments() {}
 

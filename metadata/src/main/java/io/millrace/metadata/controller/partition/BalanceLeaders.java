@@ -6,8 +6,7 @@ import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
 
-/// Gives the leadership of up to `limit` partitions back to their preferred leaders, if these are
-/// in sync.
+/// Restores the preferred leader of up to `limit` partitions, where it is in sync.
 public record BalanceLeaders(int limit) implements Command<Moved> {
 
   @Override

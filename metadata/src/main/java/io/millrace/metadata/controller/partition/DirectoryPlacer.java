@@ -10,24 +10,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Chooses the log directories of new replicas: of the least impaired online directories of the
-/// broker, the one with the fewest replicas, counting those that were chosen before.
+/// Chooses the log directory of a new replica. Among the broker's least impaired online directories
+/// it picks the one with the fewest replicas, including those it has just placed.
 ///
 /// In Kafka the broker chooses a directory and reports it later (KIP-858). If a directory fails
-/// before that, the controller does not know which replicas are lost, and one could start again,
-/// empty, while it counts as in sync. Here the metadata always say where a replica is.
+/// before that, the controller does not know which replicas are lost, and one could restart empty
+/// while it is still in the ISR. Here the metadata always says where a replica is.
 public final class DirectoryPlacer {
   private final ClusterImage image;
 
   /// The number of replicas in each directory. Filled only when a broker has several directories,
-  /// because counting looks at all partitions.
+  /// because counting scans all partitions.
   private final Map<Uuid, Integer> counts = new HashMap<>();
 
   public DirectoryPlacer(ClusterImage image) {
     this.image = image;
   }
 
-  /// Chooses the directory for one more replica on a broker. Zero if the broker named none.
+  /// Chooses the directory for one more replica on a broker. Zero if the broker registered none.
   Uuid place(int broker) {
     List<Uuid> directories = image.broker(broker).map(Broker::logDirs).orElse(List.of());
     if (directories.size() <= 1) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Elects leaders (KIP-460) for the named partitions, or for all if `partitions` is null. In the
-/// latter case the answer leaves out partitions that needed no election.
+/// latter case the result omits partitions that needed no election.
 public record ElectLeaders(ElectionType type, @Nullable List<TopicPartition> partitions)
     implements Command<List<PartitionOutcome>> {
 
@@ -61,7 +61,7 @@ public record ElectLeaders(ElectionType type, @Nullable List<TopicPartition> par
       case PREFERRED -> {
         int preferred = partition.replicas().getFirst();
         if (partition.leader() == preferred) {
-          yield Outcome.failed(ErrorCode.ELECTION_NOT_NEEDED, "The preferred leader leads already");
+          yield Outcome.failed(ErrorCode.ELECTION_NOT_NEEDED, "The preferred replica is already the leader");
         }
         yield changes.add(change.preferred()).leader() == preferred
             ? Outcome.DONE

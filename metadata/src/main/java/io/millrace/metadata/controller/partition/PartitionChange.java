@@ -16,22 +16,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
-/// Determines the state of a partition after a change of its replicas, its ISR or the brokers. All
-/// decisions about partitions go through it, so that the rules are in one place:
+/// Computes the state of a partition after a change to its replicas, its ISR or the brokers. All
+/// decisions about partitions go through this class, so that the rules are in one place:
 ///
-/// 1. A reassignment ends when all replicas that it adds are in sync. Enough of the remaining
-///    replicas must have all committed records: as many as a commit needs.
-/// 2. Only active replicas are in sync: their brokers are in service, and their log directories are
-///    online. If a broker is shutting down, its replica stays in sync only while no other is. A
-///    replica that would stall commits ([Impairment]) stays only while every other one would too.
-/// 3. While fewer replicas are in sync than `min.insync.replicas` demands, nothing is committed. So
-///    a replica that leaves the ISR then, or makes it that small, stays eligible to lead (KIP-966),
-///    unless it has lost records.
-/// 4. The leader stays if it can, and no replica in sync is less impaired. Otherwise the least
-///    impaired replica that can lead is elected, in the order of the replicas: first one that is in
-///    sync, then an eligible one. If there is neither, it is the last leader, or, if the topic
-///    allows that, any replica. Such a leader may lack committed records, so the partition is
-///    recovering until its leader says that it is done.
+/// 1. A reassignment ends when all replicas that it adds are in sync. As many of the remaining
+/// replicas as a commit needs must have all committed records.
+/// 2. Only active replicas are in the ISR: their brokers are in service, and their log directories
+/// are online. A replica on a broker in controlled shutdown stays only while no other replica is in
+/// sync. A replica that would stall commits ([Impairment]) stays only while every other one would
+/// too.
+/// 3. While the ISR is smaller than `min.insync.replicas`, nothing is committed. So a replica that
+/// leaves the ISR then, or whose leaving makes it that small, stays eligible to lead (KIP-966),
+/// unless it has lost records.
+/// 4. The leader stays if it can, and no ISR member is less impaired. Otherwise the least impaired
+/// replica that can lead is elected, in replica order: first from the ISR, then from the ELR. If
+/// both fail, the last leader is elected or, if the topic allows unclean elections, any replica.
+/// Such a leader may lack committed records, so the partition is recovering until its leader
+/// reports that it has recovered.
 public final class PartitionChange {
   private final Situation situation;
   private final ClusterImage image;
@@ -54,8 +55,8 @@ public final class PartitionChange {
   private final Set<Integer> suspects = new LinkedHashSet<>();
   private final Set<Integer> lost = new LinkedHashSet<>();
 
-  /// Begins a change of partition `index` of `topic`. The image of the situation says which brokers
-  /// are active.
+  /// Starts a change of partition `index` of `topic`. The situation's image says which brokers are
+  /// active.
   PartitionChange(
       Situation situation, TopicRules.Rules rules, Topic topic, int index, Partition before) {
     this.situation = situation;
@@ -89,7 +90,7 @@ public final class PartitionChange {
     return rules;
   }
 
-  /// Proposes the replicas that are in sync.
+  /// Proposes a new ISR.
   PartitionChange isr(List<Integer> newIsr) {
     this.isr = List.copyOf(newIsr);
     return this;
@@ -101,14 +102,14 @@ public final class PartitionChange {
     return this;
   }
 
-  /// Notes that the replica of `broker` may have lost records that it had acknowledged.
+  /// Marks the replica of `broker` as possibly having lost records that it had acknowledged.
   public PartitionChange suspect(int broker) {
     suspects.add(broker);
     return this;
   }
 
-  /// Notes that the replica of `broker` has lost records for certain, because its directory is gone
-  /// or is an older copy. Then it cannot even lead as the last leader, unless it is the only
+  /// Marks the replica of `broker` as certain to have lost records, because its directory is gone
+  /// or is an older copy. It then cannot be elected even as the last leader, unless it is the only
   /// replica.
   public PartitionChange lost(int broker) {
     lost.add(broker);
@@ -168,7 +169,7 @@ public final class PartitionChange {
     List<Integer> removing = reassignment.removing();
     List<Integer> stayInSync = without(isr, removing::contains);
     List<Integer> target = without(replicas, removing::contains);
-    // Removed replicas are deleted, so at least one of the remaining ones in sync has to be active.
+    // Removed replicas are deleted, so at least one remaining ISR member must be active.
     if (stayInSync.stream().noneMatch(this::isActive)
         || !keepsEnough(isr, elr, target, rules.minIsr())) {
       return;
@@ -182,7 +183,7 @@ public final class PartitionChange {
   }
 
   /// Whether enough replicas in `target` have all committed records: as many as a commit needs, or
-  /// as there are.
+  /// as many as there are.
   static boolean keepsEnough(
       List<Integer> isr, List<Integer> elr, List<Integer> target, int minIsr) {
     Set<Integer> complete = new HashSet<>(isr);
@@ -248,7 +249,7 @@ public final class PartitionChange {
     }
   }
 
-  /// Whether a replica can lead, and is no more impaired than the best one in sync.
+  /// Whether a replica can lead, and is no more impaired than the best ISR member.
   private boolean isAsGood(int broker, Optional<Integer> best) {
     return isr.contains(broker)
         && isActive(broker)
@@ -327,8 +328,8 @@ public final class PartitionChange {
             .partitionId(index)
             .unknownTaggedFields(OwnField.SINCE_MS.of(situation.nowMs()));
     boolean changes = false;
-    // A new leader epoch tells the fetchers of a removed replica that it is gone. It also makes the
-    // leader forget the position of a replica that has lost records.
+    // A new leader epoch notifies the fetchers of a removed replica. It also makes the leader
+    // forget the position of a replica that has lost records.
     if (leader != before.leader() || !replicas.containsAll(before.replicas()) || !lost.isEmpty()) {
       record.leader(leader);
       changes = true;

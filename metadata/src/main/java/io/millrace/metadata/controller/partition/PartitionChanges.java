@@ -21,7 +21,7 @@ public final class PartitionChanges {
   private final ReplicaLimits limits;
   private final List<MetadataRecord> records = new ArrayList<>();
 
-  /// @param situation has the brokers and settings as they are after the decision
+  /// @param situation the brokers and settings as they are after the decision
   public PartitionChanges(Situation situation) {
     this.situation = situation;
     this.rules = new TopicRules(situation);

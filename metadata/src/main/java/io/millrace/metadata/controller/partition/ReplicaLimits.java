@@ -14,15 +14,15 @@ import java.util.TreeMap;
 public final class ReplicaLimits {
   private final ClusterImage image;
 
-  /// What the decision has placed so far, by broker.
+  /// The number of replicas that the decision has placed so far, by broker.
   private final Map<Integer, Integer> added = new HashMap<>();
 
   public ReplicaLimits(ClusterImage image) {
     this.image = image;
   }
 
-  /// Counts new replicas of a topic, given as the brokers of each partition. Counts none, and
-  /// fails, if a broker has no room for its share.
+  /// Counts new replicas of a topic, given as the brokers of each partition. Fails, and counts
+  /// none, if a broker would exceed its limit.
   public Outcome take(String topic, List<List<Integer>> partitions) {
     TreeMap<Integer, Integer> wanted = new TreeMap<>();
     partitions.forEach(brokers -> brokers.forEach(broker -> wanted.merge(broker, 1, Integer::sum)));
@@ -34,7 +34,7 @@ public final class ReplicaLimits {
       if (each.getValue() > max - held && !TopicNames.isInternal(topic)) {
         return Outcome.failed(
             ErrorCode.POLICY_VIOLATION,
-            "Broker %d holds %d partitions and has room for %d (max.partitions.per.broker, which follows from its heap), so it cannot take %d more of topic '%s'. Give it a larger heap (--heap), add brokers, or delete topics"
+            "Broker %d holds %d partitions and its limit is %d (max.partitions.per.broker, which follows from its heap), so it cannot take %d more of topic '%s'. Give it a larger heap (--heap), add brokers, or delete topics"
                 .formatted(broker, held, max, each.getValue(), topic));
       }
     }

@@ -13,13 +13,13 @@ import java.util.TreeMap;
 
 /// Chooses brokers for the replicas of new partitions.
 ///
-/// The brokers in service form a ring in which neighbours are on different racks as far as
-/// possible: one broker of each rack in turn. The leader of partition `p` is `p` steps after a
-/// random start, so that leaders spread evenly over brokers and racks. The other replicas follow
-/// along the ring, first on racks that the partition is not on yet, then on any broker. Each time
-/// the leaders have gone round the ring, the search for followers begins one step later, so that
-/// partitions with the same leader have different followers. Fenced brokers get replicas only if
-/// there are too few others, and never lead.
+/// The active brokers form a ring in which neighbours are on different racks as far as possible:
+/// one broker of each rack in turn. The leader of partition `p` is `p` steps after a random start,
+/// so that leaders spread evenly over brokers and racks. The other replicas follow along the ring,
+/// first on racks that the partition does not use yet, then on any broker. Each time the leaders
+/// have gone round the ring, the search for followers begins one step later, so that partitions
+/// with the same leader have different followers. Fenced brokers get replicas only if there are too
+/// few others, and never lead.
 public final class ReplicaPlacer {
   private final List<Broker> ring;
   private final List<Broker> fenced;
@@ -29,7 +29,7 @@ public final class ReplicaPlacer {
     fenced = interleaveRacks(brokers.stream().filter(each -> !each.isActive()).toList());
   }
 
-  /// Done if there are enough brokers for this replication factor.
+  /// Succeeds if there are enough brokers for this replication factor.
   public Outcome check(int replicationFactor) {
     int brokerCount = ring.size() + fenced.size();
     if (replicationFactor > brokerCount) {

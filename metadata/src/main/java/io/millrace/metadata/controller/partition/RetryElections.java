@@ -6,8 +6,8 @@ import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
 
-/// Elects leaders for up to `limit` partitions that have none, or whose leader is not in service,
-/// where that has become possible.
+/// Elects leaders, where that has become possible, for up to `limit` partitions that have no leader
+/// or an inactive one.
 public record RetryElections(int limit) implements Command<Moved> {
 
   @Override
@@ -15,8 +15,8 @@ public record RetryElections(int limit) implements Command<Moved> {
     return Moved.some(situation, limit, partition -> isDue(situation.image(), partition), _ -> {});
   }
 
-  /// Whether a change may have something to do for a partition. The only replica of a partition is
-  /// left alone while its broker registers again.
+  /// Whether a partition may need an election. A partition's only replica is left alone while its
+  /// broker registers again.
   private static boolean isDue(ClusterImage image, Partition partition) {
     if (partition.isr().isEmpty()) {
       return partition.replicas().stream().anyMatch(broker -> isActive(image, partition, broker));

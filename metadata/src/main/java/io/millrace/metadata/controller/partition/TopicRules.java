@@ -14,9 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the settings of topics that affect elections. A cluster may have thousands of topics
-/// without settings of their own, which share one result. An object serves one decision, and so one
-/// task.
+/// Reads the topic settings that affect elections. Topics without overrides, of which there may be
+/// thousands, share one result. An instance serves one decision, so only one task uses it.
 public final class TopicRules {
   private final ClusterImage image;
   private final Config defaults;
@@ -26,10 +25,10 @@ public final class TopicRules {
   /// The rules of a topic.
   ///
   /// @param minIsr how many replicas have to be in sync for a commit
-  /// @param allowsUncleanElection whether a replica may lead that is known to lack committed
-  ///   records
-  /// @param survivesCrashes whether a replica that crashed still has all that it acknowledged,
-  ///   because that was on stable storage
+  /// @param allowsUncleanElection whether a replica that is known to lack committed records may
+  ///   lead
+  /// @param survivesCrashes whether a replica that crashed still has every record that it
+  ///   acknowledged, because they were on stable storage
   public record Rules(int minIsr, boolean allowsUncleanElection, boolean survivesCrashes) {}
 
   public TopicRules(Situation situation) {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// Adds partitions to topics. With `validateOnly` nothing is created, but the answer is the same.
+/// Adds partitions to topics. With `validateOnly` nothing is created, but the result is the same.
 public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly)
     implements Command<List<CreatePartitions.TopicOutcome>> {
 
@@ -77,7 +77,7 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
       if (more <= 0) {
         return Outcome.failed(
             ErrorCode.INVALID_PARTITIONS,
-            "Topic '%s' has %d partitions; %d would not be more"
+            "Topic '%s' has %d partitions; %d is not an increase"
                 .formatted(wanted.topic(), existing, wanted.count()));
       }
       if (more > CreateTopics.MAX_NEW_PARTITIONS - records.size()) {

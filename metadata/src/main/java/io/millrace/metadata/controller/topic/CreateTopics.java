@@ -36,12 +36,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Creates topics. With `validateOnly` nothing is created, but the answer is the same.
+/// Creates topics. With `validateOnly` nothing is created, but the result is the same.
 public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
     implements Command<List<CreateTopics.CreatedTopic>> {
 
-  /// The most partitions that one command may create, because all its records go into one batch of
-  /// the log.
+  /// The maximum number of partitions that one command may create, because all its records go into
+  /// one log batch.
   static final int MAX_NEW_PARTITIONS = 10_000;
 
   /// A topic to create: either `partitions` and `replicationFactor`, each -1 for the default, or
@@ -56,7 +56,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
   /// The brokers that are to hold a partition, the preferred leader first.
   public record ManualAssignment(int partition, List<Integer> brokers) {}
 
-  /// The outcome for one topic. `topic` and its `settings` are there if it was, or would be,
+  /// The outcome for one topic. `topic` and its `settings` are present if it was, or would be,
   /// created.
   public record CreatedTopic(
       String name, Outcome outcome, Optional<Topic> topic, SortedMap<String, String> settings) {
@@ -89,7 +89,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
     private final ReplicaLimits limits;
     private final List<MetadataRecord> records = new ArrayList<>();
 
-    /// The names of the created topics, by what metrics make of them ([TopicNames#inMetrics]).
+    /// The names of the created topics, keyed by their form in metrics ([TopicNames#inMetrics]).
     private final Map<String, String> createdInMetrics = new HashMap<>();
 
     private int partitionCount;
@@ -226,7 +226,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       if (!areConsecutive) {
         return Outcome.failed(
             ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-            "Assigned partitions must be numbered from 0 on, each one once");
+            "Assigned partitions must be numbered consecutively from 0");
       }
       int replicationFactor = assignments.getFirst().brokers().size();
       for (ManualAssignment each : assignments) {
@@ -269,7 +269,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
     }
 
     /// A random id. It is not one of the reserved ids, whose first half is zero. Its text does not
-    /// begin with a dash, which command lines would take for an option.
+    /// begin with a dash, which command lines would mistake for an option.
     private Uuid newId() {
       while (true) {
         Uuid id = new Uuid(situation.entropy().nextLong(), situation.entropy().nextLong());

@@ -61,8 +61,8 @@ class ReplicaPlacerTest {
     assertThat(new HashSet<>(placed)).hasSize(12);
   }
 
-  /// Racks of one size: every broker leads as many partitions and holds as many replicas as any
-  /// other when the partitions go round evenly, and nearly as many when they do not.
+  /// With racks of equal size, all brokers lead the same number of partitions and hold the same
+  /// number of replicas if the partitions divide evenly, and nearly the same otherwise.
   @Test
   void leadersAndReplicasAreBalanced() {
     for (long seed = 0; seed < 200; seed++) {
