@@ -16,13 +16,13 @@ import org.slf4j.LoggerFactory;
 
 /// The addresses at which the voters are reached.
 ///
-/// The quorum keeps the address that each voter had when it was added. If this node is at another
-/// one now, the nodes were moved, and its settings are newer than what the quorum keeps. Then the
-/// voters are where the settings say. As soon as all of them answer the leader there, the quorum
-/// keeps the new addresses ([RatisQuorum#keepAddresses]).
+/// The quorum stores the address that each voter had when it was added. If this node's address
+/// differs from the stored one, the nodes were moved, and the configured addresses are newer, so
+/// they are used. As soon as all voters respond to the leader there, the quorum stores the new
+/// addresses ([RatisQuorum#keepAddresses]).
 ///
-/// If this node is where it was, the settings may be the older ones: a voter can also be moved by
-/// removing it and adding it again.
+/// If this node's address is unchanged, the configured addresses may be the older ones, because a
+/// voter can also be moved by removing it and adding it again.
 final class Addresses {
   private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -30,10 +30,10 @@ final class Addresses {
 
   private final Voter self;
 
-  /// The voters in the settings.
+  /// The configured voters.
   private final Map<RaftPeerId, Voter> told = new HashMap<>();
 
-  /// When to say next why no leader is heard of. Used by one task.
+  /// When to log next why no leader is in contact. Used by one task.
   private Deadline nextWarning = Deadline.NEVER;
 
   Addresses(QuorumSettings settings) {
@@ -41,13 +41,13 @@ final class Addresses {
     settings.voters().forEach(voter -> told.put(Peers.id(voter), voter));
   }
 
-  /// Whether the voters have other addresses than the quorum keeps in `kept`.
+  /// Whether the voters' addresses differ from those stored in `kept`.
   boolean haveChanged(RaftConfiguration kept) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
     return own != null && told.containsKey(own.getId()) && !isAt(self, Peers.voter(own));
   }
 
-  /// A voter of the quorum, with the address that it has now.
+  /// Returns the voter with its current address.
   Voter now(RaftConfiguration kept, Voter voter) {
     return haveChanged(kept) ? told.getOrDefault(Peers.id(voter), voter) : voter;
   }
@@ -56,8 +56,8 @@ final class Addresses {
     return one.host().equals(other.host()) && one.port() == other.port();
   }
 
-  /// Names the cause if this node hears of no leader because the others call it at an address that
-  /// it has left. Called regularly.
+  /// Logs the cause if this node hears from no leader because the others call it at its old
+  /// address. Called regularly.
   void explainSilence(RaftConfiguration kept, boolean hasLeader, Clock clock) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
     if (hasLeader || own == null || isAt(self, Peers.voter(own))) {
@@ -67,7 +67,7 @@ final class Addresses {
     } else if (clock.isPast(nextWarning)) {
       nextWarning = clock.deadlineIn(REMINDER);
       LOG.warn(
-          "This voter hears of no leader. It listens at {}:{} now, but the quorum has it at {}, where"
+          "This voter hears from no leader. It listens at {}:{} now, but the quorum has it at {}, where"
               + " the other voters call it. Go back to that address, or remove this node from the"
               + " voters and add it again (docs/cluster.md, 'Move a voter to another address'). If"
               + " all voters have moved, start them all with the same controller.quorum.voters",

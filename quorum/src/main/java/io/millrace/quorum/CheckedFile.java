@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Small files with a checksum at the end. A file is replaced as a whole or not at all.
+/// Small files with a checksum at the end. A file is replaced atomically.
 final class CheckedFile {
   private static final int CHECKSUM_SIZE = 4;
 
   private CheckedFile() {}
 
-  /// Replaces the file by one with this content, durably.
+  /// Replaces the file's content durably.
   static void write(Disk disk, Path directory, String name, ByteBuffer content) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(content.remaining() + CHECKSUM_SIZE);
     bytes.put(content.duplicate()).putInt(checksum(content)).flip();

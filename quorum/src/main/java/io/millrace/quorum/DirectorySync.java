@@ -10,10 +10,10 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// Makes the file system write changes of directories through to disk (`chattr +D`), by `ioctl` on
-/// Linux. New directories inherit that. It is needed because the engine renames files without
-/// forcing the directory. Where it does not work (other systems, tmpfs, XFS), [VoteShadow] notices
-/// what was lost.
+/// Turns on synchronous directory updates (`chattr +D`), by `ioctl` on Linux. New directories
+/// inherit the flag. It is needed because the engine renames files without an fsync of the
+/// directory. Where it is unsupported (other systems, tmpfs, XFS), [VoteShadow] detects lost
+/// updates.
 final class DirectorySync {
   private static final long GET_FLAGS = 0x80086601L;
   private static final long SET_FLAGS = 0x40086602L;
@@ -22,7 +22,7 @@ final class DirectorySync {
 
   private DirectorySync() {}
 
-  /// Returns whether changes of the directory are written through from now on.
+  /// Returns whether updates of the directory are synchronous from now on.
   static boolean enable(Path directory) {
     if (!System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("linux")) {
       return false;

@@ -13,29 +13,29 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Repairs the engine's files before the engine opens them, because it cannot start after every
-/// crash. Interrupted operations that the engine had not acknowledged are finished or undone. If
-/// entries are missing that were known to be committed, the node does not start.
+/// Repairs the engine's files before the engine opens them, because it cannot recover from every
+/// crash by itself. Interrupted operations that the engine had not acknowledged are completed or
+/// undone. If entries that were known to be committed are missing, the node does not start.
 ///
 /// Directory `current` has the files `log_<first>-<last>` and, as the newest one,
 /// `log_inprogress_<first>`:
 ///
-/// - A: A write has reached the disk in part ([SegmentScan]). It is cut off.
-/// - B: Segments are missing, or the log ends early, but the snapshot has everything up to there.
-///   The engine was deleting old segments, or had just received the snapshot. Segments that the
-///   snapshot covers are deleted.
-/// - C: Segments are missing, or one is shorter than its name says, after what is known to be
-///   committed. The engine was removing entries that another leader had overruled. What follows is
-///   deleted.
-/// - D: A complete segment has the name of an open one, although others follow. It is renamed.
-/// - E: An entry cannot be read, although it was known to be committed or was completely written
+/// - A: A write reached the disk only in part ([SegmentScan]). It is truncated.
+/// - B: Segments are missing, or the log ends early, but the snapshot covers the gap. The engine
+///   was deleting old segments, or had just received the snapshot. Segments that the snapshot
+///   covers are deleted.
+/// - C: After the last entry known to be committed, segments are missing, or one is shorter than
+///   its name says. The engine was truncating entries that conflicted with a new leader's. The rest
+///   of the log is deleted.
+/// - D: A complete segment is named like an open one, although others follow. It is renamed.
+/// - E: An entry is unreadable, although it was known to be committed or was completely written
 ///   ([SegmentScan]). This is damage, and the node does not start.
 ///
 /// Directory `sm` has the snapshots. When another voter sends a snapshot, the engine replaces the
 /// whole directory: it renames the old one to `sm.tmp...`, and the new one from `tmp` to `sm`.
 ///
-/// - F: There is no `sm`. The old one gets its name back.
-/// - G: There is an `sm`, and remains of others. These are deleted.
+/// - F: There is no `sm`. The old directory is renamed back.
+/// - G: There is an `sm`, and leftovers of other directories. The leftovers are deleted.
 final class EngineLog {
   private static final Logger LOG = LoggerFactory.getLogger(EngineLog.class);
 
@@ -51,8 +51,8 @@ final class EngineLog {
   /// The last entry that is known to be committed and was flushed here.
   private final long committed;
 
-  /// @param last the last entry, or the one before `first` if there is none. It is [#UNKNOWN] for
-  ///   an open segment that was not read yet
+  /// @param last the last entry, or the one before `first` if the segment is empty. It is
+  ///   [#UNKNOWN] for an open segment that was not read yet
   private record Segment(String name, long first, long last) {
     static final long UNKNOWN = Long.MAX_VALUE - 1;
 
@@ -146,7 +146,7 @@ final class EngineLog {
     }
   }
 
-  /// Returns the last entry of a segment, or the one before its first if it has none.
+  /// Repairs a segment. Returns its last entry, or the one before its first if it is empty.
   private long mend(Segment segment, boolean isNewest) throws IOException {
     Path path = current.resolve(segment.name);
     ByteBuffer bytes = CheckedFile.readAll(disk, path);
@@ -163,7 +163,7 @@ final class EngineLog {
                   last + 1,
                   last < committed
                       ? "but this node knew it to be committed"
-                      : "and no write that was cut short looks like that"));
+                      : "and this is not an interrupted write"));
     }
     if (scan.entries() == 0) {
       if (last >= committed) {
@@ -174,7 +174,7 @@ final class EngineLog {
     if (!isWhole) {
       if (scan.ending() == SegmentScan.Ending.TORN) {
         LOG.info(
-            "{} ends with a write that was cut short at byte {}, of which nobody was told",
+            "{} ends with an interrupted write at byte {}, which was never acknowledged",
             path,
             scan.end());
       }

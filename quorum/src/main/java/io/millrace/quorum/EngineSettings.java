@@ -8,12 +8,12 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// The settings of the engine, and the reasons for them.
+/// The settings of the engine (Ratis), and the reasons for them.
 final class EngineSettings {
   /// One command is one entry, which may create a topic with tens of thousands of partitions.
   private static final SizeInBytes LARGEST_ENTRY = SizeInBytes.valueOf("8MB");
 
-  /// The part of the largest entry that is left for our content.
+  /// The maximum size of our payload in an entry.
   static final int LARGEST_CONTENT = LARGEST_ENTRY.getSizeInt() - 4_096;
 
   private static final SizeInBytes SNAPSHOT_PART = SizeInBytes.valueOf("1MB");
@@ -46,19 +46,19 @@ final class EngineSettings {
     boolean isAlone =
         settings.voters().size() == 1
             && settings.voters().getFirst().nodeId() == settings.self().nodeId();
-    // A sole voter has nobody to wait for, and voting too early does no harm.
+    // A sole voter has no peers to wait for, and an early election does no harm.
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
         properties, isAlone ? millis(Duration.ofMillis(10)) : min);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
         properties, isAlone ? millis(Duration.ofMillis(20)) : max);
     RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(requestTimeout(settings)));
-    // The pause between attempts to reach a voter that does not answer.
+    // The pause between attempts to reach an unresponsive voter.
     RaftServerConfigKeys.Rpc.setSleepTime(properties, millis(Duration.ofMillis(25)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
     // A leader that has lost the majority may soon be needed again, since its log may be the only
     // complete one.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, max);
-    // A machine that was suspended goes on.
+    // Keep running after the machine was suspended.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3_650, TimeUnit.DAYS));
   }
 

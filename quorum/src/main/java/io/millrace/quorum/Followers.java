@@ -15,9 +15,9 @@ final class Followers {
     appenders.put(appender.getFollowerId(), appender);
   }
 
-  /// Tells followers at once that everything up to the entry `index` is committed. Otherwise the
-  /// engine tells them with the next entry or heartbeat. That is soon enough if there is a later
-  /// entry already.
+  /// Notifies followers at once that everything up to entry `index` is committed. Otherwise the
+  /// engine does so with the next entry or heartbeat, which is soon enough only if a later entry
+  /// already exists.
   void announceCommit(long index) {
     for (LogAppender appender : appenders.values()) {
       if (appender.isRunning() && appender.getRaftLog().getNextIndex() - 1 <= index) {

@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
 /// Prevents a voter that has lost its directory from voting again as if it were new. It may have
 /// held one of two copies of committed records, and may have forgotten votes.
 ///
-/// Directories are not formatted by hand here, so a voter without a directory creates one, and
-/// cannot know whether there was one before. But the others can know. Every new directory gets a
-/// random mark, and a quorum begins when all its first voters have exchanged their marks. Each of
-/// them keeps all marks, and from then on refuses a node that comes with another one. So the first
-/// start needs all voters; later ones need only a majority.
+/// Directories are not formatted by hand, so a voter without a directory creates one, and cannot
+/// know whether it had one before. But the other voters can. Every new directory gets a random
+/// mark, and a quorum starts once all its initial voters have exchanged their marks. Each voter
+/// stores all marks, and from then on refuses a node whose mark has changed. So the first start
+/// needs all voters; later starts need only a majority.
 ///
-/// File `founders`: magic, version, number of first voters, node id and mark of each whose mark is
-/// known, CRC32C.
+/// File `founders`: magic, version, number of initial voters, node id and mark of each voter whose
+/// mark is known, CRC32C.
 final class Founders {
   static final String NAME = "founders";
 
@@ -45,7 +45,8 @@ final class Founders {
   private static final Duration ATTEMPT = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// After this time a start logs which voter it waits for, and then again every [#REMINDER].
+  /// After this time a starting node logs which voter it is waiting for, and then again every
+  /// [#REMINDER].
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private static final Duration REMINDER = Duration.ofMinutes(1);
@@ -54,7 +55,7 @@ final class Founders {
   private final Path directory;
   private final int nodeId;
 
-  /// The number of first voters of the quorum.
+  /// The number of initial voters.
   private final int count;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -71,8 +72,8 @@ final class Founders {
     this.marks = new TreeMap<>(marks);
   }
 
-  /// Creates the mark of a new directory. A node that is not among the first voters waits for
-  /// nobody, because the leader adds it.
+  /// Creates the mark of a new directory. A node that is not an initial voter does not wait for
+  /// others, because the leader adds it.
   static void create(Host host, Path directory, int nodeId, int voterCount) throws IOException {
     Uuid mark = new Uuid(host.entropy().nextLong(), host.entropy().nextLong());
     new Founders(host, directory, nodeId, Math.max(1, voterCount), Map.of(nodeId, mark)).save();
@@ -96,20 +97,21 @@ final class Founders {
     return new Founders(host, directory, nodeId, count, marks);
   }
 
-  /// Returns when the marks of all `voters` are known. After the first start that is at once.
+  /// Returns when the marks of all `voters` are known. After the first start it returns
+  /// immediately.
   ///
-  /// Throws [MetadataLogException] if one of them knows this node by another mark.
+  /// Throws [MetadataLogException] if one of them knows this node by a different mark.
   void gather(List<Voter> voters, QuorumTransport transport, BooleanSupplier isClosing)
       throws IOException, InterruptedException {
     if (voters.isEmpty() && !isComplete()) {
       throw new MetadataLogException(
-          "%s was made for a quorum that never began. Start this node with an empty data directory"
+          "%s was created for a quorum that never formed. Start this node with an empty data directory"
               .formatted(directory));
     }
     Deadline patience = host.clock().deadlineIn(PATIENCE);
     while (!isComplete()) {
       if (isClosing.getAsBoolean()) {
-        throw new IOException("closed before the quorum began");
+        throw new IOException("closed before the quorum formed");
       }
       boolean tells = host.clock().isPast(patience);
       for (Voter voter : voters) {
@@ -144,7 +146,7 @@ final class Founders {
     }
     if (answer.remaining() < MARK_SIZE) {
       throw new MetadataLogException(
-          "Node %d was in the metadata quorum before, says node %d, but %s is new: what it held and whom it voted for is lost. %s"
+          "Node %d was in the metadata quorum before, according to node %d, but %s is new: its log and its votes are lost. %s"
               .formatted(nodeId, voter.nodeId(), directory, QuorumDirectory.WAY_OUT));
     }
     int answering = answer.getInt();
@@ -168,14 +170,14 @@ final class Founders {
     }
   }
 
-  /// Answers another node's mark with that of this node. The answer is empty if the other node has
-  /// changed its mark, or never was one of the first voters.
+  /// Responds to another node's mark with this node's mark. The response is empty if the other
+  /// node's mark has changed, or if it never was an initial voter.
   ByteBuffer answer(ByteBuffer content, List<Voter> voters) throws IOException {
     // Earlier versions send no checksum.
     if (!isComplete()
         && content.remaining() >= MARK_SIZE + Integer.BYTES
         && content.getInt(content.position() + MARK_SIZE) != checksum(voters)) {
-      return RpcMessage.error(new IOException("node " + nodeId + " was given other voters"));
+      return RpcMessage.error(new IOException("node " + nodeId + " is configured with different voters"));
     }
     boolean isSame =
         content.remaining() >= MARK_SIZE
@@ -183,7 +185,7 @@ final class Founders {
     return RpcMessage.answer(isSame ? own() : ByteBuffer.allocate(0));
   }
 
-  /// Keeps the mark of a node if there is none yet. Returns whether `mark` is the one that is kept.
+  /// Stores the mark of a node if none is stored yet. Returns whether `mark` equals the stored one.
   private boolean learn(int node, Uuid mark) throws IOException {
     lock.lock();
     try {
@@ -215,7 +217,8 @@ final class Founders {
     }
   }
 
-  /// The own mark, and a checksum of the voters: nodes with different lists must not begin.
+  /// This node's mark, and a checksum of the voter list: nodes with different lists must not form a
+  /// quorum.
   private ByteBuffer introduction(List<Voter> voters) {
     return ByteBuffer.allocate(MARK_SIZE + Integer.BYTES)
         .put(own())

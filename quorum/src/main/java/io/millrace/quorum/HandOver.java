@@ -11,17 +11,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Calls the follower of the log, in order and from one task. The engine's threads only add events,
-/// and never run the follower's code.
+/// Delivers events to the log's follower, in order and from one task. The engine's threads only
+/// queue events, and never run the follower's code.
 final class HandOver {
-  /// The most entries that wait for the follower. After that the engine waits.
+  /// The maximum number of entries queued for the follower. Beyond that the engine blocks.
   private static final int MAX_WAITING = 1_000;
 
   private final Follower follower;
   private final Mailbox<Event> events = new Mailbox<>();
   private final AtomicBoolean hasFailed = new AtomicBoolean();
 
-  /// Completed when the task has ended, so that nobody waits for the follower any more.
+  /// Completed when the task has ended, to release callers that wait for the follower.
   private final CompletableFuture<Void> end = new CompletableFuture<>();
 
   @FunctionalInterface
@@ -52,7 +52,7 @@ final class HandOver {
     events.put(to -> to.onSnapshot(snapshot.offset(), snapshot.epoch(), snapshot.records()));
   }
 
-  /// Waits while [#MAX_WAITING] events are waiting.
+  /// Blocks while [#MAX_WAITING] events are queued.
   void committed(long baseOffset, int epoch, List<MetadataRecord> records)
       throws InterruptedException {
     events.awaitRoom(MAX_WAITING);
@@ -74,12 +74,12 @@ final class HandOver {
     events.put(to -> answer.complete(to.snapshot()));
     await(answer);
     if (!answer.isDone()) {
-      throw new IOException("nothing is handed over any more");
+      throw new IOException("delivery to the follower has stopped");
     }
     return answer.join();
   }
 
-  /// Waits until all events so far were handed over, or the task has ended.
+  /// Waits until all events so far were delivered, or the task has ended.
   void pass() throws InterruptedException {
     CompletableFuture<Void> passed = new CompletableFuture<>();
     events.put(_ -> passed.complete(null));
@@ -94,8 +94,8 @@ final class HandOver {
     }
   }
 
-  /// Ends the task with the first `cause`, before any other event, because the log cannot go on.
-  /// The owner of the task then ends the process.
+  /// Fails the task with the first `cause`, ahead of any queued event, because the log cannot
+  /// continue. The task's owner then ends the process.
   void fail(IOException cause) {
     if (hasFailed.compareAndSet(false, true)) {
       events.putFirst(
@@ -106,7 +106,7 @@ final class HandOver {
     }
   }
 
-  /// Hands over the remaining events, and ends the task.
+  /// Delivers the remaining events, and ends the task.
   void stop() {
     events.finish();
   }

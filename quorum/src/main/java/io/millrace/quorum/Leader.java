@@ -22,20 +22,20 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.jspecify.annotations.Nullable;
 
 /// Appends entries while this node leads. Each entry gets its base offset and running hash, and is
-/// passed to the engine without waiting until it is committed.
+/// passed to the engine without waiting for the commit.
 ///
-/// An entry counts only if it is committed in the epoch and at the offset that it was made for
-/// ([LogStateMachine]). If one is lost on the way, those after it cannot count either. This node
-/// could then append nothing more, so it gives up the leadership. It also does so if an entry is
-/// not committed in time, whatever the reason. Then those who wait for the entry get an answer, and
-/// another leader, or this node in another epoch, goes on.
+/// An entry is valid only if it is committed in the epoch and at the offset that it was built for
+/// ([LogStateMachine]). If one is lost, all later ones are invalid too. This node could then append
+/// nothing more, so it resigns. It also resigns if an entry is not committed in time, for any
+/// reason. The callers that wait for the entry then get a response, and another leader, or this
+/// node in a later epoch, continues.
 final class Leader {
-  /// The most entries that are not committed yet. Then the next append waits, and what comes
-  /// meanwhile is combined into one entry.
+  /// The maximum number of uncommitted entries. Beyond that the next append blocks, and commands
+  /// that arrive meanwhile are combined into one entry.
   private static final int MAX_UNCOMMITTED = 16;
 
   /// How long an entry may take to be committed. That is enough for several elections. If a disk
-  /// needs longer to force a few bytes, its node should not lead.
+  /// needs longer to fsync a few bytes, its node should not lead.
   static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
   private final Clock clock;
@@ -53,19 +53,19 @@ final class Leader {
   @GuardedBy("lock")
   private @Nullable Leadership current;
 
-  /// This node leads neither in this epoch nor in earlier ones. The end of a leadership may be
-  /// noticed before its beginning.
+  /// This node no longer leads in this epoch or any earlier one. The end of a leadership may be
+  /// reported before its beginning.
   @GuardedBy("lock")
   private int endedEpoch = -1;
 
-  /// An epoch in which this node leads. Entries that are not committed by its end do not concern
-  /// the next one.
+  /// An epoch in which this node leads. Entries that are not committed by its end do not affect the
+  /// next one.
   private static final class Leadership {
     final int epoch;
     long nextOffset;
     long hash;
 
-    /// The deadlines for committing the current entries, the oldest first.
+    /// The commit deadlines of the uncommitted entries, oldest first.
     final ArrayDeque<Deadline> uncommitted = new ArrayDeque<>();
 
     Leadership(int epoch, long nextOffset, long hash) {
@@ -77,11 +77,11 @@ final class Leader {
 
   /// The engine as the leader uses it.
   interface Engine {
-    /// Appends an entry, and returns when it has its place in the log. The result is completed when
-    /// the entry is committed.
+    /// Appends an entry, and returns when it has its position in the log. The result is completed
+    /// when the entry is committed.
     CompletableFuture<RaftClientReply> submit(ByteBuffer entry) throws IOException;
 
-    /// Makes this node stop leading in `epoch`, without waiting for that.
+    /// Makes this node step down in `epoch`, without waiting.
     void resign(int epoch);
   }
 
@@ -92,7 +92,7 @@ final class Leader {
     this.engine = engine;
   }
 
-  /// Notes that this node leads in `epoch`, and that everything of earlier epochs was applied.
+  /// Records that this node leads in `epoch`, and that all entries of earlier epochs were applied.
   void begin(int epoch, long nextOffset, long hash) {
     lock.lock();
     try {
@@ -108,7 +108,7 @@ final class Leader {
     }
   }
 
-  /// Notes that this node leads neither in `epoch` nor in earlier ones. Returns whether it led
+  /// Records that this node no longer leads in `epoch` or any earlier one. Returns whether it led
   /// until now.
   boolean end(int epoch) {
     lock.lock();
@@ -149,9 +149,9 @@ final class Leader {
       long baseOffset = leadership.nextOffset;
       entry = LogEntry.encode(leadership.hash, epoch, baseOffset, clock.wallMs(), records);
       if (entry.remaining() > EngineSettings.LARGEST_CONTENT) {
-        // The engine would end the leadership for an entry of this size.
+        // An entry of this size would make the engine step down.
         throw new TooLargeException(
-            "The change takes %d bytes of metadata, of %d that are possible at once. Make it in several steps"
+            "The change takes %d bytes of metadata, but the maximum is %d. Make it in several steps"
                 .formatted(entry.remaining(), EngineSettings.LARGEST_CONTENT));
       }
       leadership.hash = LogEntry.hashAfter(leadership.hash, epoch, baseOffset, entry);
@@ -231,7 +231,7 @@ final class Leader {
     lock.lock();
     try {
       while (current == watched) {
-        // The deadline of any later entry is not before this one.
+        // No later entry can have an earlier deadline.
         Deadline next =
             watched.uncommitted.isEmpty()
                 ? clock.deadlineIn(COMMIT_LIMIT)

@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notices the death of the leader's process before its silence does: a connection from another
-/// voter closes, and the leader's machine refuses a new one. Then the voter with the lowest id
-/// among the others stands for election at once.
+/// Detects the death of the leader's process before the election timeout does: a connection from
+/// another voter closes, and the leader's machine refuses a new one. The remaining voter with the
+/// lowest id then starts an election at once.
 ///
-/// A leader that is slow or cut off does not refuse connections. So this causes no election that
-/// its silence would not have caused a little later.
+/// A slow or partitioned leader does not refuse connections. So this only causes elections that the
+/// timeout would have caused a little later.
 final class LeaderProbe {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderProbe.class);
 
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
-  /// The most connections to the leader that may be left from before it died. Each fails once.
+  /// The maximum number of stale connections to the dead leader. Each fails once.
   private static final int MAX_OLD_CONNECTIONS = 16;
 
   private final Host host;
@@ -53,7 +53,7 @@ final class LeaderProbe {
     this.engine = engine;
   }
 
-  /// Notes that a connection with messages of another voter was closed. Called by any thread.
+  /// Reports that a connection from another voter was closed. Called by any thread.
   void onDisconnected() {
     if (isProbing.compareAndSet(false, true)) {
       host.tasks().start("leader-probe", this::run);
@@ -70,13 +70,13 @@ final class LeaderProbe {
         replace(division, leader);
       }
     } catch (IOException e) {
-      LOG.debug("The leader of the metadata quorum is not looked after: {}", e.getMessage());
+      LOG.debug("Could not probe the leader of the metadata quorum: {}", e.getMessage());
     } finally {
       isProbing.set(false);
     }
   }
 
-  /// Whether nobody listens at the address of the voter any more.
+  /// Whether no process listens at the voter's address any more.
   private boolean isGone(Voter voter) throws InterruptedException {
     Clock clock = host.clock();
     Deadline deadline = clock.deadlineIn(LIMIT);
@@ -100,14 +100,14 @@ final class LeaderProbe {
             .filter(voter -> !Peers.id(voter).equals(leader.getId()))
             .findFirst();
     @Nullable TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-    // All voters notice this at the same time, and if all stood for election at once, none might
-    // win. If this one does not stand, the silence of the leader decides.
+    // All voters notice this at the same time, and if all became candidates, the vote could split.
+    // If the chosen one does not, the election timeout takes over.
     RaftPeerId self = division.getId();
     if (heir.isEmpty() || !Peers.id(heir.get()).equals(self) || last == null) {
       return;
     }
-    // To the engine this looks like a leader that hands over. If there is a later leader already,
-    // the engine refuses.
+    // To the engine this looks like a leadership transfer. It refuses if there is a newer leader
+    // already.
     boolean isStanding =
         division
             .getRaftServer()

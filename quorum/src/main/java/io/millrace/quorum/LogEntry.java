@@ -26,7 +26,7 @@ record LogEntry(
     return ByteBuffer.allocate(HASH_SIZE + batch.remaining()).putLong(hashBefore).put(batch).flip();
   }
 
-  /// Reads an entry. Errors name `file` as its place.
+  /// Decodes an entry. Error messages name `file` as its location.
   static LogEntry decode(Path file, ByteBuffer entry) throws MetadataLogException {
     if (entry.remaining() < HASH_SIZE) {
       throw damaged(file);
@@ -70,7 +70,7 @@ record LogEntry(
     return mix(hash ^ epoch);
   }
 
-  /// The finisher of SplitMix64: every bit of the input reaches every bit of the result.
+  /// The finalizer of SplitMix64: every input bit affects every output bit.
   private static long mix(long value) {
     long z = value + 0x9E3779B97F4A7C15L;
     z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;

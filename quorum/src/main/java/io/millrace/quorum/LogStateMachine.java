@@ -27,22 +27,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns the engine's committed entries into records with offsets, in order.
 ///
-/// The engine numbers entries, and adds some of its own between ours. Records have offsets of their
-/// own without gaps, which is why snapshots contain the next offset. On every node the same rules
-/// hold:
+/// The engine numbers entries, and inserts some of its own between ours. Records have their own
+/// gapless offsets, which is why snapshots contain the next offset. Every node applies the same
+/// rules:
 ///
-/// 1. An entry counts if it was committed in the term that is its epoch, and its base offset is the
-///    next one. Any other entry comes from a leader that had lost track. Nobody was told that it is
-///    committed, so it is ignored.
-/// 2. The running hash in an entry that counts has to be that of this node. Otherwise this node
-///    does not have the same records as the leader, and it stops.
+/// 1. An entry is valid if the term in which it was committed equals its epoch, and its base offset
+/// is the next offset. Any other entry comes from a leader with stale state. It was never reported
+/// as committed, so it is ignored.
+/// 2. The running hash in a valid entry must equal this node's. Otherwise this node's records
+/// differ from the leader's, and it stops.
 ///
 /// Called by one thread of the engine, unless a method says otherwise.
 final class LogStateMachine extends BaseStateMachine {
-  /// The answer to the append of an entry that does not count.
+  /// The reply to the append of an invalid entry.
   static final String IGNORED = "ignored";
 
-  /// How many end offsets of entries are remembered, to tell how far followers are.
+  /// The number of entries whose end offsets are remembered, to report the progress of followers.
   private static final int MAX_REMEMBERED = 4_096;
 
   private final HandOver handOver;
@@ -70,7 +70,7 @@ final class LogStateMachine extends BaseStateMachine {
     /// Called when the configuration of the quorum may have changed.
     void onConfiguration() throws IOException;
 
-    /// Called when the engine has ended.
+    /// Called when the engine has stopped.
     void engineEnded();
   }
 
@@ -132,14 +132,13 @@ final class LogStateMachine extends BaseStateMachine {
     }
   }
 
-  /// Called by a thread that has just received a snapshot, and is about to delete the one before
-  /// it.
+  /// Called by a thread that has just received a snapshot, and is about to delete the previous one.
   @Override
   public void pause() {
     try {
       snapshots.forceReceived();
     } catch (IOException e) {
-      throw new UncheckedIOException("the snapshot that the leader sent cannot be kept", e);
+      throw new UncheckedIOException("the snapshot that the leader sent cannot be stored", e);
     }
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -173,7 +172,7 @@ final class LogStateMachine extends BaseStateMachine {
     } catch (IOException e) {
       handOver.fail(e);
       // Not thrown, because an engine that fails while it is being closed never finishes. Nothing
-      // more is handed over.
+      // more is delivered.
       return CompletableFuture.failedFuture(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -184,7 +183,7 @@ final class LogStateMachine extends BaseStateMachine {
   private void check(LogEntry entry) throws MetadataLogException {
     if (entry.hashBefore() != hash) {
       throw new MetadataLogException(
-          "The metadata of this node differs from the leader's before offset %d (%s). If the other voters have gone on from a backup, later records are in this node's directories only: keep a copy of them. %s"
+          "The metadata of this node differs from the leader's before offset %d (%s). If the other voters have continued from a backup, later records are in this node's directories only: keep a copy of them. %s"
               .formatted(entry.baseOffset(), snapshots.file(), QuorumDirectory.WAY_OUT));
     }
   }

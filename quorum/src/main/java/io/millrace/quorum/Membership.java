@@ -19,12 +19,12 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a node following after it was removed from the voters. The node no longer stands for
-/// election, and asks the leader to make it an observer (the engine's listener).
+/// Keeps a node following the log after it was removed from the voters. The node stops being a
+/// candidate in elections, and asks the leader to make it an observer (a listener, in Ratis).
 ///
 /// The leader must not turn a voter into an observer in a single change. During that change the
-/// node is both, and a leader that is elected then can never take over. So the node is removed
-/// first, and comes back by itself.
+/// node is both, and a leader elected at that point can never take over. So the node is removed
+/// first, and rejoins by itself.
 final class Membership {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
@@ -38,7 +38,7 @@ final class Membership {
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicBoolean isAsking = new AtomicBoolean();
 
-  /// What the engine was told last. It begins as a voter.
+  /// The role last set in the engine, which starts as a voter.
   @GuardedBy("lock")
   private boolean isVoter = true;
 
@@ -47,9 +47,9 @@ final class Membership {
     /// Throws `IOException` if the engine is not open.
     RaftServer.Division division() throws IOException;
 
-    /// Sets whether the node may stand for election. If it did without being a voter, the engine
-    /// would end. Returns false if the engine is not running yet: then it does not stand for
-    /// election, and has to be told later.
+    /// Sets whether the node may be a candidate. A candidate that is not a voter would make the
+    /// engine shut down. Returns false if the engine is not running yet: it is not a candidate
+    /// then, and the call must be repeated later.
     boolean standForElection(boolean isVoter) throws IOException;
 
     boolean isClosing();
@@ -67,7 +67,7 @@ final class Membership {
   void review() throws IOException {
     RaftConfiguration newest = engine.division().getRaftConf();
     if (newest.getCurrentPeers().isEmpty()) {
-      return; // of a new node, which nobody has added yet
+      return; // a new node that has not been added yet
     }
     lock.lock();
     try {
@@ -105,8 +105,8 @@ final class Membership {
     }
   }
 
-  /// Asks all voters, since any of them may lead. Returns whether one says that this node is an
-  /// observer now.
+  /// Asks all voters, since any of them may be the leader. Returns whether one confirms that this
+  /// node is now an observer.
   private boolean isObserver() throws InterruptedException {
     ByteBuffer content = self.getRaftPeerProto().toByteString().asReadOnlyByteBuffer();
     try {
@@ -117,7 +117,7 @@ final class Membership {
         }
       }
     } catch (IOException e) {
-      LOG.debug("The metadata quorum is not asked: {}", e.getMessage());
+      LOG.debug("Could not ask the metadata quorum to make this node an observer: {}", e.getMessage());
     }
     return false;
   }
@@ -134,7 +134,7 @@ final class Membership {
     }
   }
 
-  /// The node that has sent [RpcMessage#OBSERVE].
+  /// Decodes the sender of [RpcMessage#OBSERVE].
   static Voter asking(ByteBuffer content) throws IOException {
     return Peers.voter(ProtoUtils.toRaftPeer(RaftPeerProto.parseFrom(content)));
   }

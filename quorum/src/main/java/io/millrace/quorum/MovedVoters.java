@@ -8,8 +8,8 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.function.UnaryOperator;
 
-/// Calls voters at the addresses that `now` gives for them. These addresses come from the settings,
-/// which may be older than the quorum's record of a single voter: its own address is tried next.
+/// Calls voters at the addresses that `now` returns. These are the configured addresses, which may
+/// be older than the quorum's entry for an individual voter, so the stored address is tried next.
 record MovedVoters(QuorumTransport transport, UnaryOperator<Voter> now) implements QuorumTransport {
   @Override
   public ByteBuffer call(Voter to, ByteBuffer message, Deadline deadline)

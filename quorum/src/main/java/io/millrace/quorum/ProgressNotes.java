@@ -11,16 +11,16 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notes from time to time how far the log is committed: at once after a quiet time, then every
-/// [#PAUSE]. At the next start the note distinguishes an unfinished write from damage
-/// ([EngineLog]), and a log that a power loss has shortened from a complete one ([VoteShadow]).
+/// Periodically persists the commit index: immediately after an idle period, then every [#PAUSE].
+/// At the next start this note distinguishes a torn write from damage ([EngineLog]), and a log
+/// shortened by a power loss from a complete one ([VoteShadow]).
 final class ProgressNotes {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressNotes.class);
 
-  /// Needed because a note is a small file that is forced to disk.
+  /// Limits the rate, because each note is a small file that is fsynced.
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /// The longest time between two calls of [Owner#review].
+  /// The maximum time between two calls of [Owner#review].
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final Clock clock;
@@ -33,7 +33,7 @@ final class ProgressNotes {
 
   /// Does the work.
   interface Owner {
-    /// Stores how far the log is committed.
+    /// Persists the commit index.
     void note() throws IOException;
 
     /// Called about every second.
@@ -45,7 +45,7 @@ final class ProgressNotes {
     this.owner = owner;
   }
 
-  /// Notes that more is committed. Does not block.
+  /// Signals that the commit index has advanced. Does not block.
   void onCommitted() {
     lock.lock();
     try {
@@ -70,7 +70,7 @@ final class ProgressNotes {
         clock.sleep(PAUSE);
       }
     } catch (IOException e) {
-      LOG.debug("The progress of the metadata log is not noted any more: {}", e.getMessage());
+      LOG.debug("The progress of the metadata log is no longer recorded: {}", e.getMessage());
     }
   }
 

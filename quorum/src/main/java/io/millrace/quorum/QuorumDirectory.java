@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// none or a complete one. A lost directory is never created again, because a voter that has
 /// forgotten its votes is dangerous.
 final class QuorumDirectory {
-  /// The advice for a node whose directory cannot be used any more.
+  /// The advice to the operator when a node's directory is no longer usable.
   static final String WAY_OUT =
       "Remove the node from the voters, delete the directory, start the node with"
           + " controller.quorum.bootstrap.servers in place of controller.quorum.voters, and add it"
@@ -44,7 +44,7 @@ final class QuorumDirectory {
     if (disk.exists(directory)) {
       throw new MetadataLogException(
           directory
-              + " exists already. To begin anew, remove the node from the voters and delete it");
+              + " exists already. To start over, remove the node from the voters and delete it");
     }
     Path unfinished =
         Objects.requireNonNull(directory.getParent()).resolve(directory.getFileName() + ".part");
@@ -89,7 +89,7 @@ final class QuorumDirectory {
     disk.delete(path);
   }
 
-  /// Opens the files, and checks them against what the node may have told others before.
+  /// Opens the files, and checks them against what the node may have reported to other voters.
   static VoteShadow open(Host host, QuorumSettings settings) throws IOException {
     Path directory = settings.directory();
     if (!host.disk().exists(directory)) {
@@ -105,7 +105,7 @@ final class QuorumDirectory {
             && DirectorySync.enable(engine.resolve("current"));
     if (!isSynced) {
       LOG.info(
-          "The file system of {} cannot write directories through; a vote that a power loss takes"
+          "The file system of {} has no synchronous directory updates; a vote that a power loss rolls"
               + " back is noticed at the next start",
           directory);
     }

@@ -39,19 +39,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends and receives the engine's messages over a [QuorumTransport]. Each outgoing request or
-/// answer waits until [VoteShadow] holds the term and vote on which it may depend. No message is
+/// response waits until [VoteShadow] holds the term and vote on which it may depend. No message is
 /// sent or accepted before the log was checked.
 final class QuorumRpc implements RaftServerRpc {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumRpc.class);
 
-  /// The pause after a failure that the engine would repeat at once.
+  /// The backoff after a failure that the engine would retry immediately.
   static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
   private final RaftServer server;
   private final Wiring wiring;
   private final ConcurrentMap<RaftPeerId, Voter> voters = new ConcurrentHashMap<>();
 
-  /// Completed when nothing is answered any more.
+  /// Completed when no more requests are answered.
   private final CompletableFuture<AppendEntriesReplyProto> stopped = new CompletableFuture<>();
 
   /// The dependencies of this class. They cannot be parameters, because the engine creates it.
@@ -64,28 +64,28 @@ final class QuorumRpc implements RaftServerRpc {
 
     Witnesses witnesses();
 
-    /// The time limit for an answer. A part of a snapshot may take ten times as long.
+    /// The response timeout. A snapshot chunk may take ten times as long.
     Duration timeout();
 
     boolean isOpen();
 
-    /// Called when a node that this one leads in `term` is in a later term. If it is a voter,
-    /// returns true, and this node stops leading. A node that is still being added does not count.
+    /// Called when a follower of this node in `term` has a later term. If the follower is a voter,
+    /// this node steps down and the result is true. A node that is still being added is ignored.
     boolean isOverruled(RaftPeerId by, long term) throws IOException;
 
-    /// Makes this node stop leading in `epoch`, without waiting for that.
+    /// Makes this node step down in `epoch`, without waiting.
     void resign(int epoch);
 
     /// Called when the configuration of the quorum may have changed.
     void onConfiguration() throws IOException;
 
-    /// Called when another voter says that this node is no voter any more.
+    /// Called when another voter reports that this node is no longer a voter.
     void onForgotten();
 
     /// Returns when the vote is durable.
     void keepVote() throws IOException;
 
-    /// Registers this object, which answers incoming messages.
+    /// Registers the handler of incoming messages.
     void setRpc(QuorumRpc rpc);
   }
 
@@ -113,7 +113,7 @@ final class QuorumRpc implements RaftServerRpc {
     stop();
   }
 
-  /// Ends all waiting for answers, because an engine that is closed may never give them.
+  /// Aborts all waits for responses, because a closed engine may never send them.
   void stop() {
     stopped.completeExceptionally(new ServerNotReadyException("the quorum is closed"));
   }
@@ -126,7 +126,7 @@ final class QuorumRpc implements RaftServerRpc {
   @Override
   public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
 
-  /// Hides from the engine that this node should shut down because it is no voter any more. The
+  /// Hides from the engine the instruction to shut down because this node is no longer a voter. The
   /// node becomes an observer instead.
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
@@ -178,9 +178,9 @@ final class QuorumRpc implements RaftServerRpc {
     return reply;
   }
 
-  /// Starts a new term if a voter asks for entries that it has acknowledged: it was restored from a
-  /// backup. Within a term the engine keeps counting on these entries, and never goes back more
-  /// than one step below them, which may not be enough for the voter to catch up.
+  /// Starts a new term if a voter asks for entries that it has already acknowledged, which means
+  /// that it was restored from a backup. Within a term the engine assumes that the voter still has
+  /// them, and rewinds by at most one step, which may not be enough for the voter to catch up.
   private void checkKeepsEntries(
       AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long acknowledged)
       throws IOException {
@@ -200,8 +200,8 @@ final class QuorumRpc implements RaftServerRpc {
     return RaftPeerId.valueOf(request.getServerRequest().getReplyId());
   }
 
-  /// Pauses after a failure. The engine does that only when it sends entries. A snapshot it would
-  /// read and send again at once, for as long as the voter is away.
+  /// Backs off after a failure. The engine does so only when it sends entries: it would reread and
+  /// resend a snapshot immediately, for as long as the voter is down.
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
@@ -227,9 +227,9 @@ final class QuorumRpc implements RaftServerRpc {
     }
   }
 
-  /// Makes this node stop leading if a voter answers from a later term. The engine would do that
-  /// too, but takes the lock of its server for it, on this thread, which copies the log. The holder
-  /// of that lock may be waiting for this thread to end. It gives up after 5 s, and until then the
+  /// Makes this node step down if a voter responds with a later term. The engine would do so too,
+  /// but it takes its server lock for that on this thread, which replicates the log. The holder of
+  /// that lock may be waiting for this thread to end. It gives up after 5 s, and until then the
   /// node neither votes nor follows.
   private void checkTerm(RaftRpcRequestProto header, long term, long answeredTerm)
       throws IOException {
@@ -260,9 +260,9 @@ final class QuorumRpc implements RaftServerRpc {
               .transport()
               .call(voter, RpcMessage.request(kind, request), wiring.clock().deadlineIn(timeout)));
     } catch (SocketTimeoutException e) {
-      // Java makes this exception an InterruptedIOException, from which the engine concludes that
-      // it has ended the call itself. It would then replace the appender of this voter by one that
-      // does not notice a later term of the voter.
+      // In Java this exception is an InterruptedIOException, which the engine mistakes for its own
+      // cancellation of the call. It would then replace this voter's appender with one that does
+      // not notice a later term of the voter.
       throw new TimeoutIOException("voter " + to + " did not answer in time", e);
     } catch (InterruptedException e) {
       throw IOUtils.toInterruptedIOException("interrupted while voter " + to + " was called", e);
@@ -283,8 +283,8 @@ final class QuorumRpc implements RaftServerRpc {
     return reply;
   }
 
-  /// Whether a log that has accepted this request has every committed entry. A leader knows how far
-  /// the log is committed only from an entry of its own term on.
+  /// Whether a log that has accepted this request has every committed entry. A leader knows the
+  /// commit index only once an entry of its own term is committed.
   private static boolean isComplete(AppendEntriesRequestProto request) {
     int count = request.getEntriesCount();
     TermIndex last =
@@ -295,7 +295,7 @@ final class QuorumRpc implements RaftServerRpc {
         && last.getIndex() >= request.getLeaderCommit();
   }
 
-  /// A request that names no previous entry proves only its own entries, but the engine counts one
+  /// A request without a previous entry verifies only its own entries, but the engine counts one
   /// more as committed. That entry may be left over from a failed leader, for example as the first
   /// one of a new quorum. It could then never be replaced, and this node would never follow again.
   private static AppendEntriesRequestProto withVerifiedCommit(AppendEntriesRequestProto request) {
@@ -312,7 +312,7 @@ final class QuorumRpc implements RaftServerRpc {
   }
 
   /// The leader may have a wrong id or address for a new voter. A node that follows under another
-  /// one's name would be counted as that one.
+  /// node's id would be counted as that node.
   private void checkAddressee(RaftRpcRequestProto header) throws IOException {
     RaftPeerId meant = RaftPeerId.valueOf(header.getReplyId());
     if (!meant.equals(server.getId())) {
@@ -320,7 +320,8 @@ final class QuorumRpc implements RaftServerRpc {
     }
   }
 
-  /// Answers a message of another voter. Errors are answers too, except those of this node's disk.
+  /// Handles a message from another voter. Errors are returned as responses, except failures of
+  /// this node's disk.
   ByteBuffer answer(ByteBuffer message) throws IOException {
     AbstractMessage answer;
     try {

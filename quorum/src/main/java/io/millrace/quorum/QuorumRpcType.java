@@ -10,7 +10,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/// Lets the engine find [QuorumRpc]. The engine creates an object of this class by its name.
+/// Lets the engine find [QuorumRpc]. The engine instantiates this class by name.
 final class QuorumRpcType implements RpcType {
   static final RpcType INSTANCE = new QuorumRpcType();
 

@@ -14,11 +14,13 @@ import java.util.UUID;
 ///   directory id is [Uuid#ZERO] if voters are distinguished by node id only
 /// @param clusterId the id of the cluster. Messages of other clusters are refused
 /// @param directory the directory of this node's copy, created by [RatisMetadataLog#format]
-/// @param voters the first voters, the same on all of them. A node that is not among them waits
+/// @param voters the initial voters, the same on all of them. A node that is not among them waits
 ///   until the leader adds it. Later changes of the quorum take precedence
-/// @param electionTimeoutMin the silence of the leader after which an election may begin
-/// @param electionTimeoutMax the silence of the leader after which an election begins
-/// @param entriesBetweenSnapshots the number of log entries after which a snapshot is made
+/// @param electionTimeoutMin the time without contact with the leader after which an election may
+///   begin
+/// @param electionTimeoutMax the time without contact with the leader after which an election
+///   begins at the latest
+/// @param entriesBetweenSnapshots the number of log entries after which a snapshot is taken
 public record QuorumSettings(
     Voter self,
     String clusterId,
@@ -38,7 +40,7 @@ public record QuorumSettings(
     if (electionTimeoutMin.toMillis() < 10
         || electionTimeoutMin.compareTo(electionTimeoutMax) >= 0) {
       throw new IllegalArgumentException(
-          "An election timeout from %s to %s: it begins at 10 ms, and the second is the longer one"
+          "An election timeout from %s to %s: the minimum must be at least 10 ms and below the maximum"
               .formatted(electionTimeoutMin, electionTimeoutMax));
     }
     if (entriesBetweenSnapshots < 1) {

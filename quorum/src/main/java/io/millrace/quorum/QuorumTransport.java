@@ -5,16 +5,16 @@ import io.millrace.metadata.log.Quorum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Carries messages of the quorum to the other voters: a port.
+/// The port that carries quorum messages to the other voters.
 @FunctionalInterface
 public interface QuorumTransport {
-  /// Sends `message` to the voter `to`, where [RatisMetadataLog#answer] answers it, and returns the
-  /// answer.
+  /// Sends `message` to the voter `to`, where [RatisMetadataLog#answer] handles it, and returns the
+  /// response.
   ///
-  /// Blocks. Several tasks may call it at once for the same voter, for example to copy the log and
-  /// to hold an election. A vote should not wait behind a message that hangs. Messages may be lost,
-  /// repeated and reordered. Throws `IOException` if there is no answer by `deadline`, and soon if
-  /// the voter cannot be reached.
+  /// Blocks. Several tasks may call it concurrently for the same voter, for example to replicate
+  /// the log and to hold an election. A vote should not queue behind a message that hangs. Messages
+  /// may be lost, duplicated and reordered. Throws `IOException` if there is no response by
+  /// `deadline`, and promptly if the voter is unreachable.
   ByteBuffer call(Quorum.Voter to, ByteBuffer message, Deadline deadline)
       throws IOException, InterruptedException;
 

@@ -35,10 +35,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The metadata log that several voters keep, ordered by Apache Ratis (Raft). An epoch is a term.
+/// The metadata log replicated across several voters by Apache Ratis (Raft), called the engine
+/// here. An epoch is a Raft term.
 ///
-/// The engine has threads, files and timers of its own. Our code runs in one task ([HandOver]) and
-/// on the tasks of callers. A node that was removed from the voters goes on following.
+/// The engine has its own threads, files and timers. Our code runs in one task ([HandOver]) and on
+/// the tasks of callers. A node that was removed from the voters keeps following the log.
 public final class RatisMetadataLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(RatisMetadataLog.class);
 
@@ -105,22 +106,22 @@ public final class RatisMetadataLog implements MetadataLog {
   }
 
   /// Creates the directory of a new voter. This must not be done for a voter that has lost its
-  /// directory, because others may count on what was in it. Such a node is removed from the voters,
-  /// and added with another directory id.
+  /// directory, because the others may rely on its contents. Such a node is removed from the
+  /// voters, and added with another directory id.
   public static void format(Host host, QuorumSettings settings) throws IOException {
     QuorumDirectory.create(host, settings, null);
   }
 
   /// Creates the directory of the first voter of a quorum from `image`, the metadata that it has
-  /// kept alone until now. It is the only voter in `settings`; others are added later.
+  /// kept as a single node until now. It is the only voter in `settings`; others are added later.
   public static void format(Host host, QuorumSettings settings, Snapshot image) throws IOException {
     QuorumDirectory.create(host, settings, image);
   }
 
-  /// Opens the log, which takes part in the quorum from [#follow] on.
+  /// Opens the log, which joins the quorum when [#follow] is called.
   ///
   /// Throws [io.millrace.metadata.log.MetadataLogException] if the directory is missing, or if the
-  /// votes in it went back in time.
+  /// votes in it were rolled back.
   public static RatisMetadataLog open(Host host, QuorumSettings settings, QuorumTransport transport)
       throws IOException {
     return new RatisMetadataLog(
@@ -193,7 +194,7 @@ public final class RatisMetadataLog implements MetadataLog {
       try {
         return Math.toIntExact(division().getInfo().getCurrentTerm());
       } catch (IOException e) {
-        return Integer.MAX_VALUE; // closed: never again
+        return Integer.MAX_VALUE; // closed: it will never lead again
       }
     }
 
@@ -272,14 +273,14 @@ public final class RatisMetadataLog implements MetadataLog {
     }
   }
 
-  /// Makes the engine stop leading. A leader that commits nothing would keep the others from
-  /// electing a better one, so the node ends if the engine does not stop.
+  /// Makes the engine step down. A leader that commits nothing would keep the others from electing
+  /// a better one, so the node exits if the engine does not step down.
   private void resignFrom(int epoch) throws InterruptedException {
     RunningEngine current = running;
     if (isClosing || current == null || current.resign(epoch, host.clock())) {
       return;
     }
-    // An engine that is being closed stops leading without saying so.
+    // A closing engine steps down without a notification.
     if (!isClosing) {
       Objects.requireNonNull(handOver)
           .fail(new IOException("this node leads the metadata quorum, but commits nothing"));
@@ -380,9 +381,8 @@ public final class RatisMetadataLog implements MetadataLog {
     }
   }
 
-  /// Answers a message that another voter has sent by its [QuorumTransport]. Blocks until
-  /// everything that the answer depends on is on disk. Throws `IOException` if this node's disk
-  /// fails.
+  /// Handles a message that another voter has sent through its [QuorumTransport]. Blocks until all
+  /// state that the response depends on is on disk. Throws `IOException` if this node's disk fails.
   public ByteBuffer answer(ByteBuffer message) throws IOException, InterruptedException {
     QuorumRpc current = rpc;
     return switch (RpcMessage.kind(message)) {
@@ -405,7 +405,7 @@ public final class RatisMetadataLog implements MetadataLog {
     try {
       return started().observe(node)
           ? RpcMessage.answer(ByteBuffer.allocate(0))
-          : RpcMessage.error(new ServerNotReadyException("the change is under way"));
+          : RpcMessage.error(new ServerNotReadyException("the change is in progress"));
     } catch (CommandFailedException e) {
       return RpcMessage.error(e);
     }
@@ -425,7 +425,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
   }
 
-  /// Notes that a connection with messages of other voters was closed. The leader may be gone.
+  /// Reports that a connection from another voter was closed. The leader may be gone.
   public void onDisconnected() {
     leaderProbe.onDisconnected();
   }
@@ -436,7 +436,7 @@ public final class RatisMetadataLog implements MetadataLog {
     return Objects.requireNonNull(leader, "follow comes before append").append(epoch, records);
   }
 
-  /// The quorum, as it is at each call. Before [#follow] nothing is known of it.
+  /// A live view of the quorum. Its state is unknown before [#follow].
   @Override
   public Quorum quorum() {
     return new Quorum() {
@@ -476,7 +476,7 @@ public final class RatisMetadataLog implements MetadataLog {
     return current;
   }
 
-  /// Hands the leadership over if another voter can take it, and stops.
+  /// Transfers leadership if another voter can take it, and stops.
   @Override
   public void close() throws IOException {
     RatisQuorum current = quorum;
@@ -489,7 +489,7 @@ public final class RatisMetadataLog implements MetadataLog {
     try {
       witnesses.save();
     } catch (DiskFullException e) {
-      LOG.debug("No room for the progress of the other voters", e);
+      LOG.debug("No disk space for the progress of the other voters", e);
     }
   }
 

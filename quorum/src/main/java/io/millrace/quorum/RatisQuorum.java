@@ -35,19 +35,18 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/// The voters as the engine knows them, and changes of them. The leader changes one voter at a
-/// time.
+/// Describes and changes the engine's set of voters. The leader changes one voter at a time.
 ///
-/// A removed voter goes on as an observer (the engine's listener), because its node may keep
-/// partitions and needs the metadata. It asks for that itself ([Membership]). Removing an observer
+/// A removed voter continues as an observer (a listener, in Ratis), because its node may hold
+/// partitions and needs the metadata. It requests that itself ([Membership]). Removing an observer
 /// forgets a node that no longer runs.
 final class RatisQuorum implements Quorum {
-  /// The pause before another attempt at a change.
+  /// The pause before a change is retried.
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private static final Duration MOMENT = Duration.ofSeconds(1);
 
-  /// How long the engine may take to hand the leadership to another voter.
+  /// How long the engine may take to transfer leadership to another voter.
   private static final Duration LONGEST_TRANSFER = Duration.ofSeconds(10);
 
   private final Clock clock;
@@ -58,7 +57,7 @@ final class RatisQuorum implements Quorum {
   private final Leader leader;
   private final Followers followers;
 
-  /// When each lagging follower last had everything, in wall-clock milliseconds.
+  /// When each lagging follower was last caught up, in wall-clock milliseconds.
   private final ConcurrentMap<RaftPeerId, Long> caughtUpMs = new ConcurrentHashMap<>();
 
   /// Held from the first to the last step of a change.
@@ -118,8 +117,8 @@ final class RatisQuorum implements Quorum {
         && isFollowedByMajority(division.getRaftConf().getPreviousPeers());
   }
 
-  /// Uses the time when a message was sent. Followers count the leader's silence from when they
-  /// receive it, which is later.
+  /// Uses the send time of a message. Followers start their election timeout when they receive it,
+  /// which is later.
   private boolean isFollowedByMajority(Collection<RaftPeer> voters) {
     long following =
         voters.stream()
@@ -140,9 +139,9 @@ final class RatisQuorum implements Quorum {
     return Peers.id(voter).equals(engine.id()) ? settings.self() : addresses.now(kept, voter);
   }
 
-  /// Has the quorum keep the addresses of voters that were moved, if this node leads and all of
-  /// them answer. Otherwise a node that is added later would not find them. Returns at once; called
-  /// from time to time. Throws `IOException` once the engine is closed.
+  /// Stores the new addresses of moved voters in the quorum, if this node leads and all of them
+  /// respond. Otherwise a node that is added later would not find them. Does not block; called
+  /// periodically. Throws `IOException` once the engine is closed.
   void keepAddresses() throws IOException {
     RaftServer.Division division = engine.division();
     RaftConfiguration kept = division.getRaftConf();
@@ -154,8 +153,8 @@ final class RatisQuorum implements Quorum {
     try {
       Nodes now = new Nodes(Peers.voters(kept.getCurrentPeers()), observers(division));
       List<Voter> moved = now.voters().stream().map(voter -> addresses.now(kept, voter)).toList();
-      // To the engine, voters with other addresses are the same, but not those with another
-      // priority. Which one it is does not matter, since all have the same.
+      // The engine does not see a new address as a change, but it does see a new priority. The
+      // value does not matter, since all voters have the same.
       int priority = 1 - Objects.requireNonNull(kept.getPeer(engine.id())).getPriority();
       var _ = begin(now, now.withVoters(moved), priority);
     } finally {
@@ -224,7 +223,7 @@ final class RatisQuorum implements Quorum {
     }
   }
 
-  /// Waits for what takes a moment, such as a removed voter that becomes an observer.
+  /// Waits for short changes in progress, such as a removed voter becoming an observer.
   private void beginChanging(Deadline deadline)
       throws CommandFailedException, InterruptedException {
     Deadline soon = clock.deadlineIn(MOMENT);
@@ -249,7 +248,7 @@ final class RatisQuorum implements Quorum {
           "Node %d is a voter already. Remove it first, if its directory was lost".formatted(id));
     }
     // The engine assumes that a former observer still has its log, but its directory may have been
-    // wiped. Only for a new node does it wait until everything has arrived.
+    // wiped. Only for a new node does it wait until the node has caught up.
     change(now -> now.withObservers(without(now.observers(), id)), deadline);
     change(
         now -> {
@@ -284,7 +283,7 @@ final class RatisQuorum implements Quorum {
             .orElseThrow(
                 () ->
                     new CommandFailedException(
-                        ErrorCode.VOTER_NOT_FOUND, "Node " + nodeId + " is no voter"));
+                        ErrorCode.VOTER_NOT_FOUND, "Node " + nodeId + " is not a voter"));
     if (before.voters().size() == 1) {
       throw new CommandFailedException(
           ErrorCode.INVALID_REQUEST,
@@ -294,7 +293,7 @@ final class RatisQuorum implements Quorum {
       try {
         handLeadershipOver(deadline);
       } catch (CommandFailedException e) {
-        // Another voter than the intended one may have taken the leadership, and can do the rest.
+        // A voter other than the intended one may have become leader, and can do the rest.
         var _ = divisionAsLeader();
         throw e;
       }
@@ -308,8 +307,8 @@ final class RatisQuorum implements Quorum {
   }
 
   /// Waits until the other voters have a majority without the one that leaves. Otherwise they would
-  /// have no leader afterwards, and could not undo the removal. Only answers from now on count,
-  /// because a voter may have died a moment ago.
+  /// have no leader afterwards, and could not undo the removal. Only new responses count, because a
+  /// voter may have died a moment ago.
   private void awaitMajority(List<Voter> others, int leaving, Deadline deadline)
       throws CommandFailedException, InterruptedException {
     long beginNs = clock.nanos();
@@ -333,7 +332,7 @@ final class RatisQuorum implements Quorum {
     }
   }
 
-  /// Whether `time` of a voter is at most `limit` ago. Always true for this node.
+  /// Whether a voter's `time` is no older than `limit`. Always true for this node.
   private boolean isRecent(RaftPeerId id, Function<FollowerInfo, Timestamp> time, Duration limit) {
     return id.equals(engine.id())
         || followers
@@ -344,7 +343,7 @@ final class RatisQuorum implements Quorum {
   }
 
   /// Makes a node that was removed from the voters an observer. Returns whether it is one by now,
-  /// or a voter again. If not, it has to ask again.
+  /// or a voter again. If not, the node must ask again.
   boolean observe(Voter node) throws CommandFailedException {
     if (!changing.tryLock()) {
       return false;
@@ -392,10 +391,9 @@ final class RatisQuorum implements Quorum {
         ErrorCode.NOT_CONTROLLER, "This node does not lead the metadata quorum");
   }
 
-  /// Changes the voters or observers, and tries again until `deadline`. Another change may be under
-  /// way, such as that of a node which becomes an observer, or a new voter may be slow to catch up.
-  /// `wanted` is applied to the current state each time, so that nothing undoes a change in
-  /// between.
+  /// Changes the voters or observers, retrying until `deadline`. Another change may be in progress,
+  /// such as a node becoming an observer, or a new voter may be slow to catch up. `wanted` is
+  /// applied to the current state on each attempt, so that no concurrent change is undone.
   private void change(UnaryOperator<Nodes> wanted, Deadline deadline)
       throws CommandFailedException, InterruptedException {
     while (true) {
@@ -445,8 +443,8 @@ final class RatisQuorum implements Quorum {
     }
   }
 
-  /// Hands the leadership to the voter that has most of the log, if this node leads and is not the
-  /// only voter.
+  /// Transfers leadership to the voter with the longest log, if this node leads and is not the only
+  /// voter.
   void handLeadershipOver(Deadline deadline) throws CommandFailedException, InterruptedException {
     Optional<RaftPeerId> heir =
         nodesAsLeader().voters().stream()

@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.jspecify.annotations.Nullable;
 
-/// Waits for asynchronous answers of the engine.
+/// Waits for the engine's asynchronous replies.
 final class Replies {
   private Replies() {}
 
@@ -59,7 +59,7 @@ final class Replies {
     }
   }
 
-  /// The error in the engine's answer. Null if there is no error, or no answer yet.
+  /// The error in the engine's reply. Null if there is no error, or no reply yet.
   static @Nullable Throwable failure(CompletableFuture<RaftClientReply> future) {
     if (!future.isDone()) {
       return null;
@@ -82,6 +82,6 @@ final class Replies {
             ErrorCode.NOT_CONTROLLER, "This node does not lead the metadata quorum")
         : new CommandFailedException(
             ErrorCode.REQUEST_TIMED_OUT,
-            "The change of the voters failed, and may be tried again: " + failure.getMessage());
+            "The change of the voters failed, and may be retried: " + failure.getMessage());
   }
 }

@@ -9,15 +9,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of messages between voters. The first byte is the kind of message. The engine's own
-/// message follows or, in answers, the text of an error.
+/// The wire format of messages between voters. The first byte is the kind of message. It is
+/// followed by the engine's own message or, in a response, possibly by an error text.
 final class RpcMessage {
   static final byte REQUEST_VOTE = 1;
   static final byte APPEND_ENTRIES = 2;
   static final byte INSTALL_SNAPSHOT = 3;
   static final byte START_LEADER_ELECTION = 4;
 
-  /// Asks whether the voter is there. Any answer will do.
+  /// Checks whether the voter is reachable. Any response will do.
   static final byte PING = 5;
 
   /// The content belongs to [Founders], not to the engine.
@@ -29,7 +29,7 @@ final class RpcMessage {
   /// The content belongs to [Witnesses].
   static final byte PROGRESS = 8;
 
-  /// The text of the error for a kind of request that a voter does not know. All versions send it.
+  /// The error text for an unknown kind of request. All versions send this text.
   static final String UNKNOWN_KIND = "an unknown message of the quorum";
 
   private static final byte ANSWER = 0;
@@ -76,7 +76,7 @@ final class RpcMessage {
     return ByteBuffer.allocate(1 + bytes.length).put(kind).put(bytes).flip();
   }
 
-  /// The kind of a message. An empty message has -1, which is none.
+  /// The kind of a message; -1, which is not a valid kind, if the message is empty.
   static byte kind(ByteBuffer message) {
     return message.hasRemaining() ? message.get(message.position()) : -1;
   }
@@ -88,14 +88,14 @@ final class RpcMessage {
     return message.slice(message.position() + 1, message.remaining() - 1);
   }
 
-  /// Whether an answer says that the other voter does not know the kind of the request, because it
+  /// Whether a response says that the other voter does not know the kind of the request, because it
   /// runs an earlier version.
   static boolean isUnknownKind(ByteBuffer answer) throws IOException {
     return kind(answer) == FAILED
         && StandardCharsets.UTF_8.decode(content(answer)).toString().endsWith(UNKNOWN_KIND);
   }
 
-  /// The content of an answer. If the answer is an error, throws it.
+  /// Returns the content of a response, or throws its error.
   static ByteBuffer answered(ByteBuffer message) throws IOException {
     byte kind = kind(message);
     ByteBuffer content = content(message);

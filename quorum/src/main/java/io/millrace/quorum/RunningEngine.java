@@ -22,13 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The running engine of this node, and the requests of this node to it. The engine expects
+/// This node's running engine, and the requests that the node sends to it. The engine expects
 /// requests to come from a client, which numbers them. All requests of a node share one client.
 final class RunningEngine {
   private static final Logger LOG = LoggerFactory.getLogger(RunningEngine.class);
 
-  /// How long the engine may take to stop leading. It waits up to 5 s itself for its threads to
-  /// end.
+  /// How long the engine may take to step down. It waits up to 5 s for its own threads to end.
   private static final Duration RESIGN_LIMIT = Duration.ofSeconds(10);
 
   private final RaftServer server;
@@ -69,8 +68,8 @@ final class RunningEngine {
         new SetConfigurationRequest(client, id(), group, callIds.incrementAndGet(), change));
   }
 
-  /// Hands the leadership of this node over to `heir`, or to any voter if that is null. The engine
-  /// gives up after `limit`.
+  /// Transfers leadership to `heir`, or to any voter if that is null. The engine gives up after
+  /// `limit`.
   CompletableFuture<RaftClientReply> transferLeadership(@Nullable RaftPeerId heir, Duration limit)
       throws IOException {
     return server.transferLeadershipAsync(
@@ -78,7 +77,7 @@ final class RunningEngine {
             client, id(), group, callIds.incrementAndGet(), heir, limit.toMillis()));
   }
 
-  /// Makes this node stop leading in `epoch`. Returns whether it does not lead any more.
+  /// Makes this node step down in `epoch`. Returns whether it no longer leads.
   boolean resign(int epoch, Clock clock) throws InterruptedException {
     if (!isLeading(epoch)) {
       return true;
@@ -86,7 +85,7 @@ final class RunningEngine {
     try {
       Replies.await(transferLeadership(null, RESIGN_LIMIT), clock, clock.deadlineIn(RESIGN_LIMIT));
     } catch (IOException | CommandFailedException e) {
-      LOG.info("Giving up the metadata quorum in epoch {}: {}", epoch, e.getMessage());
+      LOG.info("Resigning as leader of the metadata quorum in epoch {}: {}", epoch, e.getMessage());
     }
     return !isLeading(epoch);
   }
@@ -100,7 +99,7 @@ final class RunningEngine {
     }
   }
 
-  /// Sets whether this node may stand for election.
+  /// Sets whether this node may be a candidate in elections.
   void standForElection(boolean allowed) throws IOException {
     long callId = callIds.incrementAndGet();
     server.leaderElectionManagement(

@@ -6,13 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// How far a file of the engine's log can be read, and why it cannot be read further.
+/// How far a segment of the engine's log is readable, and why it is not readable further.
 ///
-/// A file is a header of 8 bytes, then entries: the length (7 bits a byte, the lowest first), that
-/// many bytes, and a CRC32C of both. The engine fills the file with zeros in advance, and
-/// overwrites them with entries. Several entries are written at once, then forced, and only then
-/// acknowledged. So an interrupted write leaves all bytes up to some point, or any of its sectors,
-/// and zeros for the rest. Anything else that cannot be read was complete once.
+/// A file is an 8-byte header followed by entries: the length (a varint, low 7 bits first), that
+/// many bytes, and a CRC32C of both. The engine preallocates the file with zeros, and overwrites
+/// them with entries. Several entries are written at once, then fsynced, and only then
+/// acknowledged. So an interrupted write leaves either a prefix of its bytes or any subset of its
+/// sectors, and zeros for the rest. Any other unreadable data was once complete, and is damaged.
 ///
 /// @param entries the number of intact entries
 /// @param end the position after the last intact entry; 0 if there is not even a header
@@ -29,7 +29,7 @@ record SegmentScan(long entries, int end, Ending ending) {
     CLEAN,
     /// An interrupted write follows.
     TORN,
-    /// Something else follows, which was complete once.
+    /// Data follows that was once complete and is now damaged.
     DAMAGED
   }
 
@@ -57,7 +57,7 @@ record SegmentScan(long entries, int end, Ending ending) {
     return new SegmentScan(entries, at, Ending.CLEAN);
   }
 
-  /// An entry according to its length.
+  /// The extent of an entry according to its length field.
   ///
   /// @param end the position after the checksum, which may be beyond the end of the file
   private record Frame(int start, int content, long end) {
@@ -76,7 +76,8 @@ record SegmentScan(long entries, int end, Ending ending) {
       return null;
     }
 
-    /// Whether the content begins with a term, as in every entry. That avoids most checksums.
+    /// Whether the content begins with a term, as every entry does. This saves most checksum
+    /// computations.
     boolean isLikely(ByteBuffer bytes) {
       return end <= bytes.limit() && bytes.get(content) == TERM_TAG;
     }
@@ -92,7 +93,7 @@ record SegmentScan(long entries, int end, Ending ending) {
     }
   }
 
-  /// Classifies what is at `from`, where there is no intact entry. If an intact one follows, both
+  /// Classifies the data at `from`, where there is no intact entry. If an intact one follows, both
   /// were written together only if a sector in between is missing. If none follows, the length
   /// tells where this entry ends. After an interrupted write, its last byte or one of its sectors
   /// is missing.
@@ -102,7 +103,7 @@ record SegmentScan(long entries, int end, Ending ending) {
     }
     int next = nextIntact(bytes, from + 1);
     if (next >= 0) {
-      int sector = next - next % TornWrite.SECTOR; // of the next entry, and there
+      int sector = next - next % TornWrite.SECTOR; // start of the next entry's sector
       return TornWrite.lacksSector(bytes, from, sector) ? Ending.TORN : Ending.DAMAGED;
     }
     @Nullable Frame frame = Frame.at(bytes, from);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// A file is called `<index>-<term>.snapshot`, after the last entry of the engine that it covers.
 /// Its header has magic, version, offset and epoch of the last record, index and term, the running
 /// hash, and a CRC32C of all that. The records follow in batches as in Kafka's snapshots, with a
-/// mark at the end. A file gets its name when it is complete and forced to disk. The engine also
-/// puts snapshots here that the leader has sent, without forcing them: [#forceReceived] does that.
+/// footer. A file gets its name when it is complete and fsynced. The engine also stores snapshots
+/// from the leader here, without an fsync: [#forceReceived] does that.
 final class SnapshotFiles implements StateMachineStorage {
   private static final String SUFFIX = ".snapshot";
   private static final Pattern NAME = Pattern.compile("\\d{20}-\\d{20}\\.snapshot");
@@ -38,8 +38,8 @@ final class SnapshotFiles implements StateMachineStorage {
   private static final int HEADER_SIZE = 4 + 4 + 8 + 4 + 8 + 8 + 8 + 4;
   private static final int KEPT = 2;
 
-  /// The entries between a snapshot that failed and the next attempt. The engine would try again
-  /// with every entry. On a disk without room for it, each attempt would take all that is left.
+  /// The number of entries between a failed snapshot and the next attempt. The engine would retry
+  /// with every entry, and on a nearly full disk each attempt would use up the remaining space.
   private static final int ENTRIES_AFTER_FAILURE = 1_000;
 
   private final Host host;
@@ -47,7 +47,7 @@ final class SnapshotFiles implements StateMachineStorage {
   private @Nullable Path received;
   private volatile @Nullable SingleFileSnapshotInfo latest;
 
-  /// The entry from which on a snapshot may be written.
+  /// The first entry at which a snapshot may be written.
   private long nextAttempt;
 
   /// A snapshot, and the running hash of its records.
@@ -71,7 +71,7 @@ final class SnapshotFiles implements StateMachineStorage {
     find();
   }
 
-  /// The file that errors name.
+  /// The file to name in error messages.
   Path file() {
     return directory();
   }
@@ -108,7 +108,7 @@ final class SnapshotFiles implements StateMachineStorage {
             .orElse(-1);
   }
 
-  /// Forces a snapshot of the leader to disk, before the engine replaces the existing one by it.
+  /// Fsyncs a snapshot from the leader before the engine replaces the existing one with it.
   void forceReceived() throws IOException {
     Path requests = Objects.requireNonNull(received, "init comes first");
     if (!host.disk().exists(requests)) {
@@ -171,7 +171,8 @@ final class SnapshotFiles implements StateMachineStorage {
     return (int) crc.getValue();
   }
 
-  /// Whether a snapshot up to the entry `last` may be written now. Not soon after one that failed.
+  /// Whether a snapshot up to the entry `last` may be written now. False shortly after a failed
+  /// attempt.
   boolean isDue(TermIndex last) {
     return last.getIndex() >= nextAttempt;
   }
@@ -205,7 +206,7 @@ final class SnapshotFiles implements StateMachineStorage {
       write(host, unfinished, header, snapshot);
     } catch (IOException e) {
       try {
-        disk.delete(unfinished); // others need the room
+        disk.delete(unfinished); // free the space for other files
       } catch (IOException left) {
         e.addSuppressed(left);
       }

@@ -19,26 +19,27 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A second copy of what a voter must never forget: its term, its vote in it, and how much of the
-/// log it knew to be committed. The engine renames its own file into place without an fsync of the
-/// directory, and takes a missing file for term 0. So after a power loss a voter could vote twice.
+/// A second copy of what a voter must never forget: its term, its vote in it, and its commit index.
+/// The engine renames its own file into place without an fsync of the directory, and reads a
+/// missing file as term 0. So after a power loss a voter could vote twice.
 ///
 /// The copy is file `vote-shadow`: magic, version, group, term, committed index, length and text of
 /// the vote, CRC32C. It is durable before any message that depends on a term or vote leaves the
-/// node. At the start the two files are compared:
+/// node. At startup the two files are compared:
 ///
 /// - A: They agree. The node starts.
 /// - B: The engine's file is newer: it has a later term, or a vote in the same term where the copy
-///   has none. The node crashed before it wrote the copy, and so before it told anybody. It starts.
-/// - C: The copy is newer, or the votes in the same term differ. The engine's file went back in
-///   time, and the node does not start.
-/// - D: One of them is missing or cannot be read. The node does not start. An empty file of the
-///   engine is written again from the copy.
-/// - E: The log ends before what the copy knows to be committed. The log went back in time, and the
-///   node does not start.
+///   has none. The node crashed before it wrote the copy, and so before it sent the vote. It
+///   starts.
+/// - C: The copy is newer, or the votes in the same term differ. The engine's file was rolled back,
+///   and the node does not start.
+/// - D: One of them is missing or cannot be read. The node does not start. If the engine's file is
+///   empty, it is restored from the copy.
+/// - E: The log ends before the commit index in the copy. The log was rolled back, and the node
+///   does not start.
 ///
-/// So a crash never loses a vote that anybody was told of, and the term need not be raised after
-/// it.
+/// So a crash never loses a vote that was sent to another node, and the term need not be raised
+/// after it.
 final class VoteShadow {
   static final String NAME = "vote-shadow";
 
@@ -65,7 +66,7 @@ final class VoteShadow {
   @GuardedBy("lock")
   private boolean isFailed;
 
-  /// The lock of those who wait for a write. Taken after [#lock], if both are.
+  /// Guards the tasks that wait for a write. If both locks are needed, [#lock] is taken first.
   private final ReentrantLock waiting = new ReentrantLock();
 
   private final Condition written = waiting.newCondition();
@@ -107,8 +108,8 @@ final class VoteShadow {
     return new VoteShadow(host, directory, group, engineFile, copy);
   }
 
-  /// The engine renames its file into place even if the disk had no room for its content. The copy
-  /// has everything that anybody was told.
+  /// The engine renames its file into place even if the disk was too full for its content. The copy
+  /// has every term and vote that was sent to other nodes.
   private static void restoreIfEmpty(Disk disk, Path engineFile, Vote copy) throws IOException {
     if (disk.exists(engineFile) && disk.size(engineFile) == 0) {
       Properties vote = new Properties();
@@ -180,8 +181,8 @@ final class VoteShadow {
     return new Witnesses.Progress(known.term, known.committedIndex);
   }
 
-  /// Checks that the log reaches what was known to be committed. Throws [MetadataLogException]
-  /// otherwise (case E).
+  /// Checks that the log reaches the stored commit index. Throws [MetadataLogException] otherwise
+  /// (case E).
   void checkLog(long lastIndex) throws MetadataLogException {
     long committed = last.committedIndex;
     if (lastIndex < committed) {
@@ -199,8 +200,8 @@ final class VoteShadow {
       return;
     }
     Save save = new Save(now, always);
-    // The engine interrupts its threads at any time. On such a thread that would close the file
-    // during the write.
+    // The engine may interrupt its threads at any time, which would close the file in the middle of
+    // the write.
     tasks.start("vote-shadow", () -> run(save));
     waiting.lock();
     try {
@@ -208,14 +209,14 @@ final class VoteShadow {
         written.awaitUninterruptibly();
       }
       if (save.failure != null) {
-        throw new IOException("the vote could not be kept in " + directory, save.failure);
+        throw new IOException("the vote could not be stored in " + directory, save.failure);
       }
     } finally {
       waiting.unlock();
     }
   }
 
-  /// A write, and those who wait for it.
+  /// A write, and the tasks that wait for it.
   private static final class Save {
     final Vote vote;
     final boolean always;
@@ -233,7 +234,7 @@ final class VoteShadow {
     lock.lock();
     try {
       Vote known = last;
-      // Tasks may arrive here in another order than they read the engine's vote.
+      // Tasks may arrive here in a different order than they read the engine's vote.
       boolean isNewer =
           save.vote.term > known.term
               || (save.vote.term == known.term
@@ -281,7 +282,7 @@ final class VoteShadow {
         if (!vote.isSameVoteAs(last)) {
           throw e;
         }
-        // Nobody depends on the committed index. It is noted again when there is room.
+        // No other node depends on the commit index. It is written again once there is space.
         isFailed = false;
         return;
       }

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The file `witness` of a voter, for [Witnesses]: magic, version, whether this voter is behind,
-/// then node id, term and committed index of each other voter, CRC32C. A voter without a readable
-/// file knows nothing, which is also how it begins.
+/// The file `witness` of a voter, for [Witnesses]: magic, version, whether this voter has lost
+/// entries, then node id, term and committed index of each other voter, CRC32C. A voter without a
+/// readable file knows nothing about the others, like a new one.
 final class WitnessFile {
   static final String NAME = "witness";
 
@@ -51,12 +51,11 @@ final class WitnessFile {
     return directory.resolve(NAME);
   }
 
-  /// What the file holds.
   Content content() {
     return content;
   }
 
-  /// Replaces the file, durably, unless it holds the same. Called by one task at a time.
+  /// Replaces the file durably, unless its content is unchanged. Called by one task at a time.
   void write(Content next) throws IOException {
     if (next.equals(content)) {
       return;

@@ -12,7 +12,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
-/// Tells [Witnesses] where the engine of this node stands.
+/// Gives [Witnesses] access to the state of this node's engine.
 record WitnessedEngine(
     Voter self, VoteShadow shadow, Source source, Consumer<IOException> onFailure)
     implements Witnesses.Engine {
@@ -26,7 +26,7 @@ record WitnessedEngine(
     return shadow.progress();
   }
 
-  /// As the engine states it in a request for a vote.
+  /// The end of the log as the engine reports it in a vote request.
   @Override
   public TermIndex logEnd() throws IOException {
     RaftServer.Division division = source.division();

@@ -20,29 +20,30 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a voter that came back from a backup or a snapshot out of elections. Its directory is
-/// consistent in itself, but lacks entries that it has acknowledged. Together with a voter that was
+/// Keeps a voter that was restored from a backup or a disk snapshot out of elections. Its directory
+/// is self-consistent, but lacks entries that it has acknowledged. Together with a voter that was
 /// down when they were committed, it would elect a leader without them.
 ///
-/// Only the other voters can know. So voters tell each other their [Progress], which never goes
-/// down, and keep what they hear ([WitnessFile]). A voter that hears of a higher progress of its
-/// own than it has is *behind*. Then it neither votes nor stands for election, with two ways out:
+/// Only the other voters can detect this. So voters exchange notes with their [Progress], which
+/// never decreases, and persist what they receive ([WitnessFile]). A voter that learns that it once
+/// had more progress than it has now is *behind*. It then neither votes nor becomes a candidate,
+/// until one of two things happens:
 ///
 /// - It catches up with a leader that was elected without it.
-/// - All voters answer, and the candidate's log is as long as any of theirs. Nothing better can be
-///   had then, as after a restore of the whole cluster.
+/// - All voters respond, and the candidate's log is at least as long as each of theirs. No better
+///   leader exists then, as after a restore of the whole cluster.
 ///
-/// A voter takes part in an election with another one only after they have compared notes. A backup
-/// that is newer than all that the running voters have heard cannot be noticed.
+/// Two voters take part in an election together only after they have exchanged notes. A backup that
+/// is newer than everything the running voters have recorded cannot be detected.
 ///
-/// A majority that was restored while the others were down goes on from the backup, and commits
-/// other entries than these have. So notes also carry a checksum of the last committed entry. A
-/// voter whose log differs from that of the majority ends.
+/// A majority that was restored while the others were down continues from the backup, and commits
+/// entries that differ from theirs. So notes also carry a checksum of the last committed entry. A
+/// voter whose log differs from the majority's exits.
 final class Witnesses {
   private static final Logger LOG = LoggerFactory.getLogger(Witnesses.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /// The time for which the end of another voter's log counts as known.
+  /// How long the reported end of another voter's log is trusted.
   private static final Duration FRESH = Duration.ofSeconds(3);
 
   private static final int NOTE_BYTES = 4 + 1 + 3 * 16 + 8 + 1;
@@ -63,7 +64,7 @@ final class Witnesses {
     }
   }
 
-  /// What this class needs of the running engine.
+  /// The engine as this class uses it.
   interface Engine {
     Progress progress();
 
@@ -73,20 +74,20 @@ final class Witnesses {
     /// A checksum of an entry; [#NO_CHECKSUM] if the log does not have it.
     long checksum(long index) throws IOException;
 
-    /// Ends the node.
+    /// Stops the node with an error.
     void fail(IOException reason);
 
     /// The other voters.
     List<Voter> peers() throws IOException;
   }
 
-  /// The message in both directions.
+  /// The message that voters exchange, in both directions.
   ///
   /// @param hasRecovered whether the sender was behind and has caught up, so that its progress
-  ///   replaces what is known of it
-  /// @param yours what the sender knows of the receiver
-  /// @param checksum of the sender's entry at its committed index
-  /// @param differs whether the sender has found another committed entry in the receiver's note
+  ///   replaces the recorded one
+  /// @param yours the receiver's progress as the sender has recorded it
+  /// @param checksum the checksum of the sender's entry at its commit index
+  /// @param differs whether the sender found a conflicting committed entry in the receiver's note
   private record Note(
       int nodeId,
       boolean hasRecovered,
@@ -131,18 +132,18 @@ final class Witnesses {
   @GuardedBy("lock")
   private final TreeMap<Integer, Progress> known;
 
-  /// The voters with which this process has compared notes, or which are too old for that.
+  /// The voters with which this process has exchanged notes, or whose version is too old for that.
   @GuardedBy("lock")
   private final Set<Integer> compared = new HashSet<>();
 
   @GuardedBy("lock")
   private final Map<Integer, LogEnd> logEnds = new HashMap<>();
 
-  /// The voters in whose last note this one has found another committed entry.
+  /// The voters whose last note showed a conflicting committed entry.
   @GuardedBy("lock")
   private final Set<Integer> foundDifferent = new HashSet<>();
 
-  /// These, and the voters that have found the same in this one's.
+  /// The voters in `foundDifferent`, plus those that found a conflict in this voter's note.
   @GuardedBy("lock")
   private final Set<Integer> diverged = new TreeSet<>();
 
@@ -175,17 +176,18 @@ final class Witnesses {
         for (Voter peer : peers) {
           tryToCompare(peer);
         }
-        // Only now, so that they have heard of it and disregard what this voter knows of them.
+        // Fail only after the exchange, so that the others know of the conflict and disregard this
+        // voter's record of their progress.
         if (against.size() > (peers.size() + 1) / 2) {
           engine.fail(
               new IOException(
-                  "voters %s have gone on from a backup, and this node has the history that they lack. Records that were acknowledged after the backup are in this node's directories only: keep a copy of them. Then replace this voter as one that lost its disk (docs/cluster.md)"
+                  "voters %s have continued from a backup, and this node has the history that they lack. Records that were acknowledged after the backup are in this node's directories only: keep a copy of them. Then replace this voter as one that lost its disk (docs/cluster.md)"
                       .formatted(against)));
         }
         hasAskedAll = true;
         save();
       } catch (IOException e) {
-        LOG.debug("The progress of the other voters is not kept: {}", e.getMessage());
+        LOG.debug("The progress of the other voters could not be stored: {}", e.getMessage());
       }
       clock.sleep(INTERVAL);
     }
@@ -204,7 +206,7 @@ final class Witnesses {
     try {
       compare(peer);
     } catch (IOException e) {
-      LOG.trace("Voter {} does not compare notes: {}", peer.nodeId(), e.getMessage());
+      LOG.trace("Voter {} did not exchange its progress: {}", peer.nodeId(), e.getMessage());
     }
   }
 
@@ -219,7 +221,7 @@ final class Witnesses {
     file.write(content);
   }
 
-  /// Compares notes with a voter. A candidate does so before each request for a vote.
+  /// Exchanges notes with a voter. A candidate does so before each vote request.
   void compare(Voter peer) throws IOException, InterruptedException {
     ByteBuffer request = RpcMessage.of(RpcMessage.PROGRESS, noteFor(peer.nodeId()).encode());
     ByteBuffer answer = transport.call(peer, request, clock.deadlineIn(INTERVAL));
@@ -230,7 +232,7 @@ final class Witnesses {
     }
   }
 
-  /// Answers the note of another voter.
+  /// Responds to another voter's note.
   ByteBuffer answer(ByteBuffer content) throws IOException {
     Note theirs = Note.decode(content);
     take(theirs);
@@ -272,7 +274,7 @@ final class Witnesses {
         diverged.remove(note.nodeId());
       } else if (diverged.add(note.nodeId())) {
         LOG.error(
-            "Voter {} has committed other metadata than this one: a majority of the voters was restored from a backup, and has gone on without the rest",
+            "Voter {} has committed different metadata than this one: a majority of the voters was restored from a backup, and has continued without the rest",
             note.nodeId());
       }
 
@@ -287,7 +289,7 @@ final class Witnesses {
     try {
       Progress own = engine.progress();
       if (diverged.contains(note.nodeId())) {
-        // There is no catching up with another history.
+        // A diverged log cannot catch up.
         isBehind = false;
       } else if (own.isBelow(note.yours()) && !hasRecovered && !isBehind) {
         isBehind = true;
@@ -322,14 +324,14 @@ final class Witnesses {
     }
   }
 
-  /// Throws `IOException` if this voter must stay out of an election with `peer`, whose candidate's
-  /// log ends with `candidate`.
+  /// Throws `IOException` if this voter must stay out of an election with `peer`, in which the
+  /// candidate's log ends with `candidate`.
   void checkElection(int peer, TermIndex candidate) throws IOException {
     List<Voter> peers = engine.peers();
     lock.lock();
     try {
       if (!hasAskedAll || !compared.contains(peer)) {
-        throw new IOException("voter " + nodeId + " has not compared notes with the others yet");
+        throw new IOException("voter " + nodeId + " has not exchanged its progress with the others yet");
       }
       if (diverged.contains(peer)) {
         throw new IOException("voters " + nodeId + " and " + peer + " have different logs");
@@ -353,7 +355,7 @@ final class Witnesses {
     return true;
   }
 
-  /// Notes that this voter leads, or has everything that its leader has committed.
+  /// Records that this voter leads, or has everything that its leader has committed.
   void noteCaughtUp() {
     if (!isBehind) {
       return;

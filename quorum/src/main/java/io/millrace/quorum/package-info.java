@@ -1,5 +1,5 @@
-/// The metadata log that several nodes keep. The engine is Apache Ratis; none of its types leave
-/// this package.
+/// The metadata log replicated across several nodes. The engine is Apache Ratis; none of its types
+/// leave this package.
 @NullMarked
 package io.millrace.quorum;
 

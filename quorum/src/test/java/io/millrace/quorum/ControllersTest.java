@@ -30,8 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three controllers over one log: commands are decided by the one that leads, and all hold the
-/// same image.
+/// Three controllers over one log: commands are decided by the leader, and all hold the same image.
 @Timeout(300)
 class ControllersTest {
   private final List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());

@@ -16,14 +16,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Carries messages between the nodes of a test, over links that can be cut in either direction, or
-/// on which requests get no answer, as if the process at the other end were stopped.
+/// on which requests get no response, as if the process at the other end were stopped.
 final class CuttableNetwork {
   private record Link(int from, int to) {}
 
   private final Clock clock;
   private final Map<Integer, RatisMetadataLog> nodes = new ConcurrentHashMap<>();
 
-  /// How many requests each node is answering.
+  /// The number of requests that each node is handling.
   private final Map<Integer, AtomicInteger> answering = new ConcurrentHashMap<>();
 
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
@@ -68,7 +68,7 @@ final class CuttableNetwork {
     }
   }
 
-  /// Requests of `from` get no answer from `to`; those the other way do.
+  /// Requests from `from` to `to` get no response; the other direction still works.
   void silence(int from, int to) {
     silent.add(new Link(from, to));
   }
@@ -88,7 +88,7 @@ final class CuttableNetwork {
         voter.port());
   }
 
-  /// Votes arrive, and what leaders append does not.
+  /// Delivers votes, but drops the entries that leaders send.
   void loseEntries() {
     losesEntries = true;
   }
@@ -99,12 +99,12 @@ final class CuttableNetwork {
     silent.clear();
   }
 
-  /// How many requests were given up because there was no answer in time.
+  /// The number of requests that timed out.
   int unansweredCount() {
     return unansweredCount.get();
   }
 
-  /// How many parts of snapshots were sent, whether or not they arrived.
+  /// The number of snapshot chunks sent, whether or not they arrived.
   int snapshotCount() {
     return snapshotCount.get();
   }

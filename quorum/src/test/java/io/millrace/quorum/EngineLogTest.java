@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a crash can leave of the engine's files never keeps a node from starting; damage to what
-/// was acknowledged does.
+/// No state that a crash can leave in the engine's files keeps a node from starting; damage to
+/// acknowledged entries does.
 @Timeout(300)
 final class EngineLogTest {
   private static final int NODE = 1;
   private static final int SECTOR = 512;
 
-  /// Zeros that the engine adds in advance.
+  /// The zeros that the engine preallocates.
   private static final int ADDED = 4_096;
 
   @TempDir Path directory;
@@ -34,7 +34,7 @@ final class EngineLogTest {
   private Path engine;
   private Path segment;
 
-  /// The written part of the log of a voter that is alone, and where its entries end.
+  /// The written part of a sole voter's log, and the end positions of its entries.
   private byte[] log;
 
   private final List<Integer> ends = new ArrayList<>();
@@ -93,7 +93,8 @@ final class EngineLogTest {
     }
   }
 
-  /// The last entries were written at once; each of their sectors may have come or not.
+  /// The last entries were written at once; each of their sectors may or may not have reached the
+  /// disk.
   @Test
   void aWriteOfWhichAnySectorsAreMissingLeavesWhatCameBefore() {
     for (int before = 1; before < ends.size(); before++) {
@@ -117,7 +118,7 @@ final class EngineLogTest {
     }
   }
 
-  /// Of the last entry, only its length and a checksum that ends with 0 may look cut short.
+  /// In the last entry, only the length and a checksum that ends with 0 may look like a torn write.
   @Test
   void aChangedByteIsDamage() {
     SplittableRandom random = new SplittableRandom(1);

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a voter finds in its directory when it starts again may be less than it had when it
-/// stopped: it must not vote with that.
+/// A restarted voter may find less in its directory than it had when it stopped. It must not vote
+/// in that state.
 @Timeout(300)
 final class GuardsTest {
   private static final int STOPPED = 2;
@@ -33,7 +33,7 @@ final class GuardsTest {
   private TestQuorum quorum;
   private QuorumSettings settings;
 
-  /// Three voters that know of each other's terms, and then one of them stops.
+  /// Starts three voters that know each other's terms, and stops one of them.
   @BeforeEach
   void stopOne() throws Exception {
     quorum = new TestQuorum(directory, 10_000);
@@ -99,7 +99,7 @@ final class GuardsTest {
     assertNotStarted("knew it to be committed");
   }
 
-  /// As after a power loss: it could not say at the end how far it was.
+  /// As after a power loss: the voter could not record its final position.
   @Test
   void aLogThatIsShorterIsRefusedAfterAKillToo() throws Exception {
     quorum.start(STOPPED, VOTERS);
@@ -125,7 +125,7 @@ final class GuardsTest {
         QuorumDirectory.engineFile(settings.directory(), settings.groupId()).resolveSibling(".");
     try (var files = Files.newDirectoryStream(current, "log_*")) {
       for (Path file : files) {
-        // Zeros are the end of the log to the engine, so it would start, and vote.
+        // The engine reads zeros as the end of the log, so it would start and vote.
         byte[] bytes = Files.readAllBytes(file);
         Arrays.fill(bytes, "RAFTLOG1".length(), bytes.length, (byte) 0);
         Files.write(file, bytes);
@@ -133,8 +133,7 @@ final class GuardsTest {
     }
   }
 
-  /// With what it held, one of two copies, the other two could have committed something that the
-  /// third does not know.
+  /// The voter may have held one of the two copies of a committed entry that the third voter lacks.
   @Test
   void aVoterThatLostItsDirectoryIsNotTakenForANewOne() throws Exception {
     Files.move(settings.directory(), directory.resolve("lost"));

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Random histories: appends, some of them many at once without waiting, while voters are killed,
-/// started and cut off. What was acknowledged stays where it was, and everybody ends with the same.
-/// The engine has its own timing, so a seed repeats what is done, not what comes of it.
+/// Random histories: appends, some of them pipelined, while voters are killed, started and
+/// partitioned. Acknowledged records keep their offsets, and all nodes end with the same log. The
+/// engine has its own timing, so a seed reproduces the actions, not their results.
 @Timeout(300)
 class HistoryTest {
   private static final int STEPS = 60;
@@ -60,7 +60,7 @@ class HistoryTest {
     }
   }
 
-  /// Kills a node or starts it again, so that two run always.
+  /// Kills or restarts a node, so that two are always running.
   private static void toggle(TestQuorum quorum, int node) throws Exception {
     if (!quorum.nodes.containsKey(node)) {
       quorum.start(node, VOTERS);
@@ -69,8 +69,8 @@ class HistoryTest {
     }
   }
 
-  /// Appends to every node that believes to lead, then notes what is committed of it. Nobody may
-  /// lead just now.
+  /// Appends to every node that considers itself the leader, then records what was committed. There
+  /// may be no leader at the moment.
   private static int append(
       TestQuorum quorum, int first, int entries, Map<Long, String> acknowledged) throws Exception {
     int count = first;
@@ -86,7 +86,7 @@ class HistoryTest {
           appended.put(node.log().append(epoch, List.of(Recorder.record(name))), name);
         }
       } catch (MetadataLog.NotLeaderException e) {
-        // Lost while appending: those before may still be committed.
+        // Leadership was lost while appending: earlier appends may still be committed.
       }
       for (Map.Entry<Long, String> each : appended.entrySet()) {
         long offset = each.getKey();
@@ -95,7 +95,7 @@ class HistoryTest {
           if (name.equals(node.recorder().names().get((int) offset))) {
             acknowledged.put(offset, name);
           } else {
-            // Another leader's: this node had lost the leadership, and has to know.
+            // Another leader's record: this node had lost leadership, and must know it.
             assertThat(node.recorder().leadingEpoch()).isNotEqualTo(epoch);
           }
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A leader on an engine that takes entries and never says what became of them, in simulated time.
+/// A leader on an engine that accepts entries and never reports their outcome, in simulated time.
 class LeaderTest {
   private static final Duration MORE_THAN_THE_LIMIT = Leader.COMMIT_LIMIT.plusMillis(1);
 

@@ -79,7 +79,7 @@ class RatisMetadataLogTest {
     }
   }
 
-  /// Silence alone would take longer than the test may.
+  /// The election timeout alone would exceed the test's time limit.
   @Test
   void aLeaderWhoseMachineRefusesConnectionsIsReplacedAtOnce() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
@@ -128,7 +128,7 @@ class RatisMetadataLogTest {
       quorum.commit("first");
       int away = quorum.leader().id() % 3 + 1;
       quorum.kill(away);
-      // More than a segment, so that the log no longer begins where that node is.
+      // More than a segment, so that the log no longer reaches back to that node's position.
       for (int i = 0; i < 40; i++) {
         quorum.commit("r" + i, 20, 30_000);
       }
@@ -137,7 +137,7 @@ class RatisMetadataLogTest {
       assertThat(back.recorder().snapshots()).isPositive();
       quorum.commit("more");
       quorum.assertAllEqual();
-      // What was installed is enough to start from.
+      // The installed snapshot is enough to start from.
       quorum.kill(away);
       quorum.start(away, TestQuorum.voters(1, 2, 3));
       quorum.assertAllEqual();
@@ -195,7 +195,8 @@ class RatisMetadataLogTest {
   }
 
   /// As when the others' processes are stopped for a while, one after the other: the leader always
-  /// has a majority. Later they elect another one, which the old leader hears of only in answers.
+  /// has a majority. Later they elect another one, which the old leader learns of only from
+  /// responses.
   @Test
   void aLeaderWhoseVotersWereSilentNoticesThatTheyFollowAnother() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
@@ -215,8 +216,8 @@ class RatisMetadataLogTest {
       assertThat(old.recorder().leadingEpoch()).isEqualTo(epoch);
 
       others.forEach(other -> quorum.network.silence(other.id(), old.id()));
-      // It hands over first, and then waits in vain to hear of its successor. It may have
-      // noticed by itself that it does not lead any more when the time is over.
+      // It transfers leadership first, and then waits in vain for its successor. By the timeout it
+      // may have noticed by itself that it no longer leads.
       assertThatThrownBy(
               () ->
                   old.log()
@@ -288,7 +289,7 @@ class RatisMetadataLogTest {
       }
       quorum.awaitEverywhere(quorum.commit("after"));
 
-      // One that joins later knows only what the quorum keeps.
+      // A node that joins later knows only the addresses stored in the quorum.
       TestQuorum.Node later = quorum.start(4, List.of());
       Quorum.Voter voter = quorum.network.whereItIs(TestQuorum.voter(4));
       quorum.leader().log().quorum().addVoter(voter, Deadline.NEVER);
@@ -336,7 +337,7 @@ class RatisMetadataLogTest {
                   .flatMap(leader -> leader.log().quorum().describe().observers().stream())
                   .anyMatch(observer -> observer.nodeId() == removed));
 
-      // It hears of no leader for a while, and must not stand for election.
+      // It hears from no leader for a while, and must not become a candidate.
       quorum.kill(quorum.leader().id());
       quorum.commit("of another leader");
       quorum.assertAllEqual();
@@ -349,13 +350,13 @@ class RatisMetadataLogTest {
       Quorum.Description all = quorum.leader().log().quorum().describe();
       assertThat(all.voters()).isEqualTo(TestQuorum.voters(1, 2, 3, 4));
       assertThat(all.observers()).isEmpty();
-      // One of the four is away: the others are a majority only with its vote.
+      // One of the four is down: the others are a majority only with its vote.
       quorum.commit("last");
       quorum.assertAllEqual();
     }
   }
 
-  /// Has the leader remove the other node that runs. Returns the error.
+  /// Has the leader remove the other running node. Returns the error.
   private static ErrorCode removeOther(TestQuorum quorum) throws Exception {
     TestQuorum.Node leader = quorum.leader();
     int other =
@@ -385,7 +386,7 @@ class RatisMetadataLogTest {
     }
   }
 
-  /// The change is in the logs of the leader and of the node that it removes, and nowhere else.
+  /// The change is in the logs of the leader and of the node that it removes, and in no other.
   @Test
   void aLeaderIsElectedInTheMiddleOfARemoval() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {

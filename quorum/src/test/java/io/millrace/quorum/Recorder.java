@@ -107,14 +107,14 @@ final class Recorder implements MetadataLog.Follower {
     return records.size();
   }
 
-  /// Returns once the record at `offset` was handed over.
+  /// Returns once the record at `offset` was delivered.
   synchronized void awaitOffset(long offset) throws InterruptedException {
     while (records.size() <= offset) {
       wait();
     }
   }
 
-  /// Whether the record at `offset` was handed over, or this node stopped leading in `inEpoch`.
+  /// Whether the record at `offset` was delivered, or this node stopped leading in `inEpoch`.
   synchronized boolean awaitCommitted(long offset, int inEpoch) throws InterruptedException {
     while (records.size() <= offset && leadingEpoch == inEpoch) {
       wait();

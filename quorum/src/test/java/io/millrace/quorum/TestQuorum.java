@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/// Voters in one process, which can be killed and started again. The engine's own time is real, so
-/// waits are for conditions.
+/// Voters in one process, which can be killed and restarted. The engine runs on real time, so tests
+/// wait for conditions.
 final class TestQuorum implements AutoCloseable {
   final List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
   final Host host = new JdkHost((task, failure) -> failures.add(failure));
@@ -65,12 +65,12 @@ final class TestQuorum implements AutoCloseable {
         entriesBetweenSnapshots);
   }
 
-  /// How long silence of the leader lasts until another is elected, for nodes started from now on.
+  /// Sets the election timeout for nodes started from now on.
   void electAfter(Duration silence) {
     electionTimeout = silence;
   }
 
-  /// Starts nodes at the same time: at first each needs all others.
+  /// Starts nodes concurrently, because the first start needs all voters.
   void startAll(int... ids) throws IOException, InterruptedException {
     startAll(ids, voters(ids));
   }
@@ -112,7 +112,7 @@ final class TestQuorum implements AutoCloseable {
     return Objects.requireNonNull(nodes.get(id));
   }
 
-  /// Stops a node in order.
+  /// Stops a node cleanly.
   void stop(int id) throws IOException {
     Node node = node(id);
     nodes.remove(id);
@@ -130,7 +130,7 @@ final class TestQuorum implements AutoCloseable {
     assertThat(node.recorder.violations()).isEmpty();
   }
 
-  /// Waits for a node that leads, among those that run.
+  /// Waits until one of the running nodes leads.
   Node leader() throws InterruptedException {
     return leaderAmong(nodes.values());
   }
@@ -157,7 +157,7 @@ final class TestQuorum implements AutoCloseable {
     }
   }
 
-  /// Appends one record to whoever leads until it is committed; returns its offset.
+  /// Appends one record to the current leader, retrying until it is committed; returns its offset.
   long commit(String name) throws Exception {
     return commit(List.of(Recorder.record(name)));
   }
@@ -203,7 +203,7 @@ final class TestQuorum implements AutoCloseable {
     }
   }
 
-  /// Waits until the leader knows that all have what is committed.
+  /// Waits until the leader knows that all nodes have the committed records.
   void awaitCaughtUp() throws InterruptedException {
     Quorum quorum = leader().log.quorum();
     await(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Voters that come back from a backup.
+/// Voters that are restored from a backup.
 @Timeout(300)
 class WitnessesTest {
   private static final List<Quorum.Voter> ALL = TestQuorum.voters(1, 2, 3);
@@ -35,7 +35,7 @@ class WitnessesTest {
     }
   }
 
-  /// Leaves a backup of each voter, and all of them running with one more record.
+  /// Takes a backup of each voter, then commits one more record with all of them running.
   private void backUpAndGoOn(TestQuorum quorum) throws Exception {
     quorum.startAll(1, 2, 3);
     quorum.awaitEverywhere(quorum.commit("yesterday"));
@@ -79,7 +79,7 @@ class WitnessesTest {
       quorum.electAfter(Duration.ofMillis(100));
       quorum.startAll(new int[] {1, 2}, ALL);
       quorum.await("voter 2 to know", () -> quorum.node(2).log().isBehind());
-      // Many election timeouts. However long this is, there may be no leader.
+      // Many election timeouts. No leader may be elected, however long this takes.
       quorum.host.clock().sleep(Duration.ofSeconds(1));
       assertThat(quorum.leaderNow()).isEmpty();
 
@@ -127,7 +127,7 @@ class WitnessesTest {
     }
   }
 
-  /// The leader has to go back by more than one step, below what the voter had acknowledged.
+  /// The leader has to rewind by more than one step, below what the voter had acknowledged.
   @Test
   void aRestoredVoterWithAnUncommittedEntryCatchesUp() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
@@ -170,7 +170,7 @@ class WitnessesTest {
         Thread.sleep(10);
       }
       // Its witnesses may notice first, or its state machine, at the next entry of the leader.
-      assertThat(quorum.failures.getFirst()).hasMessageContaining("have gone on from a backup");
+      assertThat(quorum.failures.getFirst()).hasMessageContaining("have continued from a backup");
       quorum.kill(1);
       quorum.failures.clear();
       quorum.commit("without 1");
