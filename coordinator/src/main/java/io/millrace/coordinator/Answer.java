@@ -9,11 +9,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The answer to a command. It is *given* by a machine, *settled* when its shard knows what has to
-/// be committed for it to be true, and leaves when that is committed.
+/// The pending response to a command. A machine *completes* it, the shard *settles* it by recording
+/// the offset that must be committed first, and it is released once that offset is committed.
 ///
-/// [#complete] is for machines, under the lock of their shard; [#await] is for the task that
-/// submitted the command.
+/// Machines call [#complete] under the lock of their shard; the task that submitted the command
+/// calls [#await].
 public final class Answer<A> {
   private final Clock clock;
   private final @Nullable ShardTerm term;
@@ -26,13 +26,13 @@ public final class Answer<A> {
   @GuardedBy("lock")
   private @Nullable A value;
 
-  /// What has to be committed; -1 as long as that is not known.
+  /// The offset that must be committed first; -1 until it is known.
   private volatile long endOffset = -1;
 
   private volatile @Nullable CoordinatorException failure;
   private final Completion completion;
 
-  /// Is told, under the shard's lock, that an answer was given.
+  /// Notified, under the shard's lock, when an answer is completed.
   @FunctionalInterface
   interface Completion {
     void onGiven(Answer<?> answer);
@@ -44,7 +44,7 @@ public final class Answer<A> {
     this.completion = completion;
   }
 
-  /// Gives the answer; only the first time counts.
+  /// Completes the answer; later calls are ignored.
   public void complete(A answer) {
     lock.lock();
     try {
@@ -81,13 +81,13 @@ public final class Answer<A> {
     }
   }
 
-  /// Whether [#await] need not wait.
+  /// Whether [#await] would return without waiting.
   public boolean isReady() {
     long end = endOffset;
     return failure != null || (end >= 0 && (term == null || term.isCommitted(end)));
   }
 
-  /// Waits at most `limit` for the commit of an answer that is given already. Returns [#isReady].
+  /// Waits at most `limit` for a completed answer to be committed. Returns [#isReady].
   public boolean awaitCommit(Duration limit) throws InterruptedException {
     long end = endOffset;
     if (end >= 0 && term != null) {
@@ -96,12 +96,12 @@ public final class Answer<A> {
     return isReady();
   }
 
-  /// Waits until the answer is given, however long that takes, and then at most `commitLimit` until
-  /// it is committed.
+  /// Waits without a limit until the answer is completed, then at most `commitLimit` until it is
+  /// committed.
   ///
-  /// Throws [CoordinatorException] with `NOT_COORDINATOR` if the term of the shard ends before
-  /// that, and with `COORDINATOR_NOT_AVAILABLE` if the commit takes too long: what was decided may
-  /// still take effect in both cases.
+  /// Throws [CoordinatorException] with `NOT_COORDINATOR` if the shard's term ends first, and with
+  /// `COORDINATOR_NOT_AVAILABLE` if the commit times out. In both cases the decision may still take
+  /// effect.
   public A await(Duration commitLimit) throws CoordinatorException, InterruptedException {
     A given = awaitSettled();
     if (term != null && !term.isCommitted(endOffset)) {
@@ -109,11 +109,11 @@ public final class Answer<A> {
       ErrorCode outcome = term.awaitCommitted(endOffset, deadline);
       if (outcome == ErrorCode.NOT_LEADER_OR_FOLLOWER) {
         throw new CoordinatorException(
-            ErrorCode.NOT_COORDINATOR, term.name() + " is not led here any more");
+            ErrorCode.NOT_COORDINATOR, term.name() + " is no longer led by this broker");
       } else if (outcome != ErrorCode.NONE) {
         throw new CoordinatorException(
             ErrorCode.COORDINATOR_NOT_AVAILABLE,
-            "what was decided is not committed after " + commitLimit);
+            "the records are not committed after " + commitLimit);
       }
     }
     return given;
@@ -137,7 +137,7 @@ public final class Answer<A> {
     }
   }
 
-  /// Ends every [#await], running or to come, because nobody wants the answer any more.
+  /// Ends every current and future [#await], because the answer is no longer needed.
   public void abandon() {
     fail(new CoordinatorException(ErrorCode.REQUEST_TIMED_OUT, "the client is gone"));
   }

@@ -1,7 +1,7 @@
 package io.millrace.coordinator;
 
-/// Where a machine gets answers that it will give later, such as that of a member that waits for a
-/// rebalance to end. All that are open when the leadership ends fail with `NOT_COORDINATOR`.
+/// Creates answers that a machine completes later, such as the response to a member that waits for
+/// a rebalance. Answers still open when the leadership ends fail with `NOT_COORDINATOR`.
 @FunctionalInterface
 public interface Answers {
   <A> Answer<A> open();

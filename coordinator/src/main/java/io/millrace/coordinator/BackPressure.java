@@ -5,28 +5,28 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.replication.LedPartition;
 import java.time.Duration;
 
-/// Holds commands back that would write more while much of what was decided waits to be committed,
-/// for example because too few replicas are in sync.
+/// Delays writing commands while many records are uncommitted, for example because the ISR is too
+/// small.
 ///
-/// A refused client may be a member of a group that gives its partitions up. Or its heartbeat is
-/// read only after the refusal, because both come over the same connection. So no member may time
-/// out until the refused clients have had time to retry. Nothing is lost by that, since no answer
-/// could leave meanwhile.
+/// A rejected client may be a group member that is revoking its partitions, or its heartbeat may be
+/// queued behind the rejected request on the same connection. So no member may time out until the
+/// rejected clients have had time to retry. This costs nothing, since no response could be sent in
+/// the meantime.
 final class BackPressure {
-  /// The number of records that may wait to be committed.
+  /// The maximum number of uncommitted records.
   static final int MAX_UNCOMMITTED = 20_000;
 
-  /// How long a command waits for room.
+  /// How long a command waits for the backlog to shrink.
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /// How long timeouts are put off while commands wait for room, and after the last one did. The
-  /// next heartbeat of a client may stand behind such a command in the same connection.
+  /// How long timeouts are deferred while commands wait, and after the last one waited. A client's
+  /// next heartbeat may be queued behind such a command on the same connection.
   private static final Duration RESPITE = PATIENCE.multipliedBy(2);
 
   private final Clock clock;
   private final LedPartition partition;
 
-  /// Until when timeouts are put off; monotonic.
+  /// Timeouts are deferred until this monotonic time.
   private volatile long respiteEndNanos;
 
   BackPressure(Clock clock, LedPartition partition) {
@@ -35,13 +35,13 @@ final class BackPressure {
     this.respiteEndNanos = clock.nanos();
   }
 
-  /// Whether more may be written behind `endOffset`.
+  /// Whether more records may be written after `endOffset`.
   boolean hasRoom(long endOffset) {
     return partition.isCommitted(endOffset - MAX_UNCOMMITTED);
   }
 
-  /// Waits for room behind `endOffset`. Throws [CoordinatorException] with
-  /// `COORDINATOR_NOT_AVAILABLE` if there is none in time.
+  /// Waits until more records may be written after `endOffset`. Throws [CoordinatorException] with
+  /// `COORDINATOR_NOT_AVAILABLE` on timeout.
   void awaitRoom(long endOffset) throws CoordinatorException, InterruptedException {
     putTimeoutsOff();
     ErrorCode outcome =
@@ -58,7 +58,7 @@ final class BackPressure {
     respiteEndNanos = clock.nanos() + RESPITE.toNanos();
   }
 
-  /// How long a timeout has to be put off; not positive if it may take effect.
+  /// How long a timeout must be deferred; zero or negative if it may fire now.
   Duration respite() {
     return Duration.ofNanos(respiteEndNanos - clock.nanos());
   }

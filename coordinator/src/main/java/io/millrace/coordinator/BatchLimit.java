@@ -6,10 +6,10 @@ import io.millrace.protocol.record.RecordBatches;
 import java.util.List;
 import java.util.function.IntSupplier;
 
-/// How much a decision may write: its records are in one batch, which is no larger than
-/// `max.message.bytes` of the internal topic allows.
+/// Limits how much a decision may write: its records form one batch, which must fit the internal
+/// topic's `max.message.bytes`.
 public final class BatchLimit {
-  /// More than a record takes in a batch besides its key and value.
+  /// An upper bound for a record's size in a batch, excluding its key and value.
   static final int RECORD_OVERHEAD = 40;
 
   private final IntSupplier maxMessageBytes;
@@ -18,17 +18,17 @@ public final class BatchLimit {
     this.maxMessageBytes = maxMessageBytes;
   }
 
-  /// The size of the largest batch, as the topic is set now.
+  /// The maximum batch size under the topic's current configuration.
   public int bytes() {
     return maxMessageBytes.getAsInt();
   }
 
-  /// Whether a decision with these records would be taken. It costs as much as writing them.
+  /// Whether a decision with these records would be accepted. As expensive as serializing them.
   public boolean fits(List<StateRecord> records) {
     return fits(records, 0);
   }
 
-  /// As [#fits], for records that may grow by so many bytes later.
+  /// Like [#fits], for records that may later grow by `spareBytes`.
   public boolean fits(List<StateRecord> records, int spareBytes) {
     long size = RecordBatches.HEADER_SIZE + (long) spareBytes;
     MessageWriter writer = new MessageWriter();

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Regular expressions that clients send.
 ///
-/// They are RE2's, which are matched in linear time. To compile one takes memory for all its
-/// repetitions written out, and a stack as deep as its groups are nested, so both are limited.
+/// They use RE2, which matches in linear time. Compiling one needs memory for all its repetitions
+/// expanded, and a stack as deep as its groups are nested, so both are limited.
 public final class ClientRegex {
-  /// Of an expression, with its repetitions written out: nested ones make much of few characters.
+  /// The maximum size with repetitions expanded; nested repetitions blow up a short expression.
   private static final long MAX_SIZE = 100_000;
 
   private static final int MAX_GROUPS = 500;
@@ -18,22 +18,22 @@ public final class ClientRegex {
 
   private ClientRegex() {}
 
-  /// Compiles what a client sent.
+  /// Compiles a client's expression.
   ///
-  /// @throws PatternSyntaxException if it is no expression, or too large
+  /// @throws PatternSyntaxException if it is invalid or too large
   public static Pattern compile(String regex) {
     if (size(regex) > MAX_SIZE) {
       throw new PatternSyntaxException("it is too long, or has too many repetitions", "");
     }
-    // None can be nested deeper than there are of them.
+    // The number of groups bounds their nesting depth.
     if (regex.chars().filter(c -> c == '(').count() > MAX_GROUPS) {
       throw new PatternSyntaxException("it has more than " + MAX_GROUPS + " groups", "");
     }
     return Pattern.compile(regex);
   }
 
-  /// At least what the expression has with its repetitions written out, as far as that is within
-  /// the limit.
+  /// Returns an upper bound for the expression's size with repetitions expanded. Counting stops
+  /// beyond the limit.
   private static long size(String regex) {
     long size = regex.length();
     Matcher repetitions = REPETITION.matcher(regex);

@@ -1,10 +1,10 @@
 package io.millrace.coordinator;
 
-/// Has commands decided by the machine of one partition, for tasks that follow up on its decisions.
+/// Submits commands to the machine of one partition; used by tasks that follow up on its decisions.
 public interface Commands<M extends Machine> {
-  /// Waits only if many records wait to be committed.
+  /// Blocks only if many records are uncommitted.
   ///
-  /// Throws [CoordinatorException] with `NOT_COORDINATOR` if this node does not lead the partition
-  /// any more.
+  /// Throws [CoordinatorException] with `NOT_COORDINATOR` if this node no longer leads the
+  /// partition.
   <A> Answer<A> submit(Command<M, A> command) throws CoordinatorException, InterruptedException;
 }

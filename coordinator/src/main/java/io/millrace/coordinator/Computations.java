@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 ///
 /// A command starts a computation in [Decision#changing]. The computation runs in a task of its own
 /// without the lock of the shard, so it must be a pure function of immutable objects. Its result is
-/// decided like a timer. By then the state may have changed, and the result may be of no use any
-/// more. A computation that fails is tried again; one whose leadership has ended is dropped.
+/// decided like a timer. By then the state may have changed, and the result may be stale. A failed
+/// computation is retried, and dropped once the leadership has ended.
 ///
-/// @param <R> the results, which are commands or stand for them
+/// @param <R> the results, which are commands or map to commands
 @FunctionalInterface
 public interface Computations<R> {
   void start(Supplier<R> computation);

@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
 public final class Coordinator<M extends Machine> implements Closeable, ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
-  /// After this time, a partition that failed is loaded again. The time doubles with each failure.
+  /// The delay before a failed partition is reloaded. It doubles with each failure.
   private static final Duration RELOAD_PAUSE = Duration.ofSeconds(1);
 
-  /// The longest of these times. Whoever was in service for longer has got over earlier failures.
+  /// The maximum reload delay. A shard that served for longer than this resets the backoff.
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
-  /// How soon machines are asked to make room once the budget is tight.
+  /// How soon machines are asked to evict state once the budget is tight.
   private static final Duration MAKE_ROOM_DELAY = Duration.ofMillis(50);
 
   private final StateBudget budget = new StateBudget();
@@ -64,7 +64,7 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     return topic;
   }
 
-  /// The heap that all machines may take. It has no limit until one is set.
+  /// The heap budget shared by all machines. Unlimited until a limit is set.
   public StateBudget budget() {
     return budget;
   }
@@ -73,7 +73,7 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     return new Shard<>(host, partition, schemas, timers, factory, budget, this::makeRoomSoon);
   }
 
-  /// All machines are asked, because the one that needs room may have nothing to give.
+  /// Asks all machines, because the one that needs memory may have nothing to evict.
   private void makeRoomSoon() {
     if (isMakingRoom.compareAndSet(false, true)) {
       timers.add(
@@ -89,17 +89,17 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
           shard.decide((machine, now) -> machine.makeRoom(now));
         }
       } catch (CoordinatorException e) {
-        LOG.debug("A partition of {} makes no room: {}", topic, e.getMessage());
+        LOG.debug("A partition of {} cannot evict state: {}", topic, e.getMessage());
       }
     }
   }
 
-  /// The partitions that are led here, in order.
+  /// The partitions that this node leads, in order.
   public List<Integer> partitions() {
     return List.copyOf(shards.keySet());
   }
 
-  /// Begins to let timers fire.
+  /// Starts firing timers.
   public void start() {
     timerTask = host.tasks().start("timers-" + topic, this::runTimers);
   }
@@ -110,7 +110,7 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     }
   }
 
-  /// This node leads a partition of the topic: its state is loaded, in the background.
+  /// Called when this node becomes the leader of a partition; loads its state in the background.
   public void lead(LedPartition partition) {
     Shard<M> shard = newShard(partition);
     Shard<M> before = shards.put(partition.name().partition(), shard);
@@ -131,8 +131,8 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
         });
   }
 
-  /// Loads a partition again after a pause. What could not be read may have been repaired from
-  /// another replica. If an append failed, the state in memory was ahead of the log.
+  /// Reloads a partition after a delay. Unreadable data may have been repaired from another replica
+  /// by then. If an append failed, the state in memory was ahead of the log.
   private void reload(Shard<M> failed, LedPartition partition, Duration pause)
       throws InterruptedException {
     host.clock().sleep(pause);
@@ -148,7 +148,7 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     }
   }
 
-  /// This node does not lead a partition any more; nothing happens if it did not.
+  /// Called when this node stops leading a partition; does nothing if it was not the leader.
   public void resign(int partition) {
     Shard<M> shard = shards.remove(partition);
     if (shard != null) {
@@ -174,16 +174,16 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % count;
   }
 
-  /// Has a command decided that is about `key`. Waits only if much waits to be committed.
+  /// Submits a command to the partition of `key`. Blocks only if many records are uncommitted.
   ///
-  /// Throws [CoordinatorException] if that partition is not led here, is being loaded or has
-  /// failed.
+  /// Throws [CoordinatorException] if this node does not lead that partition, or if it is loading
+  /// or has failed.
   public <A> Answer<A> submit(String key, Command<M, A> command)
       throws CoordinatorException, InterruptedException {
     return submitTo(partitionFor(key), command);
   }
 
-  /// As [#submit], for a partition.
+  /// Like [#submit], for a partition.
   public <A> Answer<A> submitTo(int partition, Command<M, A> command)
       throws CoordinatorException, InterruptedException {
     Shard<M> shard = shards.get(partition);
@@ -194,9 +194,9 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     return shard.submit(command);
   }
 
-  /// As [#submit], for a command that only asks. Others may have changed the answer if the
-  /// controller does not hear of this broker: then another may lead, and [CoordinatorException]
-  /// says `NOT_COORDINATOR`.
+  /// Like [#submit], for a read-only command. If this broker has lost contact with the controller,
+  /// another one may lead and the state here may be stale, so this throws [CoordinatorException]
+  /// with `NOT_COORDINATOR`.
   public <A> Answer<A> ask(String key, Command<M, A> command)
       throws CoordinatorException, InterruptedException {
     int partition = partitionFor(key);
@@ -212,25 +212,26 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     return shard == null || shard.isCurrent();
   }
 
-  /// What to tell somebody whose request about `key` was refused with `error`: that another broker
-  /// may know better, if the controller does not hear of this one.
+  /// Returns the error to send for a request about `key` that was rejected with `error`. That is
+  /// `NOT_COORDINATOR` if this broker has lost contact with the controller, since another broker
+  /// may have newer state.
   public ErrorCode refusal(String key, ErrorCode error) throws CoordinatorException {
     return isCurrent(partitionFor(key)) ? error : ErrorCode.NOT_COORDINATOR;
   }
 
-  /// Has a command decided by every partition that is led here, in the order of their numbers.
+  /// Submits a command to every partition that this node leads, in partition order.
   public <A> List<Answer<A>> submitToAll(Command<M, A> command)
       throws CoordinatorException, InterruptedException {
-    // What another broker has by now, it is asked for as well.
+    // Skip partitions that have moved: the client asks their new leader too.
     return submitToAll(command, error -> error == ErrorCode.NOT_COORDINATOR);
   }
 
-  /// As [#submitToAll], without the partitions that are being loaded.
+  /// Like [#submitToAll], but skips partitions that are loading.
   public <A> List<Answer<A>> submitToLoaded(Command<M, A> command) throws InterruptedException {
     try {
       return submitToAll(command, _ -> true);
     } catch (CoordinatorException e) {
-      throw new IllegalStateException(e); // every error is left out
+      throw new IllegalStateException(e); // every error is skipped
     }
   }
 
@@ -255,8 +256,8 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
       try {
         shard.decide((machine, now) -> machine.onMetadata(delta, now));
       } catch (CoordinatorException e) {
-        // One that is being loaded looks at the metadata when it begins.
-        LOG.debug("{} is not told of a change of the metadata: {}", topic, e.getMessage());
+        // A shard that is still loading reads the metadata when it begins.
+        LOG.debug("{} is not notified of a metadata change: {}", topic, e.getMessage());
       }
     }
   }

@@ -2,7 +2,7 @@ package io.millrace.coordinator;
 
 import io.millrace.protocol.message.ErrorCode;
 
-/// A coordinator cannot do what it was asked: its error is for the client.
+/// A coordinator cannot serve a request. The error code is sent to the client.
 public final class CoordinatorException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The outcome of a command: records that change the state, all of them or none, and the answer.
-/// The answer leaves once the records, and everything that was decided before, are committed.
+/// The outcome of a command: the records that change the state atomically, and the answer. The
+/// answer is sent once these records and all earlier ones are committed.
 ///
-/// A decision is immutable. Each method that adds something returns another decision.
+/// Immutable: each method that adds something returns a new decision.
 public final class Decision<A> {
   private static final Decision<Void> NONE = new Decision<>(List.of(), null, null);
   private static final long NO_PRODUCER = -1;
@@ -95,21 +95,20 @@ public final class Decision<A> {
         change);
   }
 
-  /// Lets the records before and after each of these positions be in different batches, so that a
-  /// decision can write more than fits into one. A crash may leave only the first batches in the
-  /// log: the state has to be good then, too.
+  /// Allows a new batch to start at each of these positions, so that a decision can write more than
+  /// one batch holds. A crash may leave only the first batches in the log, so the state must be
+  /// valid at each cut.
   public Decision<A> cutAt(List<Integer> positions) {
     Parts cut = new Parts(parts.records(), List.copyOf(positions));
     return new Decision<>(cut, value, later, producerId, producerEpoch, marker, followUp, change);
   }
 
-  /// Lets each record be in a batch of its own, as [#cutAt] does.
+  /// Like [#cutAt], with a cut between any two records.
   public Decision<A> cutAnywhere() {
     return cutAt(IntStream.range(1, records().size()).boxed().toList());
   }
 
-  /// Puts these records before those of the decision. The last of them and the first of the
-  /// decision are in one batch.
+  /// Prepends these records. The last of them shares a batch with the decision's first record.
   public Decision<A> after(List<StateRecord> first) {
     List<StateRecord> all = new ArrayList<>(first);
     all.addAll(records());
@@ -124,14 +123,14 @@ public final class Decision<A> {
     return new Decision<>(parts, value, later, producerId, producerEpoch, end, followUp, change);
   }
 
-  /// Runs `body` in a task of its own after the records are committed; not at all if this node
-  /// stops leading the partition before that.
+  /// Runs `body` in its own task after the records are committed, unless this node stops leading
+  /// the partition first.
   public Decision<A> then(Tasks.Body body) {
     return new Decision<>(parts, value, later, producerId, producerEpoch, marker, body, change);
   }
 
-  /// Runs `softState` under the lock of the shard after the records are applied; not at all if they
-  /// are refused.
+  /// Runs `softState` under the shard's lock after the records are applied, unless they are
+  /// rejected.
   public Decision<A> changing(Runnable softState) {
     Runnable before = change;
     Runnable all =
@@ -153,7 +152,7 @@ public final class Decision<A> {
     return marker != null || !records().isEmpty();
   }
 
-  /// The records in parts, each of which is in one batch.
+  /// The records split into parts, each of which must stay in one batch.
   public List<List<StateRecord>> atomicParts() {
     List<List<StateRecord>> found = new ArrayList<>();
     int from = 0;

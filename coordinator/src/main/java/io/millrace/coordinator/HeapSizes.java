@@ -9,7 +9,7 @@ public final class HeapSizes {
 
   private HeapSizes() {}
 
-  /// A text, which may need two bytes for each character.
+  /// The size of a string, assuming two bytes per character.
   public static long of(@Nullable String text) {
     return text == null || text.isEmpty() ? 0 : 40 + 2L * text.length();
   }

@@ -2,69 +2,67 @@ package io.millrace.coordinator;
 
 import io.millrace.metadata.ImageDelta;
 
-/// A state machine whose state is what the records of one partition of an internal topic make it.
+/// A state machine whose state is derived from the records of one partition of an internal topic.
 ///
 /// It has two kinds of state. **Hard state** is in the log: [#apply] and [#applyMarker] change it,
-/// the same way whether the records are new or read back. **Soft state** (sessions, timers,
-/// requests that wait) belongs to the node that leads the partition and is gone with its
-/// leadership.
+/// the same way for new and for replayed records. **Soft state** (sessions, timers, waiting
+/// requests) lives on the partition's leader and is lost with the leadership.
 ///
-/// **To decide changes nothing.** A [Command] looks at the state and returns a [Decision]: the
-/// records that change hard state, the answer, and in [Decision#changing] what it changes of soft
-/// state. While it decides it sets no field, no timer, and completes no answer; it may only open
-/// one ([Answers]).
+/// **Deciding has no side effects.** A [Command] reads the state and returns a [Decision]: the
+/// records that change hard state, the answer, and its soft state changes in [Decision#changing].
+/// While deciding, it sets no field or timer and completes no answer; it may only open one
+/// ([Answers]).
 ///
-/// So a decision can be refused without a trace. That happens when its records, or a part of them
-/// ([Decision#cutAt]), do not fit into one batch ([BatchLimit]): the request is answered with
-/// `MESSAGE_TOO_LARGE`, and a timer is set again. It also happens while too much waits to be
-/// committed: the command is decided again when there is room. A decision that was taken never has
-/// to be undone: an append that fails drops the machine, and the log is loaded again.
+/// So a decision can be rejected without a trace. That happens when its records, or a part of them
+/// ([Decision#cutAt]), do not fit into one batch ([BatchLimit]): a request then gets
+/// `MESSAGE_TOO_LARGE`, and a timer is rescheduled. It also happens while too many records are
+/// uncommitted: the command is decided again when the backlog has shrunk. An accepted decision is
+/// never rolled back: a failed append discards the machine, and the log is reloaded.
 ///
-/// All methods run under the lock of the machine's [Shard]: a machine has no locks, waits for
-/// nothing, and keeps no reference to a buffer of a request. A long computation is left to a task
-/// ([Computations]).
+/// All methods run under the lock of the machine's [Shard]: a machine has no locks, never blocks,
+/// and keeps no reference to a request's buffer. Long computations run in a task ([Computations]).
 public interface Machine {
-  /// Applies a record. Cannot fail: what a command decided is a fact.
+  /// Applies a record. Must not fail: the command has already been decided.
   void apply(StateRecord record, Provenance provenance);
 
   /// Applies the end of a producer's transaction in this partition.
   default void applyMarker(EndMarker marker, long offset) {}
 
-  /// All records of the log have been applied and this node leads the partition: sets up the soft
-  /// state, such as timers.
+  /// Sets up the soft state, such as timers. Called once this node leads the partition and has
+  /// replayed its log.
   void begin(Now now);
 
-  /// Decides about a change of the cluster's topics, brokers or settings.
+  /// Reacts to a change of the cluster's topics, brokers or settings.
   default Decision<?> onMetadata(ImageDelta delta, Now now) {
     return Decision.none();
   }
 
-  /// An estimate of the heap that the state takes, for the [StateBudget]. It is asked after every
-  /// decision, so it is kept up to date and not computed.
+  /// The estimated heap size of the state, for the [StateBudget]. Called after every decision, so
+  /// it must be maintained incrementally.
   default long heapBytes() {
     return 0;
   }
 
-  /// Removes some of what is safe to forget, because the [StateBudget] is tight. Called again as
-  /// long as that has an effect.
+  /// Evicts some state that is safe to drop, because the [StateBudget] is tight. Called repeatedly
+  /// while that has an effect.
   default Decision<?> makeRoom(Now now) {
     return Decision.none();
   }
 
-  /// The hard state, to compare machines by: equal after equal logs.
+  /// The hard state, for comparing machines: equal logs give equal states.
   Object hardState();
 
-  /// The place of a record in the log.
+  /// Where a record is in the log, and its transaction.
   ///
-  /// @param offset in the partition; grows from record to record, not always by one
-  /// @param producerId -1 unless the record belongs to a transaction, in which case it counts only
-  ///   once the transaction's marker says so
+  /// @param offset in the partition; increases from record to record, not always by one
+  /// @param producerId -1 unless the record is transactional, in which case it takes effect only
+  ///   with the commit marker
   record Provenance(long offset, long producerId, short producerEpoch) {
     public boolean isTransactional() {
       return producerId >= 0;
     }
   }
 
-  /// The end of a transaction, which a control record marks.
+  /// The control record that ends a transaction.
   record EndMarker(long producerId, short producerEpoch, int coordinatorEpoch, boolean isCommit) {}
 }

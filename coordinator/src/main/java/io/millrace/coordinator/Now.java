@@ -2,10 +2,10 @@ package io.millrace.coordinator;
 
 import java.time.Duration;
 
-/// When a command is decided.
+/// The time at which a command is decided.
 ///
-/// @param wallMs milliseconds since the Unix epoch, for what is written down; it may jump
-/// @param nanos on the host's monotonic clock, for sessions and everything else that times out
+/// @param wallMs milliseconds since the Unix epoch, for persisted timestamps; it may jump
+/// @param nanos on the host's monotonic clock, for sessions and other timeouts
 public record Now(long wallMs, long nanos) {
   private static final Duration LONGEST = Duration.ofDays(10_000);
 
@@ -14,7 +14,8 @@ public record Now(long wallMs, long nanos) {
     return nanos + inNanos(duration);
   }
 
-  /// A duration in nanoseconds that can be added to a clock: one of centuries counts as 27 years.
+  /// Converts a duration to nanoseconds, capped at 27 years so that adding it to a clock cannot
+  /// overflow.
   static long inNanos(Duration duration) {
     return (duration.compareTo(LONGEST) > 0 ? LONGEST : duration).toNanos();
   }

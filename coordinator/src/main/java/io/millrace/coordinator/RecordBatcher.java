@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects what is decided in batches, to be appended together: the records of a decision are in
-/// one batch, so that all of them are there after a crash or none.
+/// Collects the records of decisions into batches that are appended together. A decision's records
+/// share one batch, so a crash keeps all of them or none.
 ///
-/// Guarded by the lock of the shard that it belongs to.
+/// Guarded by the lock of its shard.
 final class RecordBatcher {
   static final short KEY_VERSION = 0;
 
@@ -24,16 +24,16 @@ final class RecordBatcher {
   private long openProducerId = RecordBatches.NO_PRODUCER_ID;
   private short openProducerEpoch = RecordBatches.NO_PRODUCER_EPOCH;
 
-  /// A record as bytes.
+  /// A serialized record.
   record Encoded(ByteBuffer key, @Nullable ByteBuffer value) {
-    /// More than the record takes in a batch.
+    /// An upper bound for the record's size in a batch.
     int maxSizeInBytes() {
       return key.remaining() + (value == null ? 0 : value.remaining()) + BatchLimit.RECORD_OVERHEAD;
     }
   }
 
-  /// Writes records in bytes. Throws [CoordinatorException] with `MESSAGE_TOO_LARGE` if they fit no
-  /// batch together.
+  /// Serializes records. Throws [CoordinatorException] with `MESSAGE_TOO_LARGE` if they do not fit
+  /// into one batch.
   List<Encoded> encode(List<StateRecord> records, int maxBatchBytes) throws CoordinatorException {
     List<Encoded> encoded = new ArrayList<>(records.size());
     long size = RecordBatches.HEADER_SIZE;
@@ -50,9 +50,9 @@ final class RecordBatcher {
       throw new CoordinatorException(
           ErrorCode.MESSAGE_TOO_LARGE,
           records.size()
-              + " records of together "
+              + " records with a total of "
               + size
-              + " bytes are more than max.message.bytes of the internal topic, "
+              + " bytes exceed max.message.bytes of the internal topic, "
               + maxBatchBytes);
     }
     return encoded;
@@ -116,7 +116,7 @@ final class RecordBatcher {
     return ended.isEmpty() && open.recordCount() == 0;
   }
 
-  /// The batches so far, which are then not here any more.
+  /// Removes and returns the collected batches.
   List<ByteBuffer> take() {
     endBatch();
     List<ByteBuffer> taken = List.copyOf(ended);

@@ -3,7 +3,7 @@ package io.millrace.coordinator;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageReader;
 
-/// Reads the records of one internal topic: which schemas there are.
+/// Deserializes the keys and values of one internal topic.
 public interface RecordSchemas {
   /// Throws [io.millrace.protocol.UnsupportedVersionException] for a type that is not known.
   ApiMessage readKey(short type, MessageReader reader);

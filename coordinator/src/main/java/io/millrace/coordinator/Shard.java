@@ -22,24 +22,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A machine on one partition of an internal topic, for as long as this node leads it.
+/// Runs the machine of one partition of an internal topic while this node leads it.
 ///
-/// A command is decided by the task that submits it, under the lock, and its records are applied at
-/// once; so the next command is decided on the newest state. The first task that finds no append in
-/// progress appends them. It goes on until nothing is left, so commands that come meanwhile share
-/// an append. An answer leaves when everything up to its decision is committed; so no answer, not
-/// even one that changes nothing, tells of a state that could still be lost.
+/// The task that submits a command decides it under the lock and applies its records at once, so
+/// the next command sees the latest state. The first task that finds no append in progress appends
+/// the records and continues until the queue is empty, so commands that arrive meanwhile share an
+/// append. An answer is sent when everything up to its decision is committed, so not even a
+/// read-only answer exposes state that could still be lost.
 ///
-/// An append that fails ends the term of this shard, which discards the state that was applied but
-/// not written. The [Coordinator] then begins another term from the log.
+/// A failed append ends the shard's term, which discards the state that was applied but not
+/// written. The [Coordinator] then starts a new term from the log.
 final class Shard<M extends Machine> implements Commands<M> {
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 
-  /// When a timer or a computation is tried again that had no effect. If its records did not fit,
-  /// the limit may have been raised; if memory was short, there may be more.
+  /// The delay before retrying a timer or computation that had no effect. By then the batch limit
+  /// may have been raised, or memory freed.
   static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
 
-  /// When an append is tried again that found no room on the disk.
+  /// The delay before retrying an append that failed on a full disk.
   private static final Duration FULL_DISK_PAUSE = Duration.ofMillis(200);
 
   private final Clock clock;
@@ -71,14 +71,14 @@ final class Shard<M extends Machine> implements Commands<M> {
 
   private final Condition appendingEnded = lock.newCondition();
 
-  /// Of what was decided; also what the log's will be once that is appended.
+  /// The end offset of all decided records, which the log reaches once they are appended.
   @GuardedBy("lock")
   private long endOffset;
 
-  /// The end of the log. Touched by the loading task, then by whoever appends.
+  /// The log end offset. Accessed by the loading task, then by the appending task.
   private long appendedTo;
 
-  /// What the budget knows of the machine.
+  /// The machine's size as last reported to the budget.
   @GuardedBy("lock")
   private long heapBytes;
 
@@ -120,11 +120,11 @@ final class Shard<M extends Machine> implements Commands<M> {
                 budget));
   }
 
-  /// Starts to read the log; commands are refused with `COORDINATOR_LOAD_IN_PROGRESS` until that is
-  /// done.
+  /// Starts loading the log; commands are rejected with `COORDINATOR_LOAD_IN_PROGRESS` until that
+  /// is done.
   ///
-  /// @param isRepeated whether this has just failed before, so that people have been told
-  /// @param whenFailed called if the log cannot be read, or not be appended to
+  /// @param isRepeated whether the previous attempt failed, so that the failure is logged already
+  /// @param whenFailed called if reading or appending to the log fails
   void start(boolean isRepeated, Runnable whenFailed) {
     lock.lock();
     try {
@@ -135,7 +135,8 @@ final class Shard<M extends Machine> implements Commands<M> {
     }
   }
 
-  /// The machine is nobody else's while the state is LOADING: the lock is taken to begin only.
+  /// No other task touches the machine while the state is LOADING, so the lock is only taken to
+  /// begin.
   @SuppressWarnings("GuardedBy")
   private void load(boolean isRepeated) {
     PartitionLog log = partition.log();
@@ -172,8 +173,8 @@ final class Shard<M extends Machine> implements Commands<M> {
     }
   }
 
-  /// Counts what was read so far, so that other shards do not admit what leaves no room for it.
-  /// Returns false if the shard has ended meanwhile.
+  /// Charges the state loaded so far to the budget, so that other shards do not use up the memory
+  /// it needs. Returns false if the shard has ended meanwhile.
   private boolean accountLoaded() {
     lock.lock();
     try {
@@ -227,17 +228,17 @@ final class Shard<M extends Machine> implements Commands<M> {
     return wasLoaded;
   }
 
-  /// Whether no other node can have taken over without this one having heard of it.
+  /// Whether this node is sure that no other node has taken over the partition.
   boolean isCurrent() {
     return partition.isSurelyLed();
   }
 
-  /// As [#submit], without back-pressure: for what the coordinator itself has to do.
+  /// Like [#submit], without back-pressure; for the coordinator's internal commands.
   <A> Answer<A> decide(Command<M, A> command) throws CoordinatorException {
     return Objects.requireNonNull(decide(command, false));
   }
 
-  /// Returns null if the command has to wait for room.
+  /// Returns null if back-pressure makes the command wait.
   private <A> @Nullable Answer<A> decide(Command<M, A> command, boolean needsRoom)
       throws CoordinatorException {
     Answer<A> answer;
@@ -256,7 +257,7 @@ final class Shard<M extends Machine> implements Commands<M> {
     return answer;
   }
 
-  /// Returns null if the command has to wait for room, and leaves everything as it was then.
+  /// Returns null, and changes nothing, if back-pressure makes the command wait.
   @GuardedBy("lock")
   private <A> @Nullable Answer<A> decideHere(Command<M, A> command, boolean needsRoom)
       throws CoordinatorException {
@@ -286,7 +287,8 @@ final class Shard<M extends Machine> implements Commands<M> {
     }
   }
 
-  /// Whether the caller has to append what is queued: nobody else does.
+  /// Makes the caller the appender if records are queued and no other task is appending. Returns
+  /// whether it did.
   @GuardedBy("lock")
   private boolean isToAppend() {
     if (isAppending || batcher.isEmpty()) {
@@ -308,7 +310,7 @@ final class Shard<M extends Machine> implements Commands<M> {
               ErrorCode.COORDINATOR_NOT_AVAILABLE, partition.name() + " has failed");
       case CLOSED ->
           throw new CoordinatorException(
-              ErrorCode.NOT_COORDINATOR, partition.name() + " is not led here any more");
+              ErrorCode.NOT_COORDINATOR, partition.name() + " is no longer led by this broker");
     }
   }
 
@@ -357,8 +359,8 @@ final class Shard<M extends Machine> implements Commands<M> {
     }
   }
 
-  /// Appends what is queued until nothing is, or until the disk is full. Then a task goes on with
-  /// the rest, so that the caller need not wait.
+  /// Appends until the queue is empty or the disk is full. On a full disk a background task
+  /// continues, so that the caller need not wait.
   private void append() {
     while (true) {
       List<ByteBuffer> batches;
@@ -395,13 +397,13 @@ final class Shard<M extends Machine> implements Commands<M> {
     } catch (BrokenStateError e) {
       throw e;
     } catch (Error e) {
-      throw brokenBy(e); // what was decided is not in the log
+      throw brokenBy(e); // the decided records are not in the log
     }
     return false;
   }
 
-  /// Appends `batches` again after a pause, because the disk is full. The state in memory already
-  /// has their records. Clients get their answers once the batches are in the log. If this node
+  /// Retries appending `batches` after a delay, because the disk is full. Their records are already
+  /// applied in memory. Clients get their responses once the batches are in the log. If this node
   /// loses the leadership first, the batches are lost as in a crash.
   private void appendLater(List<ByteBuffer> batches, DiskFullException cause) {
     lock.lock();
@@ -431,19 +433,18 @@ final class Shard<M extends Machine> implements Commands<M> {
     AppendResult result = partition.appendRecords(batch);
     if (result.baseOffset() != appendedTo) {
       throw new IllegalStateException(
-          "somebody else wrote to "
+          "another writer appended to "
               + partition.name()
               + ": offset "
               + appendedTo
-              + " was foreseen, "
-              + result.baseOffset()
-              + " came");
+              + " was expected, but got "
+              + result.baseOffset());
     }
     appendedTo = result.lastOffset() + 1;
   }
 
-  /// The command is decided under the same lock under which the timer is found due: a member that
-  /// was heard of in between is not silent.
+  /// Checks the timer and decides its command under the same lock, so that a heartbeat cannot
+  /// arrive in between and be ignored.
   private void fire(ShardTimers.Timer<M> timer) {
     boolean appends;
     lock.lock();
@@ -464,7 +465,7 @@ final class Shard<M extends Machine> implements Commands<M> {
       } catch (BrokenStateError e) {
         throw e;
       } catch (RuntimeException | Error e) {
-        LOG.error("A timer of {} has failed and is tried again", partition.name(), e);
+        LOG.error("A timer of {} has failed and will be retried", partition.name(), e);
         timers.setAgain(timer, RETRY_PAUSE);
       }
       appends = isToAppend();
@@ -493,8 +494,8 @@ final class Shard<M extends Machine> implements Commands<M> {
     whenFailed.run();
   }
 
-  /// Ends the term. Answers that are open fail with `NOT_COORDINATOR`; what was decided is appended
-  /// before this returns, as others may have been told so, and whoever leads next reads it.
+  /// Ends the term. Open answers fail with `NOT_COORDINATOR`. Decided records are appended before
+  /// this returns, because others may already rely on them, and the next leader reads them.
   void close() {
     end(State.CLOSED, ErrorCode.NOT_COORDINATOR);
     lock.lock();
@@ -521,7 +522,7 @@ final class Shard<M extends Machine> implements Commands<M> {
       heapBytes = 0;
       timers.cancelAll();
       answers.failAll(
-          new CoordinatorException(error, partition.name() + " is not served here any more"));
+          new CoordinatorException(error, partition.name() + " is no longer served here"));
       tasks.cancelAll();
       return wasInUse;
     } finally {

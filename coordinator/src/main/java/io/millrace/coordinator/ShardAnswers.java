@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The answers that a shard owes. Guarded by the lock of the shard.
+/// The outstanding answers of a shard. Guarded by the shard's lock.
 final class ShardAnswers implements Answers {
   private final Clock clock;
   private final ShardTerm term;
 
-  /// Those that the machine will give.
+  /// The answers that the machine has yet to complete.
   private final Set<Answer<?>> open = new LinkedHashSet<>();
 
-  /// Those among them that the command being decided has opened.
+  /// The answers that the current command has opened.
   private final List<Answer<?>> opened = new ArrayList<>();
 
-  /// Those that the command being decided has given.
+  /// The answers that the current command has completed.
   private final List<Answer<?>> given = new ArrayList<>();
 
   ShardAnswers(Clock clock, ShardTerm term) {
@@ -54,13 +54,13 @@ final class ShardAnswers implements Answers {
     return answer;
   }
 
-  /// Forgets what a command has opened whose decision was not taken: nobody will ever hear of it.
+  /// Discards the answers opened by a rejected decision; no caller will ever wait for them.
   void forgetOpened() {
     opened.forEach(open::remove);
   }
 
-  /// The command is decided: what it has given may leave once everything below `endOffset` is
-  /// committed.
+  /// Settles the answers that the command completed: they may be sent once everything below
+  /// `endOffset` is committed.
   void settle(long endOffset) {
     opened.clear();
     for (Answer<?> answer : given) {

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the log of a shard into its machine.
+/// Replays the log of a shard into its machine.
 final class ShardLoader {
   private static final Logger LOG = LoggerFactory.getLogger(ShardLoader.class);
 
-  /// All partitions of a topic may be loaded at the same time.
+  /// Small, because all partitions of a topic may load at the same time.
   private static final int READ_BYTES = 64 << 10;
 
   private static final DecompressionLimit LIMIT = DecompressionLimit.ofBytes(1L << 30);
@@ -43,10 +43,10 @@ final class ShardLoader {
     return recordCount;
   }
 
-  /// Reads everything below `endOffset`. Throws `IOException` for a log that cannot be read or has
-  /// a batch that is damaged: a state with a gap must not be served.
+  /// Reads everything below `endOffset`. Throws `IOException` if the log is unreadable or has a
+  /// corrupt batch, because a state with a gap must not be served.
   ///
-  /// @param goesOn is asked after each piece; the load ends if it says no
+  /// @param goesOn called after each chunk; loading stops if it returns false
   void load(long endOffset, BooleanSupplier goesOn) throws IOException {
     long offset = log.logStartOffset();
     while (offset < endOffset && goesOn.getAsBoolean()) {
@@ -107,11 +107,11 @@ final class ShardLoader {
     try {
       decoded = decode(key, record.value());
     } catch (UnsupportedVersionException e) {
-      // Something newer wrote it, for a feature that is not here.
+      // Written by a newer version, for a feature that this one lacks.
       if (!isUnknownTold) {
         isUnknownTold = true;
         LOG.warn(
-            "Passing over a record of {} at {}: {}",
+            "Skipping a record of {} at {}: {}",
             log.partition(),
             record.offset(),
             e.getMessage());
@@ -129,7 +129,7 @@ final class ShardLoader {
     if (value == null) {
       return StateRecord.tombstone(decodedKey);
     }
-    // What the machine keeps of it must not keep the whole chunk that was read.
+    // Copy, so that the machine does not retain the whole chunk that was read.
     ByteBuffer copy = ByteBuffer.allocate(value.remaining()).put(value).flip();
     short version = copy.getShort();
     return StateRecord.of(

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 final class ShardTasks<M extends Machine> {
   private static final Logger LOG = LoggerFactory.getLogger(ShardTasks.class);
 
-  /// A commit may take long when replicas are missing. A follow-up waits for it in rounds of this
-  /// length.
+  /// A commit may take long when replicas are missing. A follow-up waits for it in intervals of
+  /// this length.
   private static final Duration FOLLOW_UP_WAIT = Duration.ofHours(1);
 
   private final Clock clock;
@@ -27,7 +27,7 @@ final class ShardTasks<M extends Machine> {
   private final Decider<M> decider;
   private final List<Tasks.Task> running = new ArrayList<>();
 
-  /// Has the result of a computation decided.
+  /// Submits the result of a computation.
   @FunctionalInterface
   interface Decider<M extends Machine> {
     Answer<?> decide(Command<M, ?> command) throws CoordinatorException;
@@ -40,7 +40,7 @@ final class ShardTasks<M extends Machine> {
     this.decider = decider;
   }
 
-  /// Starts a task that is named after what it does.
+  /// Starts a task with `what` in its name.
   void start(String what, Tasks.Body body) {
     add(tasks.start(what + "-" + term.name(), body));
   }
@@ -65,8 +65,8 @@ final class ShardTasks<M extends Machine> {
         });
   }
 
-  /// Starts a computation. It keeps a processor busy, so it gets a platform thread: it would hold
-  /// up the tasks that share the threads below virtual ones.
+  /// Starts a computation. It is CPU-bound, so it gets a platform thread instead of blocking a
+  /// carrier of the virtual threads.
   void compute(Supplier<Command<M, ?>> computation) {
     add(
         tasks.startDedicated(
@@ -78,20 +78,20 @@ final class ShardTasks<M extends Machine> {
             }));
   }
 
-  /// Runs a computation and has its result decided. Returns false if it has to be tried again.
+  /// Runs a computation and submits its result. Returns false if it must be retried.
   private boolean isComputed(Supplier<Command<M, ?>> computation) {
     try {
       decider.decide(computation.get());
       return true;
     } catch (CoordinatorException e) {
       if (e.error() != ErrorCode.MESSAGE_TOO_LARGE) {
-        return true; // the leadership has ended, and nobody wants the result
+        return true; // the leadership has ended, so the result is not needed
       }
       LOG.warn("A computation for {} has no effect yet: {}", term.name(), e.getMessage());
     } catch (BrokenStateError e) {
       throw e;
     } catch (RuntimeException | Error e) {
-      LOG.error("A computation for {} has failed and is tried again", term.name(), e);
+      LOG.error("A computation for {} has failed and will be retried", term.name(), e);
     }
     return false;
   }

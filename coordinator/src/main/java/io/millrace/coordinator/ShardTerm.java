@@ -4,15 +4,15 @@ import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.replication.LedPartition;
 
-/// Says whether what a shard has decided is committed.
+/// Tracks whether a shard's decisions are committed.
 ///
-/// A shard whose append fails leaves decisions that are not in the log. The next shard of the same
-/// leadership gives their offsets to other records. When these are committed, that says nothing
-/// about the decisions.
+/// A failed append leaves decisions that are not in the log. The next shard of the same leadership
+/// reuses their offsets for other records, so a commit of those offsets says nothing about the lost
+/// decisions.
 final class ShardTerm {
   private final LedPartition partition;
 
-  /// Where the log ended when the shard failed. What it decided from there on is gone.
+  /// The log end offset when the shard failed. Decisions from this offset on are lost.
   private volatile long goneFrom = Long.MAX_VALUE;
 
   ShardTerm(LedPartition partition) {
@@ -23,7 +23,7 @@ final class ShardTerm {
     return partition.name().toString();
   }
 
-  /// Notes that the shard has failed. To be called before another one appends.
+  /// Marks the shard as failed. Must be called before the next shard appends.
   void fail(long writtenTo) {
     goneFrom = writtenTo;
   }
@@ -33,8 +33,8 @@ final class ShardTerm {
     return partition.isCommitted(endOffset) && endOffset <= goneFrom;
   }
 
-  /// As [LedPartition#awaitCommitted]. Returns `NOT_LEADER_OR_FOLLOWER` also if what was decided is
-  /// gone.
+  /// Like [LedPartition#awaitCommitted], but also returns `NOT_LEADER_OR_FOLLOWER` if the decided
+  /// records were lost.
   ErrorCode awaitCommitted(long endOffset, Deadline deadline) throws InterruptedException {
     ErrorCode outcome = partition.awaitCommitted(endOffset, deadline);
     return outcome == ErrorCode.NONE && endOffset > goneFrom

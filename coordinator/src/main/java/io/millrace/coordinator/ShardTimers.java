@@ -13,7 +13,7 @@ final class ShardTimers<M extends Machine> implements Timers<M> {
   private final Consumer<Timer<M>> whenDue;
   private final Map<String, Timer<M>> byName = new HashMap<>();
 
-  /// @param whenDue is called without locks; it takes the shard's, and asks [#take]
+  /// @param whenDue called without locks; it must acquire the shard's lock and call [#take]
   ShardTimers(Clock clock, TimerQueue queue, Consumer<Timer<M>> whenDue) {
     this.clock = clock;
     this.queue = queue;
@@ -25,7 +25,7 @@ final class ShardTimers<M extends Machine> implements Timers<M> {
     private final TimerQueue.Entry entry;
     private Command<M, ?> command;
 
-    /// Whether somebody is given time. Otherwise the command is the next step of a long one.
+    /// Whether this is a real timeout. Otherwise the command is the next step of a long operation.
     private boolean isTimeout;
 
     private Timer(
@@ -85,7 +85,7 @@ final class ShardTimers<M extends Machine> implements Timers<M> {
     return true;
   }
 
-  /// Sets a timer once more that was taken and had no effect, unless there is one of its name.
+  /// Reschedules a timer that fired without effect, unless one with its name exists.
   void setAgain(Timer<M> timer, Duration delay) {
     if (!byName.containsKey(timer.name)) {
       set(timer.name, delay, timer.command);

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The heap that the machines of one coordinator may take together.
+/// The heap budget shared by the machines of one coordinator.
 ///
-/// What a log holds is always loaded, whatever the limit is. The limit applies to what clients add.
-/// Its last eighth is a reserve for those that are there already, so that a flood of new names does
-/// not stop them. If more than the limit was loaded, for example after a failover, the reserve lies
-/// above that.
+/// A log is always loaded in full; the limit applies only to state that clients add. The last
+/// eighth is reserved for existing groups and producers, so that a flood of new ids does not stop
+/// them. If more than the limit was loaded, for example after a failover, the reserve lies on top
+/// of that.
 ///
-/// Shards decide at the same time, so each of them may exceed the limit by one decision.
+/// Shards decide concurrently, so each may exceed the limit by one decision.
 public final class StateBudget {
   private static final Logger LOG = LoggerFactory.getLogger(StateBudget.class);
   private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
@@ -26,7 +26,7 @@ public final class StateBudget {
     NEW,
     /// More members or partitions of a group.
     GROWTH,
-    /// What existing members and producers need to go on.
+    /// State that existing members and producers need to keep working.
     ESSENTIAL
   }
 
@@ -36,7 +36,7 @@ public final class StateBudget {
   private volatile String setting = "";
   private volatile long limit = Long.MAX_VALUE / 2;
 
-  /// What was in use when the last partition had been loaded.
+  /// The bytes in use when the last partition finished loading.
   private final AtomicLong loaded = new AtomicLong();
 
   @GuardedBy("this")
@@ -58,12 +58,12 @@ public final class StateBudget {
     return used.get();
   }
 
-  /// The number of requests that were refused for lack of room.
+  /// The number of requests that were rejected because the budget was exhausted.
   public long refusals() {
     return refusals.get();
   }
 
-  /// The number of groups or transactional ids that were removed early.
+  /// The number of groups or transactional ids that were evicted early.
   public long evictions() {
     return evictions.get();
   }
@@ -76,12 +76,12 @@ public final class StateBudget {
     loaded.set(used.get());
   }
 
-  /// Gives back what a shard had that has ended.
+  /// Releases the bytes of a shard that has ended.
   void release(long bytes) {
     loaded.accumulateAndGet(used.addAndGet(-bytes), Math::min);
   }
 
-  /// Whether the state may grow by so much.
+  /// Whether the state may grow by `bytes`.
   public boolean hasRoom(Claim claim, long bytes) {
     long stored = loaded.get();
     long ceiling =
@@ -94,19 +94,19 @@ public final class StateBudget {
     return bytes <= 0 || used.get() + bytes <= ceiling;
   }
 
-  /// Whether refusals are near, so that what is safe to forget has to go.
+  /// Whether the budget is nearly exhausted, so that machines should evict what they safely can.
   public boolean isTight() {
     return used.get() > limit - limit / 16 * 3;
   }
 
-  /// Says why a request is refused.
+  /// Explains why a request is rejected.
   public String explanation() {
     return "the coordinator holds %d bytes, and %s is %d".formatted(used.get(), setting, limit);
   }
 
-  /// Counts a refusal, and logs one a minute.
+  /// Counts a rejection, and logs at most one per minute.
   ///
-  /// @param what was refused, such as "a member of group orders"
+  /// @param what was rejected, such as "a member of group orders"
   public void noteRefusal(String what, Now now) {
     long count = refusals.incrementAndGet();
     if (isToLog("refusal", now)) {
@@ -118,7 +118,7 @@ public final class StateBudget {
     }
   }
 
-  /// Counts what was removed to make room, and logs it once a minute.
+  /// Counts evictions, and logs them at most once a minute.
   public void noteEvictions(int count, String what, Now now) {
     long all = evictions.addAndGet(count);
     if (count > 0 && isToLog("eviction", now)) {

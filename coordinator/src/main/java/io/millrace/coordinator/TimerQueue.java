@@ -7,10 +7,10 @@ import java.util.PriorityQueue;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The timers of all shards of a coordinator, in the order of their times.
+/// The timers of all shards of a coordinator, ordered by due time.
 ///
-/// A timer that is moved to a later time stays where it is in the queue; it is queued again when
-/// its old time has come. So moving is cheap, and a timer may be moved as often as one likes.
+/// A postponed timer keeps its position in the queue and is requeued when its old time arrives. So
+/// postponing is cheap enough to do very often.
 final class TimerQueue {
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
@@ -22,7 +22,7 @@ final class TimerQueue {
   @GuardedBy("lock")
   private long lastNumber;
 
-  /// At least the number of cancelled entries in the queue.
+  /// An upper bound for the number of cancelled entries in the queue.
   @GuardedBy("lock")
   private int cancelled;
 
@@ -35,7 +35,7 @@ final class TimerQueue {
     private volatile Runnable whenDue;
     private long number;
 
-    /// Where it stands in the queue, at or before the time it is set to.
+    /// The time by which it is ordered in the queue; at or before its due time.
     private long queuedAt;
 
     private long dueAt;
@@ -73,8 +73,8 @@ final class TimerQueue {
     }
   }
 
-  /// Moves an entry to a later time. Returns whether that could be done: an entry cannot be moved
-  /// to an earlier time.
+  /// Moves an entry to a later time. Returns false if that is not possible: an entry cannot move to
+  /// an earlier time.
   boolean postpone(Entry entry, long atNanos) {
     lock.lock();
     try {
@@ -102,7 +102,7 @@ final class TimerQueue {
     lock.lock();
     try {
       entry.isCancelled = true;
-      // It would keep the whole state of a shard that has ended.
+      // The callback would retain the whole state of a shard that has ended.
       entry.whenDue = () -> {};
       if (++cancelled > queue.size() / 2) {
         queue.removeIf(each -> each.isCancelled);

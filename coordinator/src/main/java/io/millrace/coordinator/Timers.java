@@ -5,10 +5,9 @@ import java.time.Duration;
 /// The timers of a machine, which are soft state. A timer has a name, and setting it again replaces
 /// it.
 ///
-/// Moving a timer to a later time costs a write to a field, so a session's timer may be moved with
-/// every heartbeat.
+/// Postponing a timer costs one field write, so a session timer can be reset on every heartbeat.
 public interface Timers<M extends Machine> {
-  /// Has `command` decided after `delay`.
+  /// Schedules `command` to be decided after `delay`.
   <A> void set(String name, Duration delay, Command<M, A> command);
 
   /// Cancels the timer with this name, if there is one.

@@ -1,5 +1,5 @@
 /// Groups and transactions: state machines ([Machine]) on one runtime ([Coordinator]) whose shards
-/// keep what they decide in the partitions of an internal topic.
+/// persist their decisions in the partitions of an internal topic.
 @NullMarked
 package io.millrace.coordinator;
 

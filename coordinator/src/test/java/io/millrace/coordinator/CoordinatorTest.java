@@ -69,7 +69,7 @@ final class CoordinatorTest {
     lead();
   }
 
-  /// As after a start of the process.
+  /// Takes over the partition, as after a process start.
   private void lead() {
     run(
         () -> {
@@ -335,7 +335,7 @@ final class CoordinatorTest {
         });
   }
 
-  /// Whoever asked is told to ask again, but what was decided stays decided, and is seen through.
+  /// The client is told to retry, but the decision stands and is carried out.
   @Test
   void whileTooFewReplicasAreInSyncNothingIsForgotten() {
     run(
@@ -357,7 +357,7 @@ final class CoordinatorTest {
         });
   }
 
-  /// Leads the partition with another replica, which is not in sync, and has to be.
+  /// Leads the partition with a second replica that is required but not in sync.
   private LedPartition leadWithTwoReplicas() throws IOException, InterruptedException {
     Clock clock = host.clock();
     coordinator().resign(0);
@@ -399,7 +399,7 @@ final class CoordinatorTest {
         });
   }
 
-  /// Leads the partition with as much that is not committed as there may be.
+  /// Leads the partition with the maximum number of uncommitted records.
   private LedPartition leadWithoutRoom()
       throws IOException, InterruptedException, CoordinatorException {
     LedPartition lacking = leadWithTwoReplicas();
@@ -414,7 +414,7 @@ final class CoordinatorTest {
     return lacking;
   }
 
-  /// What was refused may have been the heartbeat that would have moved the timer.
+  /// The rejected command may have been the heartbeat that would have postponed the timer.
   @Test
   void whoWasRefusedHasTimeToComeAgainBeforeATimerFires() {
     run(
@@ -448,7 +448,7 @@ final class CoordinatorTest {
         });
   }
 
-  /// The heartbeat that would have moved the timer may stand behind the command that waits.
+  /// The heartbeat that would have postponed the timer may be queued behind the waiting command.
   @Test
   void noTimerFiresWhileACommandWaitsForRoom() {
     run(
@@ -471,7 +471,7 @@ final class CoordinatorTest {
         });
   }
 
-  /// Another replica may have what is damaged here.
+  /// Another replica may have a good copy of the corrupt data.
   @Test
   void aPartitionThatCannotBeReadIsTriedAgain() {
     run(
@@ -493,13 +493,13 @@ final class CoordinatorTest {
         });
   }
 
-  /// From then on it knows again what the log has.
+  /// After the reload its state matches the log again.
   @Test
   void aPartitionThatCouldNotBeAppendedToIsLoadedAgain() {
     run(
         () -> {
           assertThat(submit((machine, _) -> machine.add("a")).await(LIMIT)).isEqualTo(1);
-          // Takes an offset that the coordinator counts on.
+          // Takes the offset that the coordinator expects for its next record.
           partition().appendMarker(5, (short) 0, 0, true, (short) 0);
           Answer<Long> unwritten = submit((machine, _) -> machine.add("a"));
           assertThatThrownBy(this::tallies)
@@ -600,7 +600,7 @@ final class CoordinatorTest {
     run(() -> assertThat(tallies().keySet()).containsExactly("computed", "other"));
   }
 
-  /// As a computation that takes a second.
+  /// Simulates a computation that takes a second.
   private String sleepAndReturn(String result) {
     try {
       host.clock().sleep(Duration.ofSeconds(1));

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The smallest machine there is: it counts, by name.
+/// A minimal machine: counters by name.
 final class TallyMachine implements Machine {
   private static final short VALUE_VERSION = 3;
 
@@ -35,7 +35,7 @@ final class TallyMachine implements Machine {
             });
   }
 
-  /// The tallies of several names, all or none.
+  /// Increments several counters atomically.
   Decision<Long> addAll(List<String> names, String padding) {
     return Decision.of(
         names.stream()
@@ -48,7 +48,7 @@ final class TallyMachine implements Machine {
     return Decision.reply(tallies.getOrDefault(name, 0L));
   }
 
-  /// Answered when somebody adds to the name.
+  /// Completes when this counter is next incremented.
   Decision<Long> awaitNext(String name) {
     Answer<Long> answer = context.answers().open();
     return Decision.later(List.of(), answer).changing(() -> waiting.put(name, answer));
@@ -59,7 +59,7 @@ final class TallyMachine implements Machine {
         .changing(() -> context.timers().set(name, delay, (machine, _) -> machine.add(name)));
   }
 
-  /// As [#addIn], but the timer fails the first time.
+  /// Like [#addIn], but the timer fails the first time.
   Decision<Long> addInAfterFailure(String name, Duration delay) {
     Command<TallyMachine, Long> command =
         (machine, _) -> {
@@ -71,7 +71,7 @@ final class TallyMachine implements Machine {
     return Decision.reply(0L).changing(() -> context.timers().set(name, delay, command));
   }
 
-  /// Adds to a name that a task finds out.
+  /// Increments a counter whose name a task computes.
   Decision<Long> addComputed(Supplier<String> name) {
     return Decision.reply(0L)
         .changing(

@@ -15,9 +15,9 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a machine without a log: what it decides is committed at once, and the test moves time.
+/// Runs a machine without a real log: decisions commit at once, and the test advances time.
 ///
-/// [#log] is everything that was written, so that another machine can be made of it ([#replay]).
+/// [#log] holds everything written, so that another machine can be built from it ([#replay]).
 public final class TestShard<M extends Machine> implements Commands<M> {
   private final MachineFactory<M> factory;
   private final List<Entry> log = new ArrayList<>();
@@ -29,10 +29,10 @@ public final class TestShard<M extends Machine> implements Commands<M> {
   private long wallMs = 1_700_000_000_000L;
   private long nanos = 1_000_000_000L;
 
-  /// As `max.message.bytes` of the internal topic.
+  /// Stands in for `max.message.bytes` of the internal topic.
   public int maxBatchBytes = 1024 * 1024;
 
-  /// Whether computations go on while time passes, until the test ends them
+  /// Whether computations keep running while time passes, until the test ends them
   /// ([#finishComputations]).
   public boolean holdsComputations;
 
@@ -43,7 +43,7 @@ public final class TestShard<M extends Machine> implements Commands<M> {
   /// How often a decision was refused because it did not fit.
   private int refusals;
 
-  /// What was written: a record, or the end of a transaction.
+  /// A log entry: a record or a transaction marker.
   public record Entry(
       @Nullable StateRecord record,
       Machine.Provenance provenance,
@@ -94,7 +94,7 @@ public final class TestShard<M extends Machine> implements Commands<M> {
         });
   }
 
-  /// To decide changes nothing, as [Machine] says.
+  /// Deciding must have no side effects; see [Machine].
   private void ensureNotDeciding(String what) {
     if (isDeciding) {
       throw new AssertionError("a command " + what + " while it is decided");
@@ -131,8 +131,7 @@ public final class TestShard<M extends Machine> implements Commands<M> {
     return refusals;
   }
 
-  /// Has a command decided and its records applied. If they do not fit, the answer has failed, as
-  /// [#error] says.
+  /// Decides a command and applies its records. If they do not fit, the answer fails; see [#error].
   @Override
   public <A> Answer<A> submit(Command<M, A> command) {
     Decision<A> decision = decide(command);
@@ -176,9 +175,9 @@ public final class TestShard<M extends Machine> implements Commands<M> {
     return answer;
   }
 
-  /// Has a command decided, and nothing of its decision takes effect: as if it did not fit.
+  /// Decides a command and discards the decision, as if it did not fit.
   ///
-  /// @param maxBytes what the command believes to fit
+  /// @param maxBytes the batch limit that the command sees
   public void refuse(Command<M, ?> command, int maxBytes) {
     int before = maxBatchBytes;
     maxBatchBytes = maxBytes;
@@ -189,7 +188,7 @@ public final class TestShard<M extends Machine> implements Commands<M> {
     }
   }
 
-  /// As [#submit], for an answer that is given at once.
+  /// Like [#submit], for an answer that completes at once.
   public <A> A ask(Command<M, A> command) {
     Answer<A> answer = submit(command);
     if (!answer.isReady()) {
@@ -198,7 +197,7 @@ public final class TestShard<M extends Machine> implements Commands<M> {
     return result(answer);
   }
 
-  /// The answer that was given.
+  /// The value of a completed answer.
   public <A> A result(Answer<A> answer) {
     if (!answer.isReady()) {
       throw new AssertionError("the answer is still open");
@@ -228,17 +227,17 @@ public final class TestShard<M extends Machine> implements Commands<M> {
     submit((m, now) -> m.onMetadata(delta, now));
   }
 
-  /// How many computations are under way.
+  /// The number of running computations.
   public int computationCount() {
     return computations.size();
   }
 
-  /// The result of the oldest computation, which goes on.
+  /// The result of the oldest computation, which stays pending.
   public Command<M, ?> computed() {
     return computations.getFirst().get();
   }
 
-  /// Ends the computations that are under way, and has their results decided.
+  /// Finishes the running computations and submits their results.
   public void finishComputations() {
     List<Supplier<Command<M, ?>>> finished = List.copyOf(computations);
     computations.clear();
@@ -280,14 +279,14 @@ public final class TestShard<M extends Machine> implements Commands<M> {
     nanos = newNanos;
   }
 
-  /// Takes what decisions wanted done after the commit; the test runs it if it cares.
+  /// Takes the follow-ups that decisions scheduled for after the commit; the test may run them.
   public List<Tasks.Body> takeFollowUps() {
     List<Tasks.Body> taken = List.copyOf(followUps);
     followUps.clear();
     return taken;
   }
 
-  /// A machine made of the log alone, not begun.
+  /// Builds a machine from the log alone, without beginning it.
   public M replay() {
     TreeMap<String, Timer<M>> saved = new TreeMap<>(timers);
     M copy = newMachine();
@@ -305,7 +304,7 @@ public final class TestShard<M extends Machine> implements Commands<M> {
     return copy;
   }
 
-  /// Loses what was written from entry `from` on and before `to`.
+  /// Drops the log entries from `from` (inclusive) to `to` (exclusive).
   public void lose(int from, int to) {
     for (int i = from; i < to; i++) {
       log.set(i, new Entry(null, log.get(i).provenance(), null));

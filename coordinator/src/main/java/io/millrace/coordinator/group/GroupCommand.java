@@ -40,11 +40,10 @@ import java.util.function.Supplier;
 
 /// All requests to a [GroupMachine]. Each command calls the part of the machine that it concerns.
 /// Requests of the classic protocol go to the classic group or the consumer group with this id. A
-/// group of any other kind refuses them.
+/// group of any other kind rejects them.
 public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
 
-  /// A member joins, or joins again because the group rebalances. The answer takes as long as the
-  /// rebalance.
+  /// A member joins, or rejoins for a rebalance. The response waits for the rebalance.
   record Join(JoinGroupRequest request, Caller caller) implements GroupCommand<JoinGroupResponse> {
     @Override
     public Decision<JoinGroupResponse> decide(GroupMachine machine, Now now) {
@@ -171,7 +170,7 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
-  /// Lists the groups that the request's filters let through.
+  /// Lists the groups that match the request's filters.
   record ListAll(ListGroupsRequest request)
       implements GroupCommand<List<ListGroupsResponse.ListedGroup>> {
     @Override
@@ -180,7 +179,7 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
-  /// Counts the groups, and what they have.
+  /// Counts the groups, their members and their offsets.
   record Count() implements GroupCommand<GroupCounts> {
     @Override
     public Decision<GroupCounts> decide(GroupMachine machine, Now now) {
@@ -188,12 +187,12 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
-  /// Says where the next few groups are, in the order of their ids. Empty after the last one.
+  /// Returns the status of the next few groups, ordered by id. Empty after the last one.
   ///
-  /// @param from the least id
-  /// @param withMembers whether to look at the groups that have members, or at the others
+  /// @param from the lowest id to include
+  /// @param withMembers whether to return the groups with members or the empty ones
   record LookAtNext(String from, boolean withMembers) implements GroupCommand<List<GroupStanding>> {
-    /// The groups and offsets at which an answer ends.
+    /// The number of groups and offsets after which a result is cut off.
     private static final int ENOUGH = 2_000;
 
     @Override
@@ -213,7 +212,7 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
-  /// Says where a group is. Empty if there is no such group.
+  /// Returns the status of a group. Empty if there is no such group.
   record LookAt(String groupId) implements GroupCommand<Optional<GroupStanding>> {
     @Override
     public Decision<Optional<GroupStanding>> decide(GroupMachine machine, Now now) {
@@ -254,8 +253,8 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
   }
 
   /// Registers a commit for the transaction of a producer, before the transaction coordinator is
-  /// asked whether the transaction is open. Answers with a number for [CommitInTransaction], which
-  /// becomes void when a transaction of the producer ends here.
+  /// asked whether the transaction is open. Returns a token for [CommitInTransaction], which
+  /// becomes invalid when a transaction of the producer ends here.
   record BeginVerification(long producerId) implements GroupCommand<Long> {
     @Override
     public Decision<Long> decide(GroupMachine machine, Now now) {
@@ -263,7 +262,7 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
-  /// Answers whether [CommitInTransaction] would still accept the verification.
+  /// Returns whether [CommitInTransaction] would still accept the verification.
   record CheckVerification(long verification) implements GroupCommand<Boolean> {
     @Override
     public Decision<Boolean> decide(GroupMachine machine, Now now) {
@@ -291,10 +290,11 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
-  /// Writes the marker that ends a transaction. Its offsets count from then on, or are gone.
+  /// Writes the marker that ends a transaction. Its pending offsets are then committed or
+  /// discarded.
   ///
   /// @param transactionVersion of the client (KIP-890)
-  /// @param log is asked while no other command can write
+  /// @param log is called while no other command can write
   record EndTransaction(
       Machine.EndMarker marker, short transactionVersion, Supplier<MarkerInLog> log)
       implements GroupCommand<ErrorCode> {
@@ -317,13 +317,13 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
   /// The result of checking a marker against the log before it is written.
   ///
   /// @param error why it must not be written, else `NONE`
-  /// @param isLast whether it is there, and nothing of its producer follows: it was sent again, as
-  ///   happens every few seconds until it is committed
+  /// @param isLast whether the marker is already its producer's last entry in the log; markers are
+  ///   resent every few seconds until they are committed
   record MarkerInLog(ErrorCode error, boolean isLast) {}
 
   /// Returns the offsets that a group has committed.
   ///
-  /// @param requireStable whether to refuse partitions that have pending offsets
+  /// @param requireStable whether to reject partitions that have pending offsets
   /// @param version of the request
   record Fetch(
       OffsetFetchRequest.OffsetFetchRequestGroup request, boolean requireStable, short version)

@@ -2,10 +2,10 @@ package io.millrace.coordinator.group;
 
 import io.millrace.coordinator.group.context.Group;
 
-/// How many groups there are, and what they have together.
+/// Totals over all groups.
 ///
-/// @param topics the pairs of a group and a topic for which it has offsets
-/// @param causes the pairs of a group and a cause for which it has rebalanced
+/// @param topics the number of distinct (group, topic) pairs with offsets
+/// @param causes the number of distinct (group, rebalance cause) pairs
 public record GroupCounts(long groups, long members, long offsets, long topics, long causes) {
   public static final GroupCounts NONE = new GroupCounts(0, 0, 0, 0, 0);
 

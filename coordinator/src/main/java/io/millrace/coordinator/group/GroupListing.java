@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// Groups of all kinds as ListGroups shows them.
+/// Builds the ListGroups response for groups of all kinds.
 final class GroupListing {
   private GroupListing() {}
 
-  /// The groups that the request's filters let through.
+  /// Returns the groups that match the request's filters.
   static List<ListGroupsResponse.ListedGroup> of(
       Collection<Group> groups, ListGroupsRequest request) {
     List<ListGroupsResponse.ListedGroup> listed = new ArrayList<>();

@@ -126,18 +126,18 @@ public final class GroupMachine implements Machine {
         context.budget());
   }
 
-  /// The command that has a part decide about its timeout.
+  /// Returns the command that passes a timeout to its part.
   private static <T> Command<GroupMachine, ?> decided(PartOf<T> part, T timeout) {
     return command((machine, now) -> part.in(machine).onTimeout(timeout, now));
   }
 
-  /// Lets the compiler find the type of the answer, which nobody waits for.
+  /// Lets the compiler infer the type of the answer, which is never read.
   private static <A> Command<GroupMachine, A> command(Command<GroupMachine, A> command) {
     return command;
   }
 
-  /// The newer one of two images: the last one that was announced, and the current one. Either can
-  /// be ahead. A hash of older topics must not pass for the hash of the topics that were announced.
+  /// Returns the newer of the last announced image and the current one; either can be ahead. A hash
+  /// of older topics must not be mistaken for the hash of the announced ones.
   private ClusterImage newestImage() {
     ClusterImage published = metadata.committed();
     return published.offset() >= announced.offset() ? published : announced;
@@ -203,7 +203,7 @@ public final class GroupMachine implements Machine {
     return groups.heapBytes() + classic.heapBytes() + offsets.heapBytes();
   }
 
-  /// Committed offsets stay until their retention is over, and members until they leave.
+  /// Never evicts committed offsets before their retention ends, or members before they leave.
   @Override
   public Decision<?> makeRoom(Now now) {
     return offsets

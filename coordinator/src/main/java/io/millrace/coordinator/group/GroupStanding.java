@@ -6,10 +6,10 @@ import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import java.util.List;
 
-/// Where a group is: its members, its offsets, and what has happened to it.
+/// The status of a group: its members, its offsets and its history.
 ///
 /// @param offsets of the next records that it reads
-/// @param isReadFromOutside whether clients that are no members go on committing offsets for it
+/// @param isReadFromOutside whether non-members are still committing offsets for it
 public record GroupStanding(
     String id,
     String state,

@@ -21,7 +21,7 @@ final class JoinChecks {
 
   /// Returns the error of the request, or `NONE`.
   ///
-  /// @param maxBytes the most that the protocols of a member may take
+  /// @param maxBytes the maximum total size of a member's protocols
   static ErrorCode check(JoinGroupRequest request, Config config, int maxBytes) {
     long bytes = 0;
     for (JoinGroupRequest.JoinGroupRequestProtocol protocol : request.protocols()) {
@@ -38,7 +38,7 @@ final class JoinChecks {
     return ErrorCode.NONE;
   }
 
-  /// Whether the budget has room for what a member brings beyond what it has already.
+  /// Whether the budget allows the state that this join adds.
   ///
   /// @param group null if the member would create it
   static boolean hasRoom(

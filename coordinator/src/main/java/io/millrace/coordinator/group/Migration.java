@@ -41,12 +41,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Changes the protocol of a group while its members go on.
+/// Converts a group between protocols online.
 ///
-/// The first member that joins a classic group of consumers by the consumer protocol converts it.
-/// The other members keep their partitions and go on with the classic protocol
+/// The first member that joins a classic group of consumers with the consumer protocol converts it.
+/// The other members keep their partitions and keep using the classic protocol
 /// ([io.millrace.coordinator.group.consumer.ClassicProtocolMembers]). When the last member that
-/// speaks the consumer protocol is gone, the group becomes a classic group again and rebalances.
+/// uses the consumer protocol leaves, the group becomes a classic group again and rebalances.
 final class Migration implements ProtocolChanges {
   private static final Logger LOG = LoggerFactory.getLogger(Migration.class);
 
@@ -84,7 +84,7 @@ final class Migration implements ProtocolChanges {
     if (!settings.allowsMigration("upgrade")) {
       return "group.consumer.migration.policy does not allow it";
     } else if (group == null || !group.protocolType().equals(EmbeddedProtocol.CONSUMERS)) {
-      return "its members are no consumers";
+      return "its members are not consumers";
     } else if (group.size() > settings.maxSize()) {
       return "it has more members than group.consumer.max.size allows";
     }
@@ -95,7 +95,7 @@ final class Migration implements ProtocolChanges {
     for (ClassicMember member : group.members()) {
       ConsumerMember converted = converted(group, member, taken);
       if (converted == null) {
-        return "its members use another assignor than consumers have, or none";
+        return "a member's assignment is unreadable or comes from a custom assignor";
       }
       draft.write(ConsumerRecords.member(group.id(), member.id(), converted.metadata()));
       Assignment assigned = converted.current().assigned().toAssignment();
@@ -242,8 +242,8 @@ final class Migration implements ProtocolChanges {
                 context.image()));
   }
 
-  /// Decides about a JoinGroup to a consumer group without members. The first such member makes it
-  /// a classic group.
+  /// Handles a JoinGroup for an empty consumer group. The first such member converts it to a
+  /// classic group.
   Decision<JoinGroupResponse> joinEmpty(
       ConsumerGroup group, JoinGroupRequest request, Caller caller, Now now) {
     if (request.memberId().isEmpty()

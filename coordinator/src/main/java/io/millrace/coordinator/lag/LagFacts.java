@@ -7,10 +7,10 @@ import java.util.Optional;
 
 /// The facts from which the lag of a group is explained.
 ///
-/// @param isReadFromOutside whether clients that are no members commit offsets for it
+/// @param isReadFromOutside whether non-members commit offsets for it
 /// @param dropouts the last members that dropped out
 /// @param partitions those for which it has committed offsets
-/// @param speed empty at the first look
+/// @param speed empty for the first sample
 /// @param nowMs milliseconds since the epoch
 public record LagFacts(
     String group,

@@ -12,12 +12,11 @@ import java.util.function.Predicate;
 /// Why a group lags, and what helps.
 ///
 /// @param what the cause with its evidence
-/// @param cure empty if nothing needs to be done
-/// @param partition the one that the cause is in, if it is in one
+/// @param cure the remedy; empty if nothing needs to be done
+/// @param partition the affected partition, if the cause is limited to one
 public record LagVerdict(
     Cause cause, String what, String cure, Optional<TopicPartition> partition) {
-  /// What waits for less time than this is on its way: consumers commit their offsets every five
-  /// seconds.
+  /// Lag younger than this is normal: consumers commit their offsets every five seconds.
   private static final double FRESH_SECONDS = 10;
 
   /// How long members that dropped out are remembered.
@@ -25,18 +24,18 @@ public record LagVerdict(
 
   private static final int OFTEN = 2;
 
-  /// The share of one partition in the lag from which on it alone is the matter.
+  /// A partition with at least this share of the lag is reported as the cause.
   private static final double MOST = 0.6;
 
   private static final int SMALL_BATCH = 5;
 
-  /// Handlers that finish so many records a second are not slow.
+  /// Consumers that process this many records per second are not slow.
   private static final double QUICK = 2_000;
 
-  /// The causes, by the names that metrics give them.
+  /// The causes, named as in metrics.
   public enum Cause {
     NONE,
-    /// There was one look only.
+    /// Only one sample has been taken.
     NOT_KNOWN_YET,
     NOBODY_CONSUMES,
     MEMBERS_DROP_OUT,
@@ -67,10 +66,10 @@ public record LagVerdict(
       return new LagVerdict(
           Cause.NOBODY_CONSUMES,
           "nobody consumes",
-          "start a consumer; it goes on from the committed offsets. 'millrace group seek %s --to end' skips what waits"
+          "start a consumer; it resumes from the committed offsets. 'millrace group seek %s --to end' skips the backlog"
               .formatted(facts.group()));
     } else if (isFresh(facts)) {
-      return new LagVerdict(Cause.NONE, "it keeps up, what waits has just come", "");
+      return new LagVerdict(Cause.NONE, "it keeps up, the unread records have just arrived", "");
     }
     return membersDropOut(facts)
         .or(() -> openTransaction(facts))
@@ -80,9 +79,9 @@ public record LagVerdict(
   }
 
   private static final LagVerdict NOT_KNOWN_YET =
-      new LagVerdict(Cause.NOT_KNOWN_YET, "look again for its speed", "");
+      new LagVerdict(Cause.NOT_KNOWN_YET, "check again to measure its rate", "");
 
-  /// Whether all that waits has come in the last seconds.
+  /// Whether all unread records arrived in the last few seconds.
   private static boolean isFresh(LagFacts facts) {
     return facts.partitions().values().stream()
         .filter(waiting -> waiting.records() > 0)
@@ -113,10 +112,10 @@ public record LagVerdict(
   private static String reason(Rebalances.Cause cause) {
     return switch (cause) {
       case POLL_TIMEOUT -> "its handler took longer than max.poll.interval.ms";
-      case SESSION_TIMEOUT -> "it was not heard of in its session timeout";
+      case SESSION_TIMEOUT -> "it sent no heartbeat within its session timeout";
       case REBALANCE_TIMEOUT -> "it did not take part in a rebalance in time";
       case RETURNED ->
-          "it left and came back, as consumers do whose handler takes longer than"
+          "it left and rejoined, as consumers do when their handler takes longer than"
               + " max.poll.interval.ms";
       case JOINED, LEFT, CHANGED, OTHER -> cause.label();
     };
@@ -124,7 +123,7 @@ public record LagVerdict(
 
   private static String cure(Rebalances.Cause cause) {
     return cause == Rebalances.Cause.SESSION_TIMEOUT
-        ? "see whether its process dies or stands still, or raise session.timeout.ms"
+        ? "check whether its process crashes or pauses, or raise session.timeout.ms"
         : "let it fetch fewer records at a time (max.poll.records), or raise max.poll.interval.ms";
   }
 
@@ -153,8 +152,8 @@ public record LagVerdict(
         : Optional.of(
             new LagVerdict(
                 Cause.REBALANCING,
-                "members come and go: the group is " + facts.state(),
-                "see the broker's log for who leaves and why"));
+                "members are joining or leaving: the group is " + facts.state(),
+                "see the broker's log for which members leave and why"));
   }
 
   private static Optional<LagVerdict> onePartition(LagFacts facts) {
@@ -168,8 +167,8 @@ public record LagVerdict(
             worst ->
                 new LagVerdict(
                     Cause.ONE_PARTITION,
-                    worst.getKey() + " has most of it",
-                    "look at the member that has it: 'millrace group describe' names it",
+                    worst.getKey() + " has most of the lag",
+                    "check the member that owns it: 'millrace group describe' names it",
                     Optional.of(worst.getKey())));
   }
 
@@ -181,7 +180,7 @@ public record LagVerdict(
               .formatted(facts.records() / (speed.out() - speed.in())),
           "");
     }
-    String speeds = "%,.0f records/s come, %,.0f are done".formatted(speed.in(), speed.out());
+    String speeds = "%,.0f records/s arrive, %,.0f are consumed".formatted(speed.in(), speed.out());
     int partitions = facts.partitions().size();
     int members = facts.members();
     int perBatch =
@@ -206,7 +205,7 @@ public record LagVerdict(
     return new LagVerdict(
         Cause.SLOW_HANDLERS,
         "handlers are too slow: " + speeds,
-        "every partition has its member already: handle several records at a time, or add"
+        "every partition already has its own member: handle several records at a time, or add"
             + " partitions");
   }
 }

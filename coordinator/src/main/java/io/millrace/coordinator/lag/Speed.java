@@ -3,9 +3,9 @@ package io.millrace.coordinator.lag;
 import io.millrace.protocol.TopicPartition;
 import java.util.Map;
 
-/// How many records a second come, and how many the group finishes.
+/// The records per second that are produced, and that the group consumes.
 public record Speed(double in, double out) {
-  /// The speed between two looks at a group.
+  /// The rates between two samples of a group.
   ///
   /// @param seconds the time between them
   public static Speed between(

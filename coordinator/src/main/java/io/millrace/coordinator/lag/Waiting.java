@@ -5,22 +5,23 @@ import java.util.OptionalDouble;
 /// The lag of a group in one partition.
 ///
 /// @param committed the offset of the next record that the group reads
-/// @param end after the last record that can be read
-/// @param stable the same for readers of committed records, which an open transaction holds back
+/// @param end the offset after the last readable record
+/// @param stable the last stable offset, which an open transaction holds back
 /// @param seconds the age of the next record; empty if it is not known
 /// @param recordsPerBatch 0 if it is not known
 public record Waiting(
     long committed, long end, long stable, OptionalDouble seconds, int recordsPerBatch) {
-  /// What waits at a time.
+  /// The lag at a point in time.
   ///
-  /// @param timeMs of the next record; -1 if there is none, or it has no time
+  /// @param timeMs the timestamp of the next record; -1 if there is no record or it has no
+  ///   timestamp
   public static Waiting at(
       long nowMs, long committed, long end, long stable, long timeMs, int recordsPerBatch) {
     OptionalDouble seconds = committed >= end ? OptionalDouble.of(0) : age(timeMs, nowMs);
     return new Waiting(committed, end, stable, seconds, recordsPerBatch);
   }
 
-  /// The age of a record in seconds; empty if its time is -1.
+  /// The age of a record in seconds; empty if its timestamp is -1.
   public static OptionalDouble age(long timeMs, long nowMs) {
     return timeMs < 0
         ? OptionalDouble.empty()

@@ -13,8 +13,8 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends transactions, each in a task of its own: writes the markers, repeats that until all
-/// partitions have them, and tells the machine.
+/// Ends transactions, each in its own task: writes the markers, retries until all partitions have
+/// them, and notifies the machine.
 ///
 /// It gives up only if another node, or this one in a later epoch, leads the coordinator's
 /// partition. That leader finds the transaction in the log and does the same.
@@ -24,7 +24,7 @@ public final class MarkerDelivery implements TransactionFollowUps {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
-  /// More than a machine needs for an answer, so that one that is not there means trouble.
+  /// Far above a normal commit, so a timeout means failure.
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(30);
 
   private final Clock clock;
@@ -78,7 +78,7 @@ public final class MarkerDelivery implements TransactionFollowUps {
         case INVALID_PRODUCER_EPOCH ->
             // The producer got the newer epoch after this transaction had ended in the partition.
             LOG.warn(
-                "{} has seen a newer epoch of producer {} than the {} in which {} ends",
+                "{} has seen a newer epoch of producer {} than epoch {}, in which {} ends",
                 partition,
                 ending.marker().producerId(),
                 ending.marker().producerEpoch(),
@@ -120,7 +120,7 @@ public final class MarkerDelivery implements TransactionFollowUps {
 
   private enum Told {
     DONE,
-    /// The transaction is none of this node's business any more.
+    /// This node is no longer responsible for the transaction.
     NOT_ENDING,
     LATER
   }
@@ -135,7 +135,7 @@ public final class MarkerDelivery implements TransactionFollowUps {
       return switch (e.error()) {
         case NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS -> Told.NOT_ENDING;
         case ErrorCode error -> {
-          LOG.warn("The transaction coordinator answers {}: {}", error, e.getMessage());
+          LOG.warn("The transaction coordinator returned {}: {}", error, e.getMessage());
           yield Told.LATER;
         }
       };

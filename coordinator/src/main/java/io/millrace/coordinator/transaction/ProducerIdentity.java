@@ -1,23 +1,23 @@
 package io.millrace.coordinator.transaction;
 
-/// By which producer id and epoch the producer of a transactional id is known.
+/// The producer id and epoch of a transactional id.
 ///
 /// @param epoch while a transaction of version 2 ends, already the epoch of the next one
-/// @param previousId the id before the last change of state: the same, unless epochs ran out then
-/// @param nextId the id that the producer has from the end of this transaction on, -1 unless epochs
-///   have run out
-/// @param lastEpoch the epoch before the last bump by this same producer, by which its retries are
-///   known (KIP-360); -1 if there is none. It is not written down, as in Kafka: whoever takes over
-///   the coordinator's partition does not know it
+/// @param previousId the id before the last state change; the same as `id` unless the epoch was
+///   exhausted then
+/// @param nextId the producer's id once this transaction ends; -1 unless the epoch is exhausted
+/// @param lastEpoch the epoch before this producer's own last bump, which identifies its retries
+///   (KIP-360); -1 if there is none. As in Kafka it is not persisted, so the next leader of the
+///   coordinator's partition does not know it
 record ProducerIdentity(long id, short epoch, long previousId, long nextId, short lastEpoch) {
   static final long NO_ID = -1;
   static final short NO_EPOCH = -1;
 
-  /// The highest epoch that a producer is given. The one after it remains for the coordinator,
-  /// which can fence that producer in any case.
+  /// The highest epoch assigned to a producer. The next one is reserved, so that the coordinator
+  /// can always fence that producer.
   static final short LAST_GIVEN_EPOCH = Short.MAX_VALUE - 1;
 
-  /// Of a producer that is not known yet.
+  /// The identity of a new producer.
   static ProducerIdentity fresh(long id) {
     return new ProducerIdentity(id, (short) 0, id, NO_ID, NO_EPOCH);
   }
@@ -34,7 +34,7 @@ record ProducerIdentity(long id, short epoch, long previousId, long nextId, shor
     return id == otherId && epoch == otherEpoch;
   }
 
-  /// Whether it is what the producer is to be known by once the transaction has ended.
+  /// Whether these will be the producer's id and epoch once the transaction has ended.
   boolean isNext(long otherId, short otherEpoch) {
     return nextId >= 0 && nextId == otherId && otherEpoch == 0;
   }
@@ -56,7 +56,7 @@ record ProducerIdentity(long id, short epoch, long previousId, long nextId, shor
     return new ProducerIdentity(id, (short) (epoch + 1), id, nextId, newLastEpoch);
   }
 
-  /// Epochs have run out and the producer gets another id at once.
+  /// The epoch is exhausted, and the producer gets a new id at once.
   ProducerIdentity replaced(long newId, short newLastEpoch) {
     return new ProducerIdentity(newId, (short) 0, id, NO_ID, newLastEpoch);
   }

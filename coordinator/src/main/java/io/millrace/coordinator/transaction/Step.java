@@ -7,9 +7,9 @@ sealed interface Step<A> {
 
   record Changed<A>(Transaction next, A answer) implements Step<A> {}
 
-  /// The request goes on waiting after the change.
+  /// The request keeps waiting after the change.
   record ChangedFirst<A>(Transaction next) implements Step<A> {}
 
-  /// The request has to wait until the transaction that is ending has ended.
+  /// The request must wait until the ending transaction is complete.
   record Busy<A>() implements Step<A> {}
 }

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// The state of a transactional id: its producer, and its transaction. A value: each change makes
-/// another one, which is written down whole.
+/// The state of a transactional id: its producer, and its transaction. Immutable: each change
+/// creates a new value, which is persisted in full.
 ///
 /// @param timeoutMs after which an ongoing transaction is aborted
 /// @param partitions of the transaction that are still to get a marker or may be written to
 /// @param startMs wall-clock time when the transaction began; -1 if none has
 /// @param updatedMs wall-clock time of the last change
-/// @param clientVersion the transaction version (KIP-890) that the client spoke: 2, or 0 for
+/// @param clientVersion the transaction version (KIP-890) that the client used: 2, or 0 for
 ///   everything before
 record Transaction(
     String id,
@@ -32,14 +32,14 @@ record Transaction(
     short clientVersion) {
   static final short VERSION_0 = 0;
 
-  /// With an epoch per transaction and partitions that need not be added before (KIP-890).
+  /// The version with an epoch per transaction and implicitly added partitions (KIP-890).
   static final short VERSION_2 = 2;
 
   private static final int VALUE_VERSION = 1;
   private static final SortedSet<TopicPartition> NO_PARTITIONS =
       Collections.unmodifiableSortedSet(new TreeSet<>());
 
-  /// The first that is known of an id.
+  /// The initial state of a transactional id.
   static Transaction created(String id, long producerId, int timeoutMs, long wallMs) {
     return new Transaction(
         id,
@@ -52,7 +52,7 @@ record Transaction(
         VERSION_0);
   }
 
-  /// A producer has asked for its id and epoch.
+  /// The state after a producer has requested its id and epoch.
   Transaction initialized(ProducerIdentity newProducer, int newTimeoutMs, long wallMs) {
     check(TransactionState.EMPTY);
     return new Transaction(
@@ -66,7 +66,7 @@ record Transaction(
         clientVersion);
   }
 
-  /// Partitions join the transaction, which begins if it has not.
+  /// Adds partitions, and begins the transaction if necessary.
   Transaction adding(Collection<TopicPartition> added, short version, long wallMs) {
     check(TransactionState.ONGOING);
     TreeSet<TopicPartition> all = new TreeSet<>(partitions);
@@ -117,8 +117,8 @@ record Transaction(
     }
   }
 
-  /// An estimate of the heap that the id takes. Most of it is the timer of its last transaction,
-  /// whose name has the id, too.
+  /// Estimates the id's heap size. Most of it is the timer of its last transaction, whose name also
+  /// contains the id.
   long heapBytes() {
     return 400 + 2 * HeapSizes.of(id) + (partitions.isEmpty() ? 0 : 80 + 80L * partitions.size());
   }

@@ -68,7 +68,7 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
     }
   }
 
-  /// Answers whether partitions belong to the transaction, with an error code for each: `NONE` if
+  /// Returns whether partitions belong to the transaction, with an error code for each: `NONE` if
   /// it does, `TRANSACTION_ABORTABLE` if not.
   record Verify(String id, long producerId, short producerEpoch, List<TopicPartition> partitions)
       implements TransactionCommand<List<ErrorCode>> {
@@ -135,7 +135,7 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
     }
   }
 
-  /// Answers whether this leader of the partition still has to end the transaction.
+  /// Returns whether this leader of the partition still has to end the transaction.
   record IsEnding(Ending ending) implements TransactionCommand<Boolean> {
     @Override
     public Decision<Boolean> decide(TransactionMachine machine, Now now) {
@@ -143,8 +143,8 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
     }
   }
 
-  /// Ends a transaction whose markers are written. Answers false if that is no longer up to this
-  /// leader of the partition.
+  /// Completes a transaction whose markers are written. Returns false if this leader is no longer
+  /// responsible for it.
   record Complete(Ending ending) implements TransactionCommand<Boolean> {
     @Override
     public Decision<Boolean> decide(TransactionMachine machine, Now now) {
@@ -166,8 +166,8 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
     }
   }
 
-  /// Aborts a transaction when its timeout is over, or has a task get the producer id that this
-  /// takes.
+  /// Aborts a transaction when its timeout expires, or starts a task to get the producer id needed
+  /// for that.
   record TimeOut(TimedOut timedOut) implements TransactionCommand<Outcome> {
     @Override
     public Decision<Outcome> decide(TransactionMachine machine, Now now) {
@@ -178,7 +178,7 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
     }
   }
 
-  /// Answers requests that have waited too long for the end of a transaction.
+  /// Responds to requests that have waited too long for the end of a transaction.
   record GiveUpWaiting(String id) implements TransactionCommand<Void> {
     @Override
     public Decision<Void> decide(TransactionMachine machine, Now now) {
@@ -198,7 +198,7 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
     }
   }
 
-  /// Removes transactional ids that have not been used for long.
+  /// Removes transactional ids that have been idle for too long.
   record Expire() implements TransactionCommand<Void> {
     @Override
     public Decision<Void> decide(TransactionMachine machine, Now now) {

@@ -8,10 +8,11 @@ import java.util.List;
 /// The follow-up work of a machine, outside its lock. Each call is a task of its own and may take
 /// long.
 public interface TransactionFollowUps {
-  /// Writes the markers of a transaction whose end is committed, then has the machine complete it.
+  /// Writes the markers of a transaction whose end is committed, then tells the machine to complete
+  /// it.
   void finish(Commands<TransactionMachine> machine, Ending ending) throws InterruptedException;
 
-  /// Fetches a producer id and has the machine abort a transaction that has timed out.
+  /// Fetches a producer id and tells the machine to abort a transaction that has timed out.
   void abort(Commands<TransactionMachine> machine, TimedOut timedOut) throws InterruptedException;
 
   /// The end of a transaction, with the partitions that its marker goes to.
@@ -21,6 +22,6 @@ public interface TransactionFollowUps {
       Machine.EndMarker marker,
       short transactionVersion) {}
 
-  /// An ongoing transaction that has taken too long, by the producer that began it.
+  /// An ongoing transaction that has timed out, identified by the producer that began it.
   record TimedOut(String transactionalId, long producerId, short producerEpoch) {}
 }

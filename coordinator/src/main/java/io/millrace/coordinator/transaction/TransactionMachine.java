@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// timeout of a transaction that begins, and the markers of one that ends.
 ///
 /// A transaction ends in three steps. First `PREPARE_*` is written and committed, and the producer
-/// is answered. Then a task writes the markers. At last [#complete] writes `COMPLETE_*`. Requests
-/// that waited are decided at the same time, so that they share its commit.
+/// gets its response. Then a task writes the markers. Finally [#complete] writes `COMPLETE_*`.
+/// Requests that waited are decided at the same time, so that they share its commit.
 public final class TransactionMachine implements Machine {
   /// The records of `__transaction_state`.
   public static final RecordSchemas SCHEMAS =
@@ -53,13 +53,13 @@ public final class TransactionMachine implements Machine {
         }
       };
 
-  /// How long a request waits for a transaction to end before its client is told to come again: a
-  /// client that has to come again waits for some 100 ms itself.
+  /// How long a request waits for a transaction to end before the client is told to retry. Waiting
+  /// here is faster, because a client backs off for some 100 ms.
   static final Duration PATIENCE = Duration.ofMillis(500);
 
   private static final Outcome CONCURRENT = new Outcome.Refused(ErrorCode.CONCURRENT_TRANSACTIONS);
 
-  /// The most ids that one decision removes.
+  /// The maximum number of ids that one decision removes.
   private static final int MAX_EXPIRED_AT_ONCE = 1_000;
 
   /// By how much the record of a transaction may grow when it ends: producer ids are added.
@@ -67,8 +67,8 @@ public final class TransactionMachine implements Machine {
 
   private static final String EXPIRY_TIMER = "expiry";
 
-  /// The least time for which an id is unused before it may go to make room. Its producer fails if
-  /// it comes back, and has to be created again.
+  /// The minimum idle time before an id may be evicted. If its producer returns, it fails and must
+  /// be recreated.
   private static final long MIN_IDLE_MS = Duration.ofHours(1).toMillis();
 
   private final MachineFactory.Context<TransactionMachine> context;
@@ -83,7 +83,7 @@ public final class TransactionMachine implements Machine {
 
   private long heapBytes;
 
-  /// No unused id has changed before this time, so that a search for old ones can be left out.
+  /// No idle id was last updated before this time, which lets the search for old ids be skipped.
   private long oldestIdleMs = Long.MIN_VALUE;
 
   public TransactionMachine(
@@ -128,8 +128,8 @@ public final class TransactionMachine implements Machine {
     return heapBytes;
   }
 
-  /// Removes the fiftieth of the ids that was unused for the longest time, as far as no request of
-  /// their producers can be under way any more.
+  /// Evicts the 2% of ids that have been idle longest, but only those whose producers can no longer
+  /// have a request in flight.
   @Override
   public Decision<?> makeRoom(Now now) {
     long horizonMs = now.wallMs() - Math.max(MIN_IDLE_MS, settings.get().maxTimeoutMs());
@@ -194,7 +194,7 @@ public final class TransactionMachine implements Machine {
     return byId.values();
   }
 
-  /// Refuses partitions with which the record of the transaction would be too large to end it.
+  /// Rejects partitions that would make the transaction's record too large to ever end it.
   Step<Outcome> refuseEndless(Step<Outcome> step) {
     return step instanceof Step.Changed<Outcome>(Transaction next, Outcome _)
             && !context.limit().fits(List.of(next.record()), END_BYTES)
@@ -202,8 +202,8 @@ public final class TransactionMachine implements Machine {
         : step;
   }
 
-  /// Ends a transaction whose markers are written. Then decides about the requests that have waited
-  /// for that.
+  /// Completes a transaction whose markers are written, then handles the requests that waited for
+  /// it.
   Decision<Boolean> complete(Transaction known, Now now) {
     List<StateRecord> records = new ArrayList<>();
     Transaction next = known.completed(now.wallMs());
@@ -214,7 +214,7 @@ public final class TransactionMachine implements Machine {
       next = requests.decideAgain(next, records, changes, now);
       changes.add(() -> dropIfEmpty(known.id(), requests));
     }
-    // The transaction has ended even if what follows is lost.
+    // The transaction has ended even if the following records are lost.
     return follow(
         next,
         Decision.of(records, true).cutAnywhere().changing(() -> changes.forEach(Runnable::run)));
@@ -239,8 +239,8 @@ public final class TransactionMachine implements Machine {
         : null;
   }
 
-  /// Decides about a request that changes a transaction. The answer is `CONCURRENT_TRANSACTIONS` if
-  /// the request has waited too long for the end of another transaction.
+  /// Handles a request that changes a transaction. The answer is `CONCURRENT_TRANSACTIONS` if the
+  /// request has waited too long for the end of another transaction.
   Decision<Outcome> change(String id, WaitingRequests.Rule<Outcome> rule, Now now) {
     return decide(
         id,
@@ -249,9 +249,9 @@ public final class TransactionMachine implements Machine {
         now);
   }
 
-  /// Refuses a new id or more partitions if there is no room. No client retries the error in
-  /// silence. The refusal is counted at once, because it has no records that could fail to be
-  /// taken.
+  /// Rejects a new id or more partitions if the budget is exhausted, with an error that no client
+  /// retries silently. The rejection is counted at once, because it has no records that could be
+  /// rejected in turn.
   private Step<Outcome> withinBudget(@Nullable Transaction known, Step<Outcome> step, Now now) {
     if (step instanceof Step.Changed<Outcome>(Transaction next, Outcome _)) {
       StateBudget.Claim claim = known == null ? StateBudget.Claim.NEW : StateBudget.Claim.ESSENTIAL;
@@ -268,7 +268,7 @@ public final class TransactionMachine implements Machine {
     return step;
   }
 
-  /// Decides about a request, which may have to wait for the end of a transaction.
+  /// Handles a request, which may have to wait for the end of a transaction.
   ///
   /// @param busy the answer if the request has waited too long
   <A> Decision<A> decide(String id, WaitingRequests.Rule<A> rule, A busy, Now now) {
@@ -309,7 +309,7 @@ public final class TransactionMachine implements Machine {
     context.timers().set(waitTimer(id), delay, new TransactionCommand.GiveUpWaiting(id));
   }
 
-  /// Answers the requests that have waited long enough for a transaction to end.
+  /// Responds to the requests that have waited long enough for a transaction to end.
   void giveUpWaiting(String id, Now now) {
     WaitingRequests requests = waiting.get(id);
     if (requests != null) {
@@ -326,7 +326,7 @@ public final class TransactionMachine implements Machine {
   /// that writes its markers.
   private <A> Decision<A> follow(Transaction next, Decision<A> decision) {
     Transaction before = byId.get(next.id());
-    // The timer of one that has ended stays, and does nothing: the next transaction moves it.
+    // An ended transaction's timer stays and does nothing; the next transaction postpones it.
     boolean begins =
         next.state() == TransactionState.ONGOING
             && (before == null || before.state() != TransactionState.ONGOING);
@@ -386,8 +386,8 @@ public final class TransactionMachine implements Machine {
     return () -> followUps.finish(context.commands(), ending);
   }
 
-  /// Removes a limited number of ids that have not been used for long. If there may be more, a
-  /// timer goes on at once, so that other commands get their turn.
+  /// Removes a limited number of expired ids. If there may be more, an immediate timer continues,
+  /// so that other commands get their turn.
   Decision<Void> expire(Now now) {
     long horizonMs = now.wallMs() - settings.get().idExpirationMs();
     List<StateRecord> tombstones = new ArrayList<>();

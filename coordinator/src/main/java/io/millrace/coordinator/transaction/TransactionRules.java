@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// The rules for producers' requests, as functions of the state of a transactional id (KIP-98,
 /// KIP-360, KIP-890). `known` is null for an id without state.
 ///
-/// Where Kafka has a producer come again with `CONCURRENT_TRANSACTIONS`, a step is [Busy] here, and
+/// Where Kafka makes a producer retry with `CONCURRENT_TRANSACTIONS`, a step is [Busy] here, and
 /// the caller decides how long to wait.
 final class TransactionRules {
   private TransactionRules() {}
 
-  /// A producer wants its id and epoch.
+  /// A producer requests its id and epoch.
   ///
-  /// @param producerId what the producer believes to have, or -1
-  /// @param freshId a producer id that nobody has, or -1 if none was fetched yet
+  /// @param producerId the id that the producer believes it has, or -1
+  /// @param freshId an unused producer id, or -1 if none was fetched yet
   record Init(
       String transactionalId, int timeoutMs, long producerId, short producerEpoch, long freshId) {
     boolean namesProducer() {
@@ -52,19 +52,19 @@ final class TransactionRules {
     };
   }
 
-  /// Whether the producer that is named may be the one that the id belongs to. Its epoch may also
-  /// have run out, and the answer that told it of its new id been lost.
+  /// Whether the request may come from the current owner of the transactional id. That includes a
+  /// producer whose epoch was exhausted and which lost the response with its new id.
   private static boolean mayBe(ProducerIdentity producer, Init request) {
     return request.producerId() == producer.id()
         || (request.producerId() == producer.previousId()
             && ProducerIdentity.isExhausted(request.producerEpoch()));
   }
 
-  /// The ongoing transaction is aborted, its producer fenced; then the request is looked at again.
+  /// Aborts the ongoing transaction and fences its producer; the request is then decided again.
   private static Step<Outcome> fence(Transaction known, Init request, long wallMs) {
     if (request.namesProducer()
         && !known.producer().is(request.producerId(), request.producerEpoch())) {
-      // A zombie; it must not end the transaction of whoever came after it.
+      // A zombie; it must not end its successor's transaction.
       return refused(ErrorCode.PRODUCER_FENCED);
     }
     if (known.producer().isExhausted() && request.freshId() < 0) {
@@ -77,8 +77,7 @@ final class TransactionRules {
     ProducerIdentity producer = known.producer();
     short named = request.namesProducer() ? request.producerEpoch() : producer.epoch();
     if (named == producer.epoch()) {
-      // A retry with this same epoch is known by lastEpoch; there is none for who names no
-      // producer.
+      // lastEpoch identifies a retry with this epoch; a request without a producer id has none.
       short last = request.namesProducer() ? producer.epoch() : ProducerIdentity.NO_EPOCH;
       if (!producer.isExhausted()) {
         return changed(known.initialized(producer.bumped(last), request.timeoutMs(), wallMs));
@@ -96,7 +95,7 @@ final class TransactionRules {
     return refused(ErrorCode.PRODUCER_FENCED);
   }
 
-  /// Partitions are to join the transaction, which begins if it has not.
+  /// Adds partitions, and begins the transaction if necessary.
   static Step<Outcome> add(
       @Nullable Transaction known,
       long producerId,
@@ -123,8 +122,8 @@ final class TransactionRules {
     return new Changed<>(known.adding(partitions, version, wallMs), Outcome.DONE);
   }
 
-  /// Whether partitions belong to the transaction: asked before something is appended that a client
-  /// before version 2 should have added. The answer is an error code per partition.
+  /// Checks that partitions belong to the transaction, before an append by a client older than
+  /// version 2, which should have added them. Returns an error code per partition.
   static Step<List<ErrorCode>> verify(
       @Nullable Transaction known,
       long producerId,
@@ -185,7 +184,7 @@ final class TransactionRules {
         : refused(ErrorCode.INVALID_TXN_STATE);
   }
 
-  /// The epoch tells a retry from the end of the next transaction:
+  /// The epoch distinguishes a retry from the end of the next transaction:
   ///
   /// | state            | retry                | current epoch          |
   /// |------------------|----------------------|------------------------|
@@ -245,14 +244,14 @@ final class TransactionRules {
     return new Changed<>(next, ended(next.producer()));
   }
 
-  /// What the producer goes on with, once told that its transaction ends.
+  /// The id and epoch that the producer continues with after this transaction.
   private static Outcome ended(ProducerIdentity producer) {
     return producer.hasNext()
         ? new Outcome.Done(producer.nextId(), (short) 0)
         : new Outcome.Done(producer.id(), producer.epoch());
   }
 
-  /// A transaction has taken too long; whoever began it is fenced.
+  /// Aborts a transaction that has timed out, and fences its producer.
   static Step<Outcome> timeOut(
       @Nullable Transaction known,
       TransactionFollowUps.TimedOut timedOut,

@@ -4,11 +4,11 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import java.time.Duration;
 
-/// The settings that transactions follow.
+/// The transaction settings.
 ///
-/// @param maxTimeoutMs the longest timeout a producer may ask for
-/// @param idExpirationMs how long an id without a transaction is remembered
-/// @param expirationInterval how often ids that have expired are looked for
+/// @param maxTimeoutMs the maximum timeout that a producer may request
+/// @param idExpirationMs how long an id without a transaction is kept
+/// @param expirationInterval how often to check for expired ids
 public record TransactionSettings(
     int maxTimeoutMs, long idExpirationMs, Duration expirationInterval) {
   public static TransactionSettings of(Config config) {

@@ -2,25 +2,25 @@ package io.millrace.coordinator.transaction;
 
 import java.util.Optional;
 
-/// Where the transaction of a transactional id stands (KIP-98).
+/// The state of a transactional id's transaction (KIP-98).
 ///
-/// The numbers and names are Kafka's, as they are in `__transaction_state` and in what tools show.
+/// The numbers and names are Kafka's, as stored in `__transaction_state` and shown by tools.
 public enum TransactionState {
-  /// The producer has its id and epoch and has begun nothing.
+  /// The producer has its id and epoch, but has not begun a transaction.
   EMPTY(0, "Empty"),
   /// Partitions have been added.
   ONGOING(1, "Ongoing"),
-  /// It is decided that the transaction commits; markers are being written.
+  /// The commit is decided; markers are being written.
   PREPARE_COMMIT(2, "PrepareCommit"),
-  /// It is decided that the transaction aborts; markers are being written.
+  /// The abort is decided; markers are being written.
   PREPARE_ABORT(3, "PrepareAbort"),
   /// All markers of a commit are written.
   COMPLETE_COMMIT(4, "CompleteCommit"),
   /// All markers of an abort are written.
   COMPLETE_ABORT(5, "CompleteAbort"),
-  /// Kafka's mark, in memory only, of an id that is being forgotten. Not used here.
+  /// Kafka's in-memory state for an id that is being removed. Not used here.
   DEAD(6, "Dead"),
-  /// Kafka's mark, in memory only, of a producer that is being fenced. Not used here.
+  /// Kafka's in-memory state for a producer that is being fenced. Not used here.
   PREPARE_EPOCH_FENCE(7, "PrepareEpochFence");
 
   private final byte id;
@@ -46,7 +46,7 @@ public enum TransactionState {
         return state;
       }
     }
-    throw new IllegalStateException("there is no state " + id + " of a transaction");
+    throw new IllegalStateException("unknown transaction state " + id);
   }
 
   static Optional<TransactionState> named(String title) {
@@ -68,7 +68,7 @@ public enum TransactionState {
     return this == EMPTY || this == COMPLETE_COMMIT || this == COMPLETE_ABORT;
   }
 
-  /// Whether the transaction's end is, or is going to be, a commit (an abort).
+  /// Whether the transaction has ended, or is ending, with this result: commit or abort.
   boolean isEnding(boolean commit) {
     return switch (this) {
       case PREPARE_COMMIT, COMPLETE_COMMIT -> commit;
@@ -83,7 +83,8 @@ public enum TransactionState {
       case EMPTY -> previous.isIdle();
       case ONGOING -> previous.isIdle() || previous == ONGOING;
       case PREPARE_COMMIT -> previous == ONGOING;
-      // With transactions of version 2 a producer may abort what it has not begun (KIP-890).
+      // With transaction version 2, a producer may abort a transaction that it has not begun
+      // (KIP-890).
       case PREPARE_ABORT -> previous == ONGOING || previous.isIdle();
       case COMPLETE_COMMIT -> previous == PREPARE_COMMIT;
       case COMPLETE_ABORT -> previous == PREPARE_ABORT;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionViews {
   private TransactionViews() {}
 
-  /// Those of the names of states that there are none of.
+  /// Returns the unknown state names.
   public static List<String> unknownStates(List<String> names) {
     return names.stream().filter(name -> TransactionState.named(name).isEmpty()).toList();
   }

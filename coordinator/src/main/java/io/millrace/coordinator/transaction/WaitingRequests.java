@@ -8,23 +8,23 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The requests that wait for the transaction of one transactional id to end, in the order in which
-/// they came. Soft state.
+/// The requests that wait for the transaction of one transactional id to end, in arrival order.
+/// Soft state.
 final class WaitingRequests {
-  /// A producer has one request under way, a few with retries and zombies. Who comes when there are
-  /// this many is told to come again at once.
+  /// A producer has one request in flight, or a few with retries and zombies. Requests beyond this
+  /// limit are told to retry at once.
   private static final int MAX = 32;
 
   private ArrayDeque<Waiting<?>> requests = new ArrayDeque<>();
 
-  /// A request as a function of what is known of the transactional id.
+  /// A request as a function of the transactional id's state.
   @FunctionalInterface
   interface Rule<A> {
     Step<A> decide(@Nullable Transaction known, Now now);
   }
 
   private record Waiting<A>(Rule<A> rule, Answer<A> answer, A busy, long deadlineNanos) {
-    /// What has become of the transactional id; `known` if the request changed nothing.
+    /// Returns the new state of the transactional id; `known` if the request changed nothing.
     Transaction decideAgain(
         Transaction known, ArrayDeque<Waiting<?>> stillWaiting, List<Runnable> changes, Now now) {
       return switch (rule.decide(known, now)) {
@@ -56,7 +56,7 @@ final class WaitingRequests {
     return requests.isEmpty();
   }
 
-  /// False if there are too many.
+  /// Returns false if too many requests are waiting.
   ///
   /// @param busy the answer if the deadline passes
   <A> boolean add(Rule<A> rule, Answer<A> answer, A busy, long deadlineNanos) {
@@ -67,11 +67,10 @@ final class WaitingRequests {
     return true;
   }
 
-  /// Decides about the requests, one after the other, now that what is known has come to be
-  /// `known`.
+  /// Decides the waiting requests in order, starting from the new state `known`.
   ///
-  /// Adds the records of what they change to `records`, and the answers, which the requests get
-  /// once these are applied, to `changes`. Returns what is known after that.
+  /// Adds their records to `records`, and adds to `changes` the completion of their answers, which
+  /// runs once the records are applied. Returns the resulting state.
   Transaction decideAgain(
       Transaction known, List<StateRecord> records, List<Runnable> changes, Now now) {
     ArrayDeque<Waiting<?>> stillWaiting = new ArrayDeque<>();
@@ -87,7 +86,7 @@ final class WaitingRequests {
     return current;
   }
 
-  /// Answers the requests that have waited long enough; how long the next one has still to wait.
+  /// Responds to the requests that have timed out. Returns the time until the next one does.
   Duration giveUp(Now now) {
     while (!requests.isEmpty()) {
       Waiting<?> first = requests.getFirst();

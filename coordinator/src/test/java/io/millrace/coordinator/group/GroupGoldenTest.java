@@ -19,7 +19,7 @@ import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.junit.jupiter.api.Test;
 
-/// What is written is what Kafka reads, and would write itself.
+/// Kafka can read the records, and writes the same bytes itself.
 final class GroupGoldenTest {
   private final ClassicShard group = new ClassicShard();
   private final GroupCoordinatorRecordSerde kafka = new GroupCoordinatorRecordSerde();

@@ -5,7 +5,7 @@ import io.millrace.coordinator.group.consumer.ConsumerGroups;
 import io.millrace.coordinator.group.context.Groups;
 import io.millrace.coordinator.group.offset.Offsets;
 
-/// Lets the tests of each part of a [GroupMachine] look at it.
+/// Exposes the parts of a [GroupMachine] to their tests.
 public record MachineParts(
     Groups groups, ClassicGroups classic, ConsumerGroups consumers, Offsets offsets) {
   public static MachineParts of(GroupMachine machine) {

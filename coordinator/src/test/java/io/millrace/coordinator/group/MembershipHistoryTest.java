@@ -29,16 +29,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Random histories of a group that changes between the protocols. A member that is heard of in
-/// time is never removed, whatever happens to others; one that is not is removed within its
-/// timeouts.
+/// Random histories of a group that changes between the protocols. A member that sends its
+/// heartbeats in time is never removed, whatever happens to others; one that does not is removed
+/// within its timeouts.
 class MembershipHistoryTest {
   private static final int SEEDS = 25 * Integer.getInteger("millrace.rounds", 1);
   private static final int STEPS = 250;
   private static final int SESSION_MS = 10_000;
   private static final int REBALANCE_MS = 20_000;
 
-  /// Within that time a client is heard of again, at the latest.
+  /// The maximum time between two requests of a client.
   private static final int LONGEST_SILENCE_MS = 4_000;
 
   /// A member may die while a rebalance waits for others, and only then its own session counts.
@@ -94,7 +94,7 @@ class MembershipHistoryTest {
     }
   }
 
-  /// Members that the log does not know any more come again. Nothing else comes of it.
+  /// Members that the log has lost rejoin, and there is no other effect.
   @Test
   void aGroupGetsOnWithoutWhatItsLogHasLost() {
     for (long seed = 0; seed < SEEDS; seed++) {
@@ -105,7 +105,7 @@ class MembershipHistoryTest {
     }
   }
 
-  /// Everybody who is there is a member in the end, and nobody else.
+  /// In the end the members are exactly the live clients.
   private void settle() {
     for (int i = 0; i < 2 * REMOVED_WITHIN_MS / 1000; i++) {
       cluster.shard.advance(Duration.ofSeconds(1));
@@ -189,7 +189,7 @@ class MembershipHistoryTest {
     }
   }
 
-  /// What was not written is unknown to the next coordinator; what waited is asked again.
+  /// The next coordinator does not know unwritten state; waiting requests are resent.
   private void moveCoordinator() {
     int written = cluster.shard.log().size();
     if (losesRecords && written > 0 && random.nextBoolean()) {
@@ -199,7 +199,7 @@ class MembershipHistoryTest {
       dead.clear();
     }
     cluster.shard.reload();
-    // The next coordinator gives everybody a session from its beginning on.
+    // The next coordinator starts a new session for every member.
     dead.forEach(client -> client.seenMs = nowMs());
     for (Client client : clients) {
       if (client.joining != null || client.syncing != null) {
@@ -297,7 +297,7 @@ class MembershipHistoryTest {
     }
   }
 
-  /// Whether there is no error. Any but that the member is unknown may come in a rebalance.
+  /// Returns whether there is no error. A rebalance may cause any error except an unknown member.
   private boolean take(Client client, short code) {
     ErrorCode error = ErrorCode.forCode(code);
     if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.FENCED_INSTANCE_ID) {

@@ -39,7 +39,7 @@ class MigrationHistoryTest {
   private final List<Client> clients = new ArrayList<>();
   private SplittableRandom random = new SplittableRandom(0);
 
-  /// A consumer; a classic one gives everything up before it joins again if it is eager.
+  /// A consumer. An eager classic one revokes all its partitions before it rejoins.
   private static final class Client {
     final boolean isClassic;
     final boolean isEager;
@@ -83,7 +83,7 @@ class MigrationHistoryTest {
   private void run(long seed) {
     random = new SplittableRandom(seed);
     cluster.createTopic(TOPIC, 7);
-    // One member of the consumer protocol is always there: the group stays what it is.
+    // One member always uses the consumer protocol, so the group is never downgraded.
     clients.add(new Client("first", false, false));
     for (int step = 0; step < STEPS; step++) {
       String what = "seed " + seed + ", step " + step;

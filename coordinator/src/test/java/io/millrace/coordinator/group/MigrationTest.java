@@ -331,7 +331,7 @@ class MigrationTest {
     joinClassic("", "i");
     assertThat(MachineParts.of(cluster.shard.machine()).groups().find(GROUP))
         .isInstanceOf(ClassicGroup.class);
-    // The static one does not come again. The other one joins, and is heard of for a long time.
+    // The static member does not rejoin. The other one does, and sends heartbeats for a long time.
     Answer<JoinGroupResponse> again = joinClassic(member, null, 0, 1);
     cluster.shard.advance(Duration.ofSeconds(61));
     int generation = cluster.shard.result(again).generationId();
@@ -340,7 +340,7 @@ class MigrationTest {
       cluster.shard.advance(Duration.ofSeconds(20));
       ErrorCode error = heartbeatClassic(member, generation);
       if (error == ErrorCode.REBALANCE_IN_PROGRESS) {
-        // The static one was given up.
+        // The static member was removed.
         generation = cluster.shard.result(joinClassic(member, null, 0, 1)).generationId();
         sync(member, generation, List.of(given(member, 0, 1, 2, 3)));
       } else {

@@ -121,8 +121,7 @@ class RebalancesTest {
     return classic.shard.ask(new GroupCommand.LookAt("g")).orElseThrow().isReadFromOutside();
   }
 
-  /// A client without a membership commits every five seconds; somebody who moves offsets does so
-  /// once.
+  /// A non-member consumer commits every five seconds; an operator who resets offsets commits once.
   @Test
   void clientsThatAreNoMembersAreSeenByTheirCommits() {
     classic.commit(ClassicShard.committing(GROUP, 0, 1));

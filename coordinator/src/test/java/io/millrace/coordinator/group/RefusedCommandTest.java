@@ -38,10 +38,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Whatever a machine of groups is asked, a decision that is refused leaves no trace: the machine
-/// goes on like its twin that was never asked.
+/// A rejected decision leaves no trace, for any command: the group machine behaves like a twin that
+/// never got the command.
 ///
-/// The commands are those of the sealed types, so that a new one has to come with an example here.
+/// The commands are taken from the sealed types, so a new one needs an example here.
 class RefusedCommandTest {
   private static final int TINY = 1;
   private static final int AMPLE = 1024 * 1024;
@@ -92,7 +92,7 @@ class RefusedCommandTest {
       cluster.deleteTopic("deleted");
     }
 
-    /// Has a task compute a target assignment, which goes on.
+    /// Starts computing a target assignment in a task, and leaves it running.
     private void computeTarget(String group) {
       long before = cluster.maxCommandSteps;
       cluster.maxCommandSteps = 0;
@@ -129,7 +129,7 @@ class RefusedCommandTest {
       shard.ask(new GroupCommand.ConsumerHeartbeat(request.build(), caller(1)));
     }
 
-    /// What becomes of the machine, as clients, timers and the log see it.
+    /// The machine's later behaviour, as clients, timers and the log see it.
     List<Object> future() {
       List<Object> seen = new ArrayList<>(look());
       seen.add(heartbeatOf("stable", stable));
@@ -179,7 +179,7 @@ class RefusedCommandTest {
     }
   }
 
-  /// Makes a command in a situation.
+  /// Creates a command for a situation.
   @FunctionalInterface
   private interface Example {
     Command<GroupMachine, ?> in(Situation situation);
@@ -210,7 +210,7 @@ class RefusedCommandTest {
     return _ -> new GroupCommand.Leave(request);
   }
 
-  /// Lets the compiler find the type of the answer.
+  /// Lets the compiler infer the type of the answer.
   private static <A> Command<GroupMachine, A> command(Command<GroupMachine, A> command) {
     return command;
   }
@@ -377,7 +377,7 @@ class RefusedCommandTest {
         ClassicShard.committing(group, 2, 7, member, generation).build(), (short) 9);
   }
 
-  /// The requests, and what each part of the machine waits for.
+  /// The types of all requests and of each part's timeouts.
   private static Set<Class<?>> kinds() {
     Set<Class<?>> kinds = new LinkedHashSet<>(List.of(GroupCommand.class.getPermittedSubclasses()));
     for (Field field : GroupMachine.class.getDeclaredFields()) {
@@ -405,7 +405,7 @@ class RefusedCommandTest {
             for (int maxBytes : new int[] {TINY, AMPLE}) {
               Situation twin = new Situation();
               Situation asked = new Situation();
-              // Making the command may need the machine, so both make it.
+              // Creating the command may use the machine, so both twins create it.
               examples.get(i).in(twin);
               asked.shard.refuse(examples.get(i).in(asked), maxBytes);
               assertThat(asked.future())

@@ -12,7 +12,7 @@ import java.util.OptionalDouble;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Each cause of lag by its signs, and none for groups that keep up.
+/// Each cause of lag is recognized by its symptoms; groups that keep up have none.
 class LagVerdictTest {
   private static final long NOW = 1_000_000_000;
 
@@ -49,7 +49,7 @@ class LagVerdictTest {
   @Test
   void handlersAreTooSlow() {
     assertThat(verdict().cause()).isEqualTo(Cause.SLOW_HANDLERS);
-    assertThat(verdict().what()).contains("1,000 records/s come, 500 are done");
+    assertThat(verdict().what()).contains("1,000 records/s arrive, 500 are consumed");
   }
 
   @Test

@@ -29,17 +29,17 @@ import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A transaction is seen through to its end whatever goes wrong on the way.
+/// A transaction is completed whatever fails along the way.
 class MarkerDeliveryTest {
   private static final String ID = "payments";
 
   private final List<Duration> pauses = new ArrayList<>();
   private final List<List<TopicPartition>> writes = new ArrayList<>();
 
-  /// What the writes come to; those that are not listed succeed.
+  /// The results of the next writes; later writes succeed.
   private final ArrayDeque<List<ErrorCode>> outcomes = new ArrayDeque<>();
 
-  /// What happens to what the machine is told, in turn; `NONE` for what reaches it.
+  /// The outcome of each next command to the machine; `NONE` if it gets through.
   private final ArrayDeque<ErrorCode> tellings = new ArrayDeque<>();
 
   private final ArrayDeque<OptionalLong> producerIds = new ArrayDeque<>();
@@ -67,7 +67,7 @@ class MarkerDeliveryTest {
                     }
                   }));
 
-  /// The machine, which hears only some of the commands: see [#tellings].
+  /// A machine that receives only some of the commands: see [#tellings].
   private final class Telling implements Commands<TransactionMachine> {
     private final Commands<TransactionMachine> machine;
 

@@ -20,10 +20,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/// Whatever a machine of transactions is asked, a decision that is refused leaves no trace: the
-/// machine goes on like its twin that was never asked.
+/// A rejected decision leaves no trace, for any command: the transaction machine behaves like a
+/// twin that never got the command.
 ///
-/// The commands are those of the sealed type, so that a new one has to come with an example here.
+/// The commands are taken from the sealed type, so a new one needs an example here.
 class RefusedCommandTest {
   private static final int TINY = 1;
   private static final int AMPLE = 1024 * 1024;
@@ -47,7 +47,7 @@ class RefusedCommandTest {
       waiting.add(fixture.shard.submit(add(ID, 3, 1)));
     }
 
-    /// What becomes of the machine, as producers, timers and the log see it.
+    /// The machine's later behaviour, as producers, timers and the log see it.
     List<Object> future() {
       List<Object> seen = new ArrayList<>(look());
       waiting.add(fixture.shard.submit(add("idle", 1, 0)));
@@ -173,7 +173,7 @@ class RefusedCommandTest {
                 for (int maxBytes : new int[] {TINY, AMPLE}) {
                   Situation twin = new Situation();
                   Situation asked = new Situation();
-                  // Making the command may need the machine, so both make it.
+                  // Creating the command may use the machine, so both twins create it.
                   var _ = examples.get(i).apply(twin);
                   asked.fixture.shard.refuse(examples.get(i).apply(asked), maxBytes);
                   assertThat(asked.future())

@@ -14,7 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A machine with what producers ask of it. Markers are written when the test says so ([#finish]).
+/// A machine with helpers for producers' requests. Markers are written when the test says so
+/// ([#finish]).
 final class TransactionFixture implements TransactionFollowUps {
   static final String ID = "payments";
   static final TopicPartition A = new TopicPartition("a", 0);
@@ -46,7 +47,7 @@ final class TransactionFixture implements TransactionFollowUps {
     return nextProducerId++;
   }
 
-  /// Runs what the machine wanted done after the commit.
+  /// Runs the follow-ups that the machine scheduled for after the commit.
   void runFollowUps() {
     List<Tasks.Body> bodies = shard.takeFollowUps();
     while (!bodies.isEmpty()) {
@@ -143,7 +144,7 @@ final class TransactionFixture implements TransactionFollowUps {
     return known;
   }
 
-  /// Puts a producer at an epoch that it would take long to get to.
+  /// Sets a producer to an epoch that would take long to reach.
   void seed(long producerId, int epoch) {
     Transaction seeded =
         Transaction.created(ID, producerId, TIMEOUT_MS, shard.now().wallMs())

@@ -16,7 +16,7 @@ import org.apache.kafka.coordinator.transaction.TransactionMetadata;
 import org.apache.kafka.server.common.TransactionVersion;
 import org.junit.jupiter.api.Test;
 
-/// Kafka's own reader of `__transaction_state` understands what is written here.
+/// Kafka's own reader of `__transaction_state` can read these records.
 class TransactionGoldenTest {
   @Test
   void kafkaReadsEveryState() {

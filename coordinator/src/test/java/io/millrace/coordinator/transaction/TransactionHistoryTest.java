@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Random histories: producers of all versions, zombies, retries, markers that are written in any
 /// order, timeouts and changes of leadership.
 ///
-/// Whatever happens, what was replayed is what was lived, a transaction ends exactly once and as
-/// the producer was told, epochs never go back, and everybody is answered.
+/// Whatever happens, the replayed state equals the live state, a transaction ends exactly once and
+/// as the producer was told, epochs never decrease, and every request gets a response.
 class TransactionHistoryTest {
   private static final int STEPS = 600;
   private static final int IDS = 3;
@@ -33,14 +33,15 @@ class TransactionHistoryTest {
   private final TransactionFixture fixture = new TransactionFixture();
   private final TestShard<TransactionMachine> shard = fixture.shard;
 
-  /// What producers were given, by transactional id; each may be used again at any time.
+  /// The ids and epochs that producers received, by transactional id; each may be reused at any
+  /// time.
   private final List<List<Outcome.Done>> given = new ArrayList<>();
 
   private final List<Answer<?>> open = new ArrayList<>();
 
   private record Told(String id, long producerId, short epoch, boolean commit) {}
 
-  /// Ends of transactions of version 2 that producers were told of.
+  /// The version 2 transaction ends that were acknowledged to producers.
   private final List<Told> told = new ArrayList<>();
 
   @ParameterizedTest
@@ -207,7 +208,7 @@ class TransactionHistoryTest {
         }
       }
       if (next.state() == TransactionState.ONGOING && id.equals(id(VERSION_2_ONLY))) {
-        // No request of a transaction that has ended can be taken for one of this.
+        // No request of an ended transaction can be mistaken for one of this transaction.
         assertThat(decided)
             .noneMatch(
                 ended ->

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What producers before and of transaction version 2 may do, and what becomes of zombies.
+/// What producers may do before and with transaction version 2, and how zombies are fenced.
 class TransactionMachineTest {
   private final TransactionFixture fixture = new TransactionFixture();
 

@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The partitions that a member has to read, by topic. Immutable; topics and partitions are in
-/// order.
+/// The partitions assigned to a member, by topic. Immutable; topics and partitions are in order.
 public final class Assignment {
   public static final Assignment EMPTY = new Assignment(new Uuid[0], new int[0][]);
 
@@ -101,7 +100,7 @@ public final class Assignment {
     return toMap().toString();
   }
 
-  /// Collects topics, which have to come in order of their ids.
+  /// Collects topics, which must be added in id order.
   static final class Builder {
     private final ArrayList<Uuid> topics;
     private final ArrayList<int[]> partitions;

@@ -24,9 +24,9 @@ public sealed interface Assignor permits RangeAssignor, UniformAssignor {
         .findFirst();
   }
 
-  /// The name by which clients ask for it.
+  /// The name by which clients select this assignor.
   String name();
 
-  /// The assignment of each member, also of those that get no partitions.
+  /// Returns the assignment of each member, including members that get no partitions.
   SortedMap<String, Assignment> assign(Subscribers group);
 }

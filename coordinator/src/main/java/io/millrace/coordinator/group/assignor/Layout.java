@@ -16,7 +16,7 @@ final class Layout {
   final Uuid[] topicIds;
   final Subscribers.Topic[] topics;
 
-  /// The number of the first partition of each topic, and after the last the number of all.
+  /// The index of each topic's first partition, followed by the total number of partitions.
   final int[] firstPartition;
 
   /// The topics that each member subscribed to and that exist, ascending.
@@ -65,7 +65,7 @@ final class Layout {
   /// The members subscribed to each topic. Topics share the array where all members subscribe to
   /// the same ones: there may be thousands of both.
   ///
-  /// @param order in which members are to come; null for ascending
+  /// @param order in which to list the members; null for ascending
   int[][] subscribers(int @Nullable [] order) {
     int[][] result = new int[topics.length][];
     if (isHomogeneous) {
@@ -156,7 +156,7 @@ final class Layout {
     return false;
   }
 
-  /// The assignments of all members, given the owner of each partition.
+  /// Builds the assignments of all members from the owner of each partition.
   SortedMap<String, Assignment> assignments(int[] owners) {
     List<Assignment.Builder> builders = new ArrayList<>();
     for (int member = 0; member < memberIds.size(); member++) {

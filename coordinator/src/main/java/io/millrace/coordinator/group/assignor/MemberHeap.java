@@ -1,10 +1,9 @@
 package io.millrace.coordinator.group.assignor;
 
-/// Finds the least loaded of some members, or the most loaded, while their loads change.
+/// Finds the least or most loaded of some members while their loads change.
 ///
-/// A load may only move away from the top: up where the least loaded is on top, down where the most
-/// loaded is. Then it is enough to look at a member again when it comes to the top. Of equals, the
-/// first member is on top.
+/// A load may only move away from the top: up in a min-heap, down in a max-heap. So it is enough to
+/// recheck a member when it reaches the top. Ties go to the first member.
 final class MemberHeap {
   private final int[] loads;
   private final int sign;
@@ -19,7 +18,7 @@ final class MemberHeap {
     this.sign = isMostLoadedFirst ? -1 : 1;
   }
 
-  /// Forgets what was there and takes in the first `count` of these members, in linear time.
+  /// Replaces the contents with the first `count` of these members, in linear time.
   void fill(int[] from, int count) {
     size = count;
     if (members.length < count) {
@@ -43,7 +42,7 @@ final class MemberHeap {
     return size == 0;
   }
 
-  /// The member on top; there has to be one.
+  /// The member on top; the heap must not be empty.
   int top() {
     while (keys[0] != key(members[0])) {
       keys[0] = key(members[0]);
@@ -52,7 +51,7 @@ final class MemberHeap {
     return members[0];
   }
 
-  /// Takes the member away that [#top] has found.
+  /// Removes the member that [#top] returned.
   void removeTop() {
     size--;
     members[0] = members[size];

@@ -17,7 +17,7 @@ final class NearMembers {
     this.loads = loads;
   }
 
-  /// Forgets who was there and takes in these members.
+  /// Replaces the candidates with these members.
   void fill(int[] members) {
     TreeMap<String, int[]> racks = new TreeMap<>();
     TreeMap<String, Integer> counts = new TreeMap<>();

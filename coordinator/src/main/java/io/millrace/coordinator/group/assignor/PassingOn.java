@@ -5,19 +5,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Looks for paths along which a member can pass a partition on, the next member another one, and
-/// so on, to a member that has at least two partitions less than the first.
+/// Searches for chains in which one member passes a partition to the next, that member passes on
+/// another one, and so on, ending at a member with at least two fewer partitions than the first.
 ///
-/// When there are none, no other assignment is nearer to equal: that of partitions to members is a
-/// semi-matching, which is optimal when no path lowers its cost (Harvey, Ladner, Lovász, Tamir:
-/// Semi-matchings for bipartite graphs and load balancing, 2003). Each path takes time that grows
-/// with the group; there are few, as the group is nearly balanced before, and [#MAX_SEARCHES]
+/// When no such path exists, the assignment is as balanced as possible: it is a semi-matching,
+/// which is optimal when there is no cost-reducing path (Harvey, Ladner, Lovász, Tamir:
+/// Semi-matchings for bipartite graphs and load balancing, 2003). Each search takes time that grows
+/// with the group. Few are needed, since the group is nearly balanced already, and [#MAX_SEARCHES]
 /// bounds them.
 final class PassingOn {
-  /// Effort in multiples of looking at the whole group once.
+  /// The work limit, in full scans of the group.
   private static final int MAX_SEARCHES = 100;
 
-  /// Small groups are always balanced to the end.
+  /// Small groups are always balanced completely.
   private static final long FREE_STEPS = 5_000_000;
 
   private final Layout layout;
@@ -30,13 +30,13 @@ final class PassingOn {
   /// Members from which no path leads to a better balance.
   private final boolean[] isDone;
 
-  /// The search in which a member or a topic was found last.
+  /// The last search that visited each member or topic.
   private final int[] memberFoundIn;
 
   private final int[] topicFoundIn;
   private int search;
 
-  /// From whom a member was found, and by a partition of which topic.
+  /// The member from which each member was reached, and via which topic.
   private final int[] cameFrom;
 
   private final int[] cameBy;
@@ -62,9 +62,9 @@ final class PassingOn {
     this.stepsLeft = FREE_STEPS + MAX_SEARCHES * size;
   }
 
-  /// Always the most loaded member passes one on, so that none ends with less than it would have
-  /// to. If none that it reaches has two partitions less than it, none of them reaches such a
-  /// member either, now or later: they are done.
+  /// Always starts from the most loaded member, so that no member ends up with fewer partitions
+  /// than necessary. If it reaches no member with at least two fewer partitions, then neither do
+  /// the members it reaches, now or later, so they are all done.
   void balance() {
     for (int member = 0; member < loads.length; member++) {
       owned.add(new ArrayList<>());
@@ -105,7 +105,7 @@ final class PassingOn {
     }
   }
 
-  /// The members to which `source` can pass a partition on, the nearest first, and itself.
+  /// Returns `source` and the members to which it can pass a partition, nearest first.
   private List<Integer> reach(int source) {
     search++;
     List<Integer> reached = new ArrayList<>();
@@ -133,7 +133,7 @@ final class PassingOn {
     return reached;
   }
 
-  /// Moves a partition of `topic`, rather one that `from` did not have before.
+  /// Moves a partition of `topic`, preferably one that `from` did not own before.
   @SuppressWarnings("ListRemoveAmbiguous") // by index
   private void move(int from, int to, int topic) {
     List<Integer> candidates = owned.get(from);

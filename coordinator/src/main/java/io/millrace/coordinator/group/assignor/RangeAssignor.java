@@ -10,8 +10,8 @@ import java.util.SortedMap;
 /// the same number of partitions are divided in the same way, so that one member reads all records
 /// with the same key.
 ///
-/// Members are sorted, first those with an instance id and by that, then the others by member id.
-/// So a static member that comes back under another id gets the same ranges.
+/// Static members come first, sorted by instance id, then the others by member id. So a static
+/// member that rejoins with a new member id gets the same ranges.
 public final class RangeAssignor implements Assignor {
   @Override
   public String name() {
@@ -45,7 +45,7 @@ public final class RangeAssignor implements Assignor {
     }
   }
 
-  /// The numbers of the members in the order in which they get their ranges.
+  /// The indexes of the members in the order in which they get their ranges.
   private static int[] order(Layout layout) {
     List<Integer> order = new ArrayList<>();
     for (int member = 0; member < layout.members.size(); member++) {

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The uniform assignment of a group whose members have different subscriptions, in three steps:
 ///
-/// 1. Members keep what they have, and each of the other partitions goes to the least loaded of the
-///    subscribers of its topic.
+/// 1. Members keep their partitions, and each of the other partitions goes to the least loaded of
+/// the subscribers of its topic.
 /// 2. Topic by topic, the most loaded subscribers pass partitions on to the least loaded ones.
-/// 3. [PassingOn] does what takes several members: one passes a partition on to the next, which
-///    passes on another one.
+/// 3. [PassingOn] finds moves that need a chain of members, each passing a partition to the next.
 ///
 /// Racks matter in the first step only, and only among members that are equally loaded.
 final class UnevenSubscriptions {
-  /// Topics change each other's balance; what so many rounds leave is for the third step.
+  /// Balancing one topic affects the others. Any imbalance left after this many rounds goes to step
+  /// 3.
   private static final int MAX_ROUNDS = 16;
 
   private final Layout layout;
@@ -25,10 +25,10 @@ final class UnevenSubscriptions {
   private final MemberHeap least;
   private final MemberHeap most;
 
-  /// Of the topic that is being balanced: the last partition of each member, or -1.
+  /// For the topic being balanced: each member's last partition, or -1.
   private final int[] lastOwned;
 
-  /// The partition before that one of the same topic and member, or -1.
+  /// For each partition, the previous one of the same topic and member, or -1.
   private final int[] previousOwned;
 
   UnevenSubscriptions(Layout layout, int[] owners) {
@@ -54,7 +54,7 @@ final class UnevenSubscriptions {
         topics.add(topic);
       }
     }
-    // Where there is less choice is first: what comes later can make up for it.
+    // Topics with few subscribers go first; the more flexible ones can compensate later.
     topics.sort(Comparator.comparingInt(topic -> layout.subscribers[topic].length));
     @Nullable NearMembers near = layout.hasRacks() ? new NearMembers(layout, loads) : null;
     for (int topic : topics) {
@@ -88,8 +88,8 @@ final class UnevenSubscriptions {
     }
   }
 
-  /// Levels the loads of a topic's subscribers as far as its own partitions can. Says whether any
-  /// had to move.
+  /// Evens out the loads of a topic's subscribers, using only that topic's partitions. Returns
+  /// whether any moved.
   private boolean balance(int topic) {
     int[] subscribers = layout.subscribers[topic];
     int min = Integer.MAX_VALUE;
@@ -123,8 +123,8 @@ final class UnevenSubscriptions {
     return true;
   }
 
-  /// Finds who has partitions of the topic. Those that a member has not had before come last in its
-  /// list, and are passed on first.
+  /// Collects the topic's partitions by owner. Newly assigned ones come last in a member's list,
+  /// and are passed on first.
   private void collectOwned(int topic) {
     int first = layout.firstPartition[topic];
     int end = layout.firstPartition[topic + 1];

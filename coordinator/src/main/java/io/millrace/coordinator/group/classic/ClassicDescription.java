@@ -8,7 +8,7 @@ import java.util.List;
 
 /// A classic group as DescribeGroups shows it.
 final class ClassicDescription {
-  /// From this version on clients know that a group may not be there (KIP-1043).
+  /// From this version on, a missing group is reported as an error (KIP-1043).
   private static final short GROUP_NOT_FOUND_VERSION = 6;
 
   private ClassicDescription() {}

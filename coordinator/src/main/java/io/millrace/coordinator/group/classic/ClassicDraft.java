@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A classic group while a command is decided. A draft collects the next value of the group, the
-/// records to write, and the answers and timers that follow from them. All of that takes effect
-/// when the records have been applied, or not at all.
+/// A working copy of a classic group while a command is decided. It collects the group's next
+/// value, the records to write, and the resulting answers and timers. All of that takes effect when
+/// the records are applied, or not at all.
 final class ClassicDraft {
   private final Consumer<ClassicGroup> store;
   private final List<StateRecord> records = new ArrayList<>(1);
   private final List<Runnable> changes = new ArrayList<>();
   private ClassicGroup group;
 
-  /// @param store takes the group as the command has made it
+  /// @param store receives the updated group
   ClassicDraft(ClassicGroup group, Consumer<ClassicGroup> store) {
     this.group = group;
     this.store = store;
   }
 
-  /// The group as the command has made it so far.
+  /// The group with the command's changes so far.
   ClassicGroup group() {
     return group;
   }
@@ -45,7 +45,7 @@ final class ClassicDraft {
     records.add(record);
   }
 
-  /// Has an answer completed or a timer changed after the records are applied.
+  /// Defers completing an answer or changing a timer until the records are applied.
   void afterwards(Runnable change) {
     changes.add(change);
   }

@@ -21,7 +21,7 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /// A group of the classic protocol: its members, its generation, and the state of its rebalance.
-/// Immutable: a change makes another value, and costs as much as the change.
+/// Immutable: a change creates a new value, at a cost proportional to the change.
 ///
 /// The last [GroupMetadataValue] of a group holds its members and their assignments. A rebalance
 /// that has begun since then is soft state. A group without a record is a *simple* group: it is
@@ -29,7 +29,7 @@ import org.pcollections.TreePSet;
 public final class ClassicGroup implements Group {
   private final String id;
 
-  // Assigned by the constructors, and by methods that make another group.
+  // Assigned only by the constructors and by methods that return a modified copy.
   private ClassicState state = ClassicState.EMPTY;
   private ClassicState previousState = ClassicState.EMPTY;
   private OptionalLong stateSinceMs = OptionalLong.empty();
@@ -43,7 +43,7 @@ public final class ClassicGroup implements Group {
 
   private PSortedMap<String, String> memberIdByInstance = TreePMap.empty();
 
-  /// Ids of new members that have not joined with them yet (KIP-394).
+  /// Ids handed to new members that have not rejoined with them yet (KIP-394).
   private PSortedSet<String> pendingJoins = TreePSet.empty();
 
   /// The members of this generation that have not sent their SyncGroup yet.
@@ -57,10 +57,10 @@ public final class ClassicGroup implements Group {
 
   private boolean hasNewMember;
 
-  /// The heap of the members and of the pending ids.
+  /// The heap size of the members and the pending ids.
   private long memberBytes;
 
-  /// The heap of [#subscribedTopics].
+  /// The heap size of [#subscribedTopics].
   private long topicBytes;
 
   public ClassicGroup(String id) {
@@ -88,7 +88,7 @@ public final class ClassicGroup implements Group {
     this.topicBytes = other.topicBytes;
   }
 
-  /// A group that changes to the classic protocol: stable, with these members.
+  /// Creates a stable group with these members, for a conversion to the classic protocol.
   public static ClassicGroup converted(
       String id, int generation, String protocolType, List<ClassicMember> members, long nowMs) {
     ClassicGroup group = new ClassicGroup(id);
@@ -220,7 +220,7 @@ public final class ClassicGroup implements Group {
     return member == null ? 0 : member.heapBytes(id);
   }
 
-  /// The heap of an id with its timer, if the id is pending.
+  /// The heap size of an id and its timer, if the id is pending.
   private long pendingBytes(String memberId) {
     return isPending(memberId) ? 400 + HeapSizes.of(id) + 2 * HeapSizes.of(memberId) : 0;
   }
@@ -265,7 +265,7 @@ public final class ClassicGroup implements Group {
     return hasNewMember;
   }
 
-  /// The rebalance timeout of the slowest member.
+  /// The largest rebalance timeout of any member.
   int rebalanceTimeoutMs() {
     return members.values().stream().mapToInt(ClassicMember::rebalanceTimeoutMs).max().orElse(0);
   }
@@ -303,8 +303,7 @@ public final class ClassicGroup implements Group {
         members.values().stream().map(ClassicMember::protocolNames).toList());
   }
 
-  /// The group with another member, or with another value of a member. The first member of a group
-  /// is its leader.
+  /// Returns a copy with this member added or replaced. The first member of a group is its leader.
   ClassicGroup with(ClassicMember member) {
     ClassicGroup group = new ClassicGroup(this);
     ClassicMember before = members.get(member.id());
@@ -330,7 +329,7 @@ public final class ClassicGroup implements Group {
     return member != null && member.awaitingJoin() != null ? 1 : 0;
   }
 
-  /// The group without a member, or without an id that a new member was given.
+  /// Returns a copy without this member or pending member id.
   ClassicGroup without(String memberId) {
     ClassicGroup group = new ClassicGroup(this);
     ClassicMember removed = members.get(memberId);
@@ -352,8 +351,8 @@ public final class ClassicGroup implements Group {
     return group;
   }
 
-  /// The group with another id for a static member, which waits for no answer then. Requests with
-  /// the old id are fenced from now on.
+  /// Returns a copy in which a static member has a new id and no waiting request. Requests with the
+  /// old id are fenced from now on.
   ClassicGroup renamed(ClassicMember member, String newId) {
     ClassicGroup group = without(member.id()).with(member.renamed(newId));
     if (isLeader(member.id())) {
@@ -368,14 +367,14 @@ public final class ClassicGroup implements Group {
     return group;
   }
 
-  /// The group with the protocol type of its first member, such as `consumer` or `connect`.
+  /// Returns a copy with the protocol type of its first member, such as `consumer` or `connect`.
   ClassicGroup ofType(String newProtocolType) {
     ClassicGroup group = new ClassicGroup(this);
     group.protocolType = newProtocolType;
     return group;
   }
 
-  /// The group with an id that a new member was given and has to join with.
+  /// Returns a copy with a pending id, which a new member must rejoin with.
   ClassicGroup withPending(String memberId) {
     ClassicGroup group = new ClassicGroup(this);
     group.pendingJoins = pendingJoins.plus(memberId);
@@ -389,7 +388,7 @@ public final class ClassicGroup implements Group {
     return group;
   }
 
-  /// The group once a member has asked for its assignment.
+  /// Returns a copy in which this member has sent its SyncGroup.
   ClassicGroup synced(String memberId) {
     ClassicGroup group = new ClassicGroup(this);
     group.pendingSyncs = pendingSyncs.minus(memberId);
@@ -404,14 +403,14 @@ public final class ClassicGroup implements Group {
     return group;
   }
 
-  /// The group at the beginning of a rebalance, which expects no SyncGroup any more.
+  /// Returns a copy at the start of a rebalance, which no longer expects any SyncGroup.
   ClassicGroup preparing(long nowMs) {
     ClassicGroup group = in(ClassicState.PREPARING_REBALANCE, nowMs);
     group.pendingSyncs = TreePSet.empty();
     return group;
   }
 
-  /// The group in its next generation. Its members are to send their SyncGroup.
+  /// Returns a copy in the next generation, which expects a SyncGroup from every member.
   ClassicGroup nextGeneration(long nowMs) {
     ClassicGroup group =
         in(members.isEmpty() ? ClassicState.EMPTY : ClassicState.COMPLETING_REBALANCE, nowMs);
@@ -459,7 +458,7 @@ public final class ClassicGroup implements Group {
         : topics.contains(topic);
   }
 
-  /// The error for a request that names this member and instance id; `NONE` if they fit together.
+  /// The error for a request that names this member and instance id; `NONE` if they match.
   ErrorCode checkMember(String memberId, @Nullable String instanceId) {
     if (instanceId != null) {
       String current = memberIdOf(instanceId);
@@ -491,8 +490,8 @@ public final class ClassicGroup implements Group {
         return ErrorCode.ILLEGAL_GENERATION;
       }
     } else if (!isTransactional) {
-      // Clients that are not members may commit for an empty group only. Transactional commits did
-      // not name the member before KIP-447.
+      // Non-members may commit for an empty group only. Transactional commits did not name the
+      // member before KIP-447.
       return ErrorCode.UNKNOWN_MEMBER_ID;
     }
     return !isTransactional && is(ClassicState.COMPLETING_REBALANCE)

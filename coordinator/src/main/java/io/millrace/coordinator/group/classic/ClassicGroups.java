@@ -52,7 +52,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
 
   private long writtenBytes;
 
-  /// Whether the log has been read: later records come from decisions made here.
+  /// Whether the log has been replayed; later records come from this leader's own decisions.
   private boolean hasBegun;
 
   /// @param hasOffsets whether offsets are kept for a group id
@@ -73,7 +73,8 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
         remove(group);
       }
     } else if (hasBegun && group != null) {
-      // The decision with this record stores the group itself, which has more than the record says.
+      // The decision that wrote this record also stores the group, which holds more than the
+      // record.
       remember(group.id(), value);
     } else {
       ClassicGroup loaded = ClassicGroup.load(groupId, value);
@@ -87,12 +88,13 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
         ClassicRecords.heapBytes(value) - ClassicRecords.heapBytes(written.put(groupId, value));
   }
 
-  /// The heap of the records. The groups themselves are counted with all others.
+  /// The heap size of the records. The groups themselves are counted with those of other kinds.
   public long heapBytes() {
     return writtenBytes;
   }
 
-  /// Removes a group. If members wait for an answer, the group is changing to another protocol.
+  /// Removes a group. If members are waiting for a response, the group is changing to another
+  /// protocol.
   private void remove(ClassicGroup group) {
     timers.cancelAll(group);
     for (ClassicMember member : group.members()) {
@@ -124,7 +126,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
 
   /// Takes over a group that has changed to the classic protocol, after its record is applied:
   /// `group` also has the protocols of the members, which the record lacks. The members have to
-  /// join again.
+  /// rejoin.
   public void adopt(ClassicGroup group, Now now) {
     group.members().forEach(member -> timers.awaitHeartbeat(group.id(), member));
     rebalanceAtOnce(group, "it changes to the classic protocol", now);
@@ -174,8 +176,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
     }
   }
 
-  /// A member joins, or comes again because the group rebalances. The answer takes as long as the
-  /// rebalance.
+  /// A member joins, or rejoins for a rebalance. The response waits for the rebalance.
   public Decision<JoinGroupResponse> join(JoinGroupRequest request, Caller caller, Now now) {
     ClassicGroup group = find(request.groupId());
     if (group == null && !request.memberId().isEmpty()) {
@@ -185,7 +186,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
     return joining.join(draft(joined), request, caller, now);
   }
 
-  /// A member asks for its assignment; the leader brings those of all.
+  /// A member requests its assignment; the leader's request carries all assignments.
   public Decision<SyncGroupResponse> sync(SyncGroupRequest request, Now now) {
     ClassicGroup group = find(request.groupId());
     if (group == null) {
@@ -213,7 +214,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
       }
       case STABLE -> {
         rebalance.syncReceived(draft, member.id());
-        // A sign of life: the member counts its session from here, too.
+        // Counts as a heartbeat: the member also restarts its session timer here.
         draft.afterwards(() -> timers.awaitHeartbeat(group.id(), member));
         yield draft.decision(synced(group, member));
       }
@@ -252,8 +253,8 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
         .build();
   }
 
-  /// The leader has sent the assignments of all members. They are written down, and the members
-  /// that wait for theirs get them.
+  /// Persists the assignments that the leader sent, and responds to the members that wait for
+  /// theirs.
   private void assign(ClassicDraft draft, SyncGroupRequest request, Now now) {
     long before =
         draft.group().heapBytes() + ClassicRecords.heapBytes(written.get(draft.group().id()));
@@ -268,7 +269,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
     if (!context.limit().fits(List.of(draft.group().record()))) {
       LOG.warn(
           "The subscriptions and assignments of {} take more than max.message.bytes of"
-              + " __consumer_offsets allows, {}: raise it, or let the members subscribe to less",
+              + " __consumer_offsets allows, {}: raise it, or subscribe to fewer topics",
           draft.group(),
           context.limit().bytes());
       rebalance.cancelAssignment(draft, ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -281,7 +282,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
       String what = "the assignment of group " + draft.group().id();
       draft.afterwards(() -> context.budget().noteRefusal(what, now));
       rebalance.cancelAssignment(draft, ErrorCode.GROUP_MAX_SIZE_REACHED);
-      rebalance.prepare(draft, new Reason(Cause.OTHER, "there is no room for its assignment"), now);
+      rebalance.prepare(draft, new Reason(Cause.OTHER, "no memory is left for its assignment"), now);
       return;
     }
     ClassicGroup group = draft.group().in(ClassicState.STABLE, now.wallMs());
@@ -292,7 +293,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
     }
   }
 
-  /// A member is alive.
+  /// Handles a member's heartbeat.
   public Decision<HeartbeatResponse> heartbeat(HeartbeatRequest request) {
     ClassicGroup group = find(request.groupId());
     ClassicMember member = group == null ? null : group.member(request.memberId());
@@ -316,7 +317,7 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
     return Decision.reply(HeartbeatResponse.builder().errorCode(error.code()).build());
   }
 
-  /// Extends the session of the member that has committed offsets, if a member has.
+  /// Extends the session of the committing member, if the commit came from a member.
   public void onCommit(OffsetCommitRequest request, short version) {
     ClassicGroup group = find(request.groupId());
     ClassicMember member = group == null ? null : group.member(request.memberId());
@@ -340,20 +341,20 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
       draft.set(group.without(memberId));
       if (group.is(ClassicState.PREPARING_REBALANCE)) {
         rebalance.afterRemoval(
-            draft, new Reason(Cause.OTHER, memberId + " did not join in the end"), now);
+            draft, new Reason(Cause.OTHER, memberId + " did not complete its join"), now);
       }
     } else if (member != null && !member.mayBeSilent()) {
       draft.afterwards(
           () ->
               LOG.info(
-                  "Member {} of {} has not been heard of in its session timeout", memberId, group));
+                  "Member {} of {} sent no heartbeat within its session timeout", memberId, group));
       rebalance.remove(draft, member, Cause.SESSION_TIMEOUT, now);
       rebalance.afterRemoval(
-          draft, new Reason(Cause.SESSION_TIMEOUT, memberId + " is silent"), now);
+          draft, new Reason(Cause.SESSION_TIMEOUT, memberId + " missed its session timeout"), now);
     }
   }
 
-  /// Members leave.
+  /// Handles a LeaveGroup.
   public Decision<LeaveGroupResponse> leave(LeaveGroupRequest request, Now now) {
     ClassicGroup group = find(request.groupId());
     ClassicDraft draft = draft(group == null ? new ClassicGroup(request.groupId()) : group);

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Decides about JoinGroup requests to classic groups: from new members, from members that join
-/// again, and from static members that come back under a new id (KIP-345).
+/// Handles JoinGroup requests to classic groups: from new members, rejoining members, and static
+/// members that rejoin with a new member id (KIP-345).
 final class ClassicJoin {
-  /// From this version on a new member has to come again with the id that it was given (KIP-394).
+  /// From this version on, a new member must rejoin with the id that it was assigned (KIP-394).
   private static final short MEMBER_ID_REQUIRED_VERSION = 4;
 
   /// From this version on a leader can be told to keep the assignment as it is (KIP-814).
@@ -86,9 +86,8 @@ final class ClassicJoin {
     return Decision.reply(ClassicRebalance.joinError(memberId, error));
   }
 
-  /// Whether the group has room for the member. During a rebalance only members that have joined
-  /// count: the group may have more members than are allowed, and the last ones to join have to
-  /// leave.
+  /// Whether the group's size limit admits the member. During a rebalance only members that have
+  /// joined count: the group may be over the limit, and then the last ones to join must leave.
   private boolean accepts(ClassicGroup group, String memberId) {
     int max = context.settings().broker().get(BrokerKeys.GROUP_MAX_SIZE);
     ClassicMember member = group.member(memberId);
@@ -136,12 +135,12 @@ final class ClassicJoin {
     boolean isUnchanged = member.matches(join.protocols());
     return switch (group.classicState()) {
       case PREPARING_REBALANCE -> update(draft, join, member, now);
-      // The answer to the first JoinGroup may have been lost.
+      // The response to the first JoinGroup may have been lost.
       case COMPLETING_REBALANCE ->
           isUnchanged
               ? Decision.reply(ClassicRebalance.joined(group, memberId))
               : update(draft, join, member, now);
-      // A leader that joins again wants a new assignment: topics may have changed.
+      // A leader that rejoins wants a new assignment: topics may have changed.
       case STABLE ->
           isUnchanged && !group.isLeader(memberId)
               ? Decision.reply(ClassicRebalance.joined(group, memberId))
@@ -182,7 +181,7 @@ final class ClassicJoin {
       ClassicDraft draft, Join join, ClassicMember member, Now now) {
     Answer<JoinGroupResponse> answer = updateAndAwait(draft, join, member);
     rebalance.prepareOrComplete(
-        draft, new Reason(Cause.CHANGED, member.id() + " joins again" + join.because()), now);
+        draft, new Reason(Cause.CHANGED, member.id() + " rejoins" + join.because()), now);
     return draft.decision(answer);
   }
 
@@ -215,7 +214,7 @@ final class ClassicJoin {
     Reason reason =
         new Reason(
             Cause.JOINED,
-            "static member " + old.instanceId() + " is back as " + newId + join.because());
+            "static member " + old.instanceId() + " rejoins as " + newId + join.because());
     switch (before.classicState()) {
       case STABLE -> {
         if (!keepsAssignments(draft, join, newId, before.leaderId())) {
@@ -230,8 +229,8 @@ final class ClassicJoin {
     return draft.decision(answer);
   }
 
-  /// Answers a static member that is back with its old assignment. Returns false if the group has
-  /// to rebalance instead.
+  /// Responds to a returning static member with its old assignment. Returns false if the group must
+  /// rebalance instead.
   private boolean keepsAssignments(
       ClassicDraft draft, Join join, String memberId, @Nullable String leaderBefore) {
     ClassicGroup group = draft.group();
@@ -246,7 +245,7 @@ final class ClassicJoin {
     return true;
   }
 
-  /// A leader must not compute a new assignment. From version 9 on the answer says so; older
+  /// A leader must not compute a new assignment. From version 9 on the response says so; older
   /// clients are told that another member is the leader.
   private static JoinGroupResponse keptAssignment(
       ClassicGroup group, Join join, String memberId, @Nullable String leaderBefore) {

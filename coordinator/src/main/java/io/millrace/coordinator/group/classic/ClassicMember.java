@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a classic group. Immutable: a change makes another value.
+/// A member of a classic group. Immutable.
 ///
-/// The subscription and the assignment of a member are bytes that only clients understand.
+/// Its subscription and assignment are opaque bytes that only clients understand.
 public final class ClassicMember {
   public static final byte[] NO_BYTES = {};
 
@@ -46,7 +46,7 @@ public final class ClassicMember {
     }
   }
 
-  // Assigned by the constructors, and by methods that make another member.
+  // Assigned only by the constructors and by methods that return a modified copy.
   private Identity identity;
   private int rebalanceTimeoutMs;
   private int sessionTimeoutMs;
@@ -81,7 +81,7 @@ public final class ClassicMember {
     this.isNew = other.isNew;
   }
 
-  /// The heap of a member without its names and bytes: it is in several maps, and has a timer.
+  /// A member's heap size without its names and bytes: it is in several maps and has a timer.
   private static final int MEMBER_BYTES = 900;
 
   private static final int PROTOCOL_BYTES = 180;
@@ -95,7 +95,7 @@ public final class ClassicMember {
     return bytes;
   }
 
-  /// The same without protocols and assignment. The name of its timer has both ids.
+  /// The same without protocols and assignment. Its timer's name contains both ids.
   public static long heapBytes(String groupId, Identity identity) {
     return MEMBER_BYTES
         + HeapSizes.of(groupId)
@@ -105,7 +105,7 @@ public final class ClassicMember {
         + HeapSizes.of(identity.clientHost());
   }
 
-  /// The heap of a protocol of a member.
+  /// The heap size of one of a member's protocols.
   public static long heapBytes(String protocol, int metadataBytes) {
     return PROTOCOL_BYTES + HeapSizes.of(protocol) + metadataBytes;
   }
@@ -118,7 +118,7 @@ public final class ClassicMember {
     return identity.id();
   }
 
-  /// The instance id, which users give static members (KIP-345); null for a dynamic member.
+  /// The configured instance id of a static member (KIP-345); null for a dynamic member.
   public @Nullable String instanceId() {
     return identity.instanceId();
   }
@@ -158,12 +158,12 @@ public final class ClassicMember {
     return assignment;
   }
 
-  /// The answer to a JoinGroup that waits for the rebalance to complete; null if none waits.
+  /// The pending JoinGroup response, which waits for the rebalance to complete; null if none.
   @Nullable Answer<JoinGroupResponse> awaitingJoin() {
     return awaitingJoin;
   }
 
-  /// The answer to a SyncGroup that waits for the leader's assignment; null if none waits.
+  /// The pending SyncGroup response, which waits for the leader's assignment; null if none.
   @Nullable Answer<SyncGroupResponse> awaitingSync() {
     return awaitingSync;
   }
@@ -173,19 +173,19 @@ public final class ClassicMember {
     return protocols().equals(others);
   }
 
-  /// Whether one member was made from the other without a change of its protocols.
+  /// Whether one member is a copy of the other with unchanged protocols.
   @SuppressWarnings("ReferenceEquality") // a copy of a member has the same map
   boolean sharesProtocolsWith(ClassicMember other) {
     return protocols == other.protocols;
   }
 
-  /// Whether the member may send no heartbeats: it waits for an answer. A new member has to be
-  /// heard of all the same, since its client may be gone.
+  /// Whether the member is excused from heartbeats because it waits for a response. A new member is
+  /// not, since its client may be gone.
   boolean mayBeSilent() {
     return !isNew && (awaitingJoin != null || awaitingSync != null);
   }
 
-  /// The member with another id. It waits for no answer.
+  /// Returns a copy with a new id and no pending response.
   ClassicMember renamed(String newId) {
     ClassicMember member = new ClassicMember(this);
     member.identity = identity.withId(newId);
@@ -210,28 +210,28 @@ public final class ClassicMember {
     return member;
   }
 
-  /// The member before its first JoinGroup is answered: it cannot send heartbeats yet.
+  /// Returns a copy marked as new: it cannot send heartbeats before its first JoinGroup response.
   ClassicMember asNew() {
     ClassicMember member = new ClassicMember(this);
     member.isNew = true;
     return member;
   }
 
-  /// The member with another JoinGroup that waits; null for none.
+  /// Returns a copy with this pending JoinGroup response; null for none.
   ClassicMember awaitingJoin(@Nullable Answer<JoinGroupResponse> answer) {
     ClassicMember member = new ClassicMember(this);
     member.awaitingJoin = answer;
     return member;
   }
 
-  /// The member with another SyncGroup that waits; null for none.
+  /// Returns a copy with this pending SyncGroup response; null for none.
   ClassicMember awaitingSync(@Nullable Answer<SyncGroupResponse> answer) {
     ClassicMember member = new ClassicMember(this);
     member.awaitingSync = answer;
     return member;
   }
 
-  /// The member after its JoinGroup is answered.
+  /// Returns the member as it is after its JoinGroup response.
   ClassicMember joined() {
     ClassicMember member = new ClassicMember(this);
     member.awaitingJoin = null;

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 ///   Empty ──────────► PreparingRebalance ◄───────── Stable
-///     ▲  first join      │         ▲   somebody       ▲
+///     ▲  first join      │         ▲   a member       ▲
 ///     │                  │ all     │   joins, leaves, │ the leader's
 ///     │ nobody is left   │ joined  │   fails          │ assignment
 ///     └──────────────────┤         │                  │
@@ -41,14 +41,14 @@ final class ClassicRebalance {
     this.timers = timers;
   }
 
-  /// Has the JoinGroup of a member wait until the rebalance completes.
+  /// Parks a member's JoinGroup until the rebalance completes.
   void awaitJoin(ClassicDraft draft, ClassicMember member, Answer<JoinGroupResponse> answer) {
-    // A member waits for the answer to its last request only.
+    // A member waits only for the response to its latest request.
     answerJoin(draft, member, joinError(member.id(), ErrorCode.REBALANCE_IN_PROGRESS));
     draft.set(member.awaitingJoin(answer));
   }
 
-  /// Answers the JoinGroup of a member if one waits.
+  /// Responds to the member's pending JoinGroup, if any.
   void answerJoin(ClassicDraft draft, ClassicMember member, JoinGroupResponse response) {
     Answer<JoinGroupResponse> waiting = member.awaitingJoin();
     if (waiting != null) {
@@ -65,7 +65,7 @@ final class ClassicRebalance {
     return SyncGroupResponse.builder().errorCode(error.code()).build();
   }
 
-  /// The answer to the JoinGroup of a member, which describes the new generation.
+  /// Builds a member's JoinGroup response, which describes the new generation.
   static JoinGroupResponse joined(ClassicGroup group, String memberId) {
     return joined(group, memberId, group.isLeader(memberId), false);
   }
@@ -104,7 +104,7 @@ final class ClassicRebalance {
     }
   }
 
-  /// Begins a rebalance: all members have to join again.
+  /// Begins a rebalance: all members must rejoin.
   void prepare(ClassicDraft draft, Reason reason, Now now) {
     if (draft.group().is(ClassicState.COMPLETING_REBALANCE)) {
       cancelAssignment(draft, ErrorCode.REBALANCE_IN_PROGRESS);
@@ -149,8 +149,7 @@ final class ClassicRebalance {
     draft.afterwards(() -> timers.awaitJoins(group.id(), group.rebalanceTimeoutMs()));
   }
 
-  /// The first rebalance of a group has waited for more members. It waits again if some have
-  /// joined.
+  /// Called when the initial rebalance delay ends. Extends it if more members have joined.
   void onMoreMembers(ClassicDraft draft, ClassicTimeout.MoreMembers timeout, Now now) {
     if (draft.group().hasNewMember() && timeout.remainingMs() > 0) {
       draft.set(draft.group().withNewMember(false));
@@ -201,7 +200,7 @@ final class ClassicRebalance {
         () -> timers.awaitSyncs(groupId, group.generation(), group.rebalanceTimeoutMs()));
   }
 
-  /// Answers the JoinGroup of a member. A static member may not have sent one.
+  /// Responds to a member's JoinGroup. A static member may not have sent one.
   private void begin(ClassicDraft draft, ClassicMember member, JoinGroupResponse response) {
     draft.set(member.joined());
     String groupId = draft.group().id();
@@ -215,7 +214,7 @@ final class ClassicRebalance {
         });
   }
 
-  /// Removes the dynamic members that have not joined again.
+  /// Removes the dynamic members that have not rejoined.
   private void removeMissing(ClassicDraft draft, Now now) {
     ClassicGroup group = draft.group();
     for (ClassicMember member : group.members()) {
@@ -223,7 +222,7 @@ final class ClassicRebalance {
         draft.set(draft.group().without(member.id()));
         draft.afterwards(
             () -> {
-              LOG.info("Member {} of {} did not join again in time", member.id(), group);
+              LOG.info("Member {} of {} did not rejoin in time", member.id(), group);
               noteDeparture(group, member, Cause.REBALANCE_TIMEOUT, now);
               timers.cancelHeartbeat(group.id(), member.id());
             });
@@ -236,12 +235,12 @@ final class ClassicRebalance {
     StateRecord record = group.record();
     if (context.limit().fits(List.of(record))) {
       draft.write(record);
-      draft.afterwards(() -> LOG.info("Nobody is left in {}", group));
+      draft.afterwards(() -> LOG.info("No members are left in {}", group));
     } else {
       // The next coordinator loads the members from the last record, and removes them when their
       // sessions end.
       LOG.warn(
-          "It cannot be written down that nobody is left in {}: max.message.bytes of"
+          "Cannot persist that no members are left in {}: max.message.bytes of"
               + " __consumer_offsets is {}",
           group,
           context.limit().bytes());
@@ -269,7 +268,7 @@ final class ClassicRebalance {
         draft,
         new Reason(
             Cause.REBALANCE_TIMEOUT,
-            group.pendingSyncs() + " did not ask for their assignment in time"),
+            group.pendingSyncs() + " did not send SyncGroup in time"),
         now);
   }
 
@@ -282,8 +281,7 @@ final class ClassicRebalance {
     }
   }
 
-  /// Takes the assignments of all members away, and answers the SyncGroup requests that wait with
-  /// an error.
+  /// Clears all assignments, and fails the pending SyncGroup requests with `error`.
   void cancelAssignment(ClassicDraft draft, ErrorCode error) {
     for (ClassicMember member : draft.group().members()) {
       ClassicMember unassigned = member.assigned(ClassicMember.NO_BYTES);
@@ -292,7 +290,7 @@ final class ClassicRebalance {
     }
   }
 
-  /// Answers the SyncGroup of a member if one waits.
+  /// Responds to the member's pending SyncGroup, if any.
   void answerSync(ClassicDraft draft, ClassicMember member, SyncGroupResponse response) {
     Answer<SyncGroupResponse> waiting = member.awaitingSync();
     if (waiting != null) {
@@ -301,7 +299,7 @@ final class ClassicRebalance {
       draft.afterwards(
           () -> {
             waiting.complete(response);
-            // The session may have run out unnoticed while the member was waiting.
+            // The session may have expired unnoticed while the member was waiting.
             timers.awaitHeartbeat(groupId, member);
           });
     }
@@ -334,9 +332,9 @@ final class ClassicRebalance {
         });
   }
 
-  /// Answers the requests that wait for a member with an error.
+  /// Fails a member's pending requests with `error`.
   ///
-  /// @param joinId the member id in the answer to a JoinGroup
+  /// @param joinId the member id in the JoinGroup response
   static void refuse(ClassicMember member, String joinId, ErrorCode error) {
     Answer<JoinGroupResponse> join = member.awaitingJoin();
     if (join != null) {
@@ -348,7 +346,7 @@ final class ClassicRebalance {
     }
   }
 
-  /// Has the other members divide the partitions after some were removed.
+  /// Rebalances the remaining members after some were removed.
   void afterRemoval(ClassicDraft draft, Reason reason, Now now) {
     switch (draft.group().classicState()) {
       case STABLE, COMPLETING_REBALANCE -> prepare(draft, reason, now);

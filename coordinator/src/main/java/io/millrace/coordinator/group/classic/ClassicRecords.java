@@ -53,7 +53,7 @@ final class ClassicRecords {
         .build();
   }
 
-  /// An estimate of the heap that a record takes. Its members may have left, or sent other bytes.
+  /// Estimates a record's heap size. Its members may since have left or sent other bytes.
   static long heapBytes(@Nullable GroupMetadataValue value) {
     if (value == null) {
       return 0;

@@ -4,7 +4,7 @@ package io.millrace.coordinator.group.classic;
 enum ClassicState {
   /// No members: the group only keeps offsets.
   EMPTY("Empty"),
-  /// The members have to join again. The JoinGroup requests that have come wait for the others.
+  /// The members must rejoin. JoinGroup requests that have arrived wait for the others.
   PREPARING_REBALANCE("PreparingRebalance"),
   /// All members have joined. They wait for the assignment that their leader computes.
   COMPLETING_REBALANCE("CompletingRebalance"),

@@ -7,8 +7,8 @@ public sealed interface ClassicTimeout {
   /// A member has to send a request within its session timeout.
   record Session(String groupId, String memberId) implements ClassicTimeout {}
 
-  /// The first rebalance of a group waits for more members. The delay begins again when some have
-  /// joined, until the rebalance timeout is used up.
+  /// The initial rebalance delay, which waits for more members. It restarts if some have joined,
+  /// until the rebalance timeout is used up.
   ///
   /// @param delayMs the length of this delay
   /// @param remainingMs how much of the rebalance timeout is left after it

@@ -3,8 +3,8 @@ package io.millrace.coordinator.group.classic;
 import io.millrace.coordinator.group.context.Timeouts;
 import java.time.Duration;
 
-/// Sets and cancels the timeouts of classic groups: one for each member, and for each group one for
-/// the JoinGroup requests and one for the SyncGroup requests that it waits for.
+/// Sets and cancels the timeouts of classic groups: one per member, and per group one for the
+/// outstanding JoinGroup requests and one for the outstanding SyncGroup requests.
 final class ClassicTimers {
   private final Timeouts<ClassicTimeout> timeouts;
 

@@ -29,14 +29,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Requests of members of a consumer group that speak the classic protocol, because the group is
-/// migrating.
+/// Handles classic protocol requests to a consumer group that is migrating.
 ///
-/// The epoch of such a member is its generation. The answer to a heartbeat tells it to join again
-/// when its assignment changes. JoinGroup takes it a step towards its target assignment, and
-/// SyncGroup returns the partitions that it has.
+/// Such a member's epoch is its generation. A heartbeat response tells it to rejoin when its
+/// assignment changes. JoinGroup moves it a step towards its target assignment, and SyncGroup
+/// returns its current partitions.
 public final class ClassicProtocolMembers {
-  /// From this version on a new member has to come again with the id that it was given (KIP-394).
+  /// From this version on, a new member must rejoin with the id that it was assigned (KIP-394).
   private static final short MEMBER_ID_REQUIRED_VERSION = 4;
 
   private final GroupContext<?> context;
@@ -267,7 +266,7 @@ public final class ClassicProtocolMembers {
             });
   }
 
-  /// Whether the member has to join again to learn of a change.
+  /// Whether the member must rejoin to learn of a change.
   private static boolean hasToJoin(ConsumerGroup group, ConsumerMember member) {
     MemberState state = member.current().state();
     return member.epoch() < group.target().epoch()

@@ -72,7 +72,7 @@ final class ConsumerDescription {
         .build();
   }
 
-  /// The partitions of a member, with those that it still has to give up.
+  /// A member's partitions, including those pending revocation.
   private static Assignment held(ConsumerMember member) {
     return new OwnedPartitions.Builder()
         .putAll(member.current().assigned())

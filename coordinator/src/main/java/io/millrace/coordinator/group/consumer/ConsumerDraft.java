@@ -6,9 +6,9 @@ import io.millrace.coordinator.group.membership.GroupDraft;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A consumer group while a command is decided. A draft collects the records to write, the group as
-/// they change it, and the changes of soft state that follow. All of that takes effect when the
-/// records have been applied, or not at all.
+/// A working copy of a consumer group while a command is decided. It collects the records to write,
+/// the group as they change it, and the resulting soft state changes. All of that takes effect when
+/// the records are applied, or not at all.
 public final class ConsumerDraft implements GroupDraft<ConsumerGroup> {
   private final List<StateRecord> records = new ArrayList<>();
   private final List<Integer> cuts = new ArrayList<>();

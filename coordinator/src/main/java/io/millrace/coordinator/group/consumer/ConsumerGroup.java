@@ -55,7 +55,7 @@ import org.pcollections.TreePMap;
 ///
 /// @param epoch grows with every change of members, subscriptions or topics
 /// @param metadataHash of the topics that the members subscribed to, as of `epoch`
-/// @param hasPartitionMetadata whether a record of Kafka before 4.1 is to be removed
+/// @param hasPartitionMetadata whether a record written by Kafka before 4.1 still needs a tombstone
 /// @param regexes the topics that match the regular expressions of members
 /// @param index of the members
 public record ConsumerGroup(
@@ -75,7 +75,7 @@ public record ConsumerGroup(
         id, 1, 0, false, TreePMap.empty(), Target.NONE, TreePMap.empty(), MemberIndex.EMPTY);
   }
 
-  /// The group after a record; null if the record removes it.
+  /// Returns the group after applying a record; null if the record removes it.
   @Nullable ConsumerGroup with(StateRecord record) {
     ApiMessage value = record.value();
     return switch ((CoordinatorKey) record.key()) {
@@ -108,7 +108,7 @@ public record ConsumerGroup(
           StreamsGroupTargetAssignmentMetadataKey _,
           StreamsGroupTargetAssignmentMemberKey _,
           StreamsGroupCurrentMemberAssignmentKey _ ->
-          throw new IllegalArgumentException("not of a consumer group: " + record);
+          throw new IllegalArgumentException("not a consumer group record: " + record);
     };
   }
 
@@ -165,8 +165,8 @@ public record ConsumerGroup(
         .withEpochOf(after.epoch());
   }
 
-  /// Raises the epoch of a group whose own record is lost: it is never below the epochs of the
-  /// members and the target, so that the next epoch is new to all.
+  /// Raises the epoch of a group whose own record was lost to at least the member and target
+  /// epochs, so that the next epoch is new to all.
   private ConsumerGroup withEpochOf(int known) {
     return known <= epoch
         ? this
@@ -288,8 +288,8 @@ public record ConsumerGroup(
     return index.subscriptions().byRegex().getOrDefault(regex, 0);
   }
 
-  /// The assignor that most members ask for, the first by name if there are several; null if no
-  /// member asks for one.
+  /// The assignor that most members request, with ties broken by name; null if no member requests
+  /// one.
   @Nullable String preferredAssignor() {
     TreeMap<String, Integer> votes = new TreeMap<>();
     for (ConsumerMember member : members.values()) {
@@ -342,7 +342,7 @@ public record ConsumerGroup(
 
   @Override
   public long heapBytes() {
-    // The names of the timers of each member have the id of the group.
+    // Each member's timer names contain the group id.
     long bytes = ConsumerSizes.GROUP_BYTES + (2L + members.size()) * HeapSizes.of(id);
     for (Map.Entry<String, ConsumerGroupRegularExpressionValue> regex : regexes.entrySet()) {
       bytes += ConsumerSizes.of(regex.getKey(), regex.getValue());
@@ -398,7 +398,7 @@ public record ConsumerGroup(
   }
 
   /// A member may commit with an older epoch for partitions that it has had since then (KIP-1251):
-  /// the answer with the newer epoch may still be on its way.
+  /// the response with the newer epoch may still be in flight.
   @Override
   public ErrorCode checkPartitionCommit(
       String memberId, int generationOrEpoch, Uuid topic, int partition) {

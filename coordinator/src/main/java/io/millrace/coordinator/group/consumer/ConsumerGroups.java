@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The groups of the consumer protocol (KIP-848). Members send their subscription and their
-/// partitions in heartbeats. The coordinator computes a target assignment, and each answer takes
+/// partitions in heartbeats. The coordinator computes a target assignment, and each response moves
 /// the member a step towards it.
 ///
 /// The groups themselves ([ConsumerGroup]) are hard state.
@@ -139,7 +139,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
             ? fence(
                 group,
                 member,
-                new Reason(Cause.REBALANCE_TIMEOUT, "did not give up its partitions in time"),
+                new Reason(Cause.REBALANCE_TIMEOUT, "did not revoke its partitions in time"),
                 now)
             : Decision.none();
       }
@@ -175,7 +175,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     return draft.decision();
   }
 
-  /// Decides about a ConsumerGroupHeartbeat, with which members also join and leave.
+  /// Handles a ConsumerGroupHeartbeat, with which members also join and leave.
   public Decision<ConsumerGroupHeartbeatResponse> heartbeat(
       ConsumerGroupHeartbeatRequest request, Caller caller, Now now) {
     if (!settings.isProtocolEnabled()) {
@@ -202,7 +202,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     };
   }
 
-  /// Returns the decision, or a refusal if the group would outgrow the budget with it.
+  /// Returns the decision, or an error if it would exceed the budget.
   private Decision<ConsumerGroupHeartbeatResponse> withinBudget(
       Decision<ConsumerGroupHeartbeatResponse> decision,
       ConsumerDraft draft,
@@ -223,7 +223,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     return ConsumerHeartbeat.refuse(
             new Refusal(
                 ErrorCode.GROUP_MAX_SIZE_REACHED,
-                "There is no room for the member: " + budget.explanation() + "."))
+                "Not enough memory for the member: " + budget.explanation() + "."))
         .changing(() -> budget.noteRefusal("a member of group " + groupId, now));
   }
 

@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Decides about a heartbeat of a member that joins or is in a group, in these steps: find the
-/// member; write its changes; raise the group's epoch if the subscriptions or topics have changed;
-/// compute a target assignment for a new epoch; take the member a step towards its target; answer.
+/// Handles the heartbeat of a joining or existing member, in these steps: find the member; write
+/// its changes; bump the group epoch if subscriptions or topics have changed; compute a target
+/// assignment for a new epoch; move the member a step towards its target; respond.
 final class ConsumerHeartbeat {
   private static final int WAITING_INTERVAL_MS = 500;
 
@@ -134,7 +134,7 @@ final class ConsumerHeartbeat {
   }
 
   /// Checks the epoch of a member. The previous epoch is valid together with partitions that the
-  /// member had then: the answer with the current epoch may have been lost.
+  /// member had then: the response with the current epoch may have been lost.
   private @Nullable Refusal checkEpoch(ConsumerMember member) {
     int epoch = request.memberEpoch();
     if (epoch > member.epoch()) {
@@ -208,8 +208,8 @@ final class ConsumerHeartbeat {
     return draft.decision(response.build());
   }
 
-  /// Refuses a subscription that does not fit into one record, with a message: the member would
-  /// repeat its request for ever.
+  /// Rejects a subscription that does not fit into one record, with an explicit error: otherwise
+  /// the member would retry forever.
   private @Nullable Refusal checkSizes(ConsumerDraft draft) {
     BatchLimit limit = context.limit();
     for (StateRecord record : draft.records()) {
@@ -232,12 +232,12 @@ final class ConsumerHeartbeat {
     return new Refusal(
         ErrorCode.INVALID_REQUEST,
         String.format(
-            "%s, more than can be written down: max.message.bytes of __consumer_offsets is %d.",
+            "%s, more than fits into a record: max.message.bytes of __consumer_offsets is %d.",
             what, context.limit().bytes()));
   }
 
-  /// When the member has to send its next heartbeat: soon if it waits for partitions of others, or
-  /// for a target assignment. Kafka lets it wait for the whole interval.
+  /// The interval until the member's next heartbeat: short if it waits for other members'
+  /// partitions or for a target assignment. Kafka always uses the full interval.
   private int intervalMs(ConsumerGroup group, ConsumerMember member) {
     int intervalMs = settings.heartbeatIntervalMs(group.id());
     boolean waits =
@@ -246,8 +246,8 @@ final class ConsumerHeartbeat {
     return waits ? Math.min(intervalMs, WAITING_INTERVAL_MS) : intervalMs;
   }
 
-  /// Whether the member needs its assignment in the answer: it joins, or repeats all that it has
-  /// told, as after an error.
+  /// Whether the response must include the assignment: the member is joining, or sends a full
+  /// heartbeat, as it does after an error.
   private boolean wantsAssignment() {
     return request.memberEpoch() == ConsumerMember.JOIN_EPOCH
         || (request.rebalanceTimeoutMs() != -1

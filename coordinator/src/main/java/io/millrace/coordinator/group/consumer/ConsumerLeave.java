@@ -50,8 +50,8 @@ final class ConsumerLeave {
     return remove(group, List.of(member), Cause.LEFT, now).decision(response);
   }
 
-  /// Notes that a static member has left and is expected back within its session timeout. It keeps
-  /// its partitions.
+  /// Records that a static member has left and is expected back within its session timeout. It
+  /// keeps its partitions.
   private ConsumerDraft setAside(ConsumerDraft draft, ConsumerMember member) {
     String groupId = draft.group().id();
     MemberAssignment left =

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A member of a consumer group. Immutable.
 ///
-/// @param metadata the properties that it has told, such as its subscription
+/// @param metadata the properties that it has sent, such as its subscription
 /// @param current its epoch and partitions
 public record ConsumerMember(
     String id, ConsumerGroupMemberMetadataValue metadata, MemberAssignment current) {
@@ -97,7 +97,7 @@ public record ConsumerMember(
     return current.isReconciledTo(assignmentEpoch);
   }
 
-  /// The epoch in which the member got a partition; -1 if it does not have it.
+  /// The epoch in which the member was assigned a partition; -1 if it does not own it.
   int epochOf(Uuid topic, int partition) {
     int epoch = current.assigned().epochOf(topic, partition);
     return epoch >= 0 ? epoch : current.pendingRevocation().epochOf(topic, partition);

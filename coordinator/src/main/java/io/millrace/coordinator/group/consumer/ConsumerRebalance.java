@@ -19,9 +19,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The steps by which a consumer group gets a new assignment. A change of a member or a topic
-/// raises the epoch of the group, a new epoch needs a target assignment, and each member is taken
-/// towards its target.
+/// The steps by which a consumer group gets a new assignment. A change of a member or a topic bumps
+/// the epoch of the group, a new epoch needs a target assignment, and each member is moved towards
+/// its target.
 ///
 /// All steps work on a [ConsumerDraft]. The fields are soft state that saves work.
 final class ConsumerRebalance {
@@ -99,7 +99,7 @@ final class ConsumerRebalance {
     return Cause.RETURNED;
   }
 
-  /// Replaces a static member that is back under another id, and keeps its partitions.
+  /// Replaces a static member that rejoins with a new member id, and keeps its partitions.
   static ConsumerMember replaceStatic(ConsumerDraft draft, ConsumerMember old, String newId) {
     String groupId = draft.group().id();
     Assignment target = draft.group().targetOf(old.id());
@@ -126,10 +126,10 @@ final class ConsumerRebalance {
                 now.wallMs()));
   }
 
-  /// Raises the epoch of the group if there are news, if its topics have changed, or if the size
-  /// limit of records has been raised and members have waited for that.
+  /// Bumps the group epoch if `news` is set, if the group's topics have changed, or if members were
+  /// waiting for a higher record size limit and it has been raised.
   ///
-  /// @param news why the group needs another assignment; null if only its topics may have changed
+  /// @param news why the group needs a new assignment; null if only its topics may have changed
   void updateEpoch(ConsumerDraft draft, @Nullable Cause news) {
     ConsumerGroup group = draft.group();
     boolean isChanged = news != null || targets.mayHaveRoom(group.id());
@@ -148,7 +148,7 @@ final class ConsumerRebalance {
     }
   }
 
-  /// Takes a member a step towards its target. Returns the member after that.
+  /// Moves a member a step towards its target, and returns the updated member.
   ///
   /// @param reported the partitions that the member reports as its own; null if it does not report
   ///   any

@@ -127,7 +127,7 @@ public final class ConsumerRecords {
         .build();
   }
 
-  /// The tombstones of a member: of its partitions, of its target, and at last of the member
+  /// The tombstones for a member: its current assignment, its target, and finally the member
   /// itself.
   static List<StateRecord> noMember(String group, String member) {
     return List.of(

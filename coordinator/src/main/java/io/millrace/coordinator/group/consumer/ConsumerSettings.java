@@ -47,7 +47,7 @@ public final class ConsumerSettings {
     return Math.min(interval, longest);
   }
 
-  /// The least time between two target assignments of a group (KIP-1263).
+  /// The minimum time between two target assignments of a group (KIP-1263).
   int assignmentIntervalMs(String groupId) {
     return limited(
         groupId,
@@ -56,7 +56,7 @@ public final class ConsumerSettings {
         BrokerKeys.GROUP_CONSUMER_MAX_ASSIGNMENT_INTERVAL_MS);
   }
 
-  /// A setting of the group, within the broker's limits.
+  /// Returns a group setting, clamped to the broker's limits.
   private int limited(
       String groupId,
       ConfigKey<Integer> setting,
@@ -114,7 +114,7 @@ public final class ConsumerSettings {
     return assignors.getFirst();
   }
 
-  /// The assignors that members may ask for; the first is the default.
+  /// The assignors that members may request; the first is the default.
   private List<Assignor> assignors() {
     List<Assignor> found =
         settings.broker().get(BrokerKeys.GROUP_CONSUMER_ASSIGNORS).stream()

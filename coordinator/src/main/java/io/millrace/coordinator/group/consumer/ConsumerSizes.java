@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Estimates the heap that the parts of a consumer group take.
 final class ConsumerSizes {
-  /// A group without members, beyond what every group takes.
+  /// The size of a group without members, on top of what every group takes.
   static final int GROUP_BYTES = 300;
 
   /// A member without its names and partitions: it is in several maps, and has timers.

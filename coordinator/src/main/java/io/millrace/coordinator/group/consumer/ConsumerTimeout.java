@@ -9,19 +9,18 @@ import java.util.SortedMap;
 public sealed interface ConsumerTimeout {
   String groupId();
 
-  /// A member has to send a request.
+  /// A deadline for a member's next request.
   ///
-  /// @param failure says in the log that the member has not done so, as in "it did not sync in
-  ///   time"
+  /// @param failure the reason to log if it is missed, such as "it did not sync in time"
   record Member(String groupId, String memberId, Rebalances.Reason failure)
       implements ConsumerTimeout {}
 
-  /// A member has to give up partitions.
+  /// A deadline for a member to revoke partitions.
   ///
-  /// @param epoch of the member, which changes when it has given them up
+  /// @param epoch of the member, which changes once it has revoked them
   record Revocation(String groupId, String memberId, int epoch) implements ConsumerTimeout {}
 
-  /// A group gets the target assignment that had to wait.
+  /// A deferred target assignment is due.
   record NextAssignment(String groupId) implements ConsumerTimeout {}
 
   /// A task has computed a target assignment.

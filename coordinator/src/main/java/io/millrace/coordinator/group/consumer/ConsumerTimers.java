@@ -19,7 +19,7 @@ final class ConsumerTimers {
   private final Timeouts<ConsumerTimeout> timeouts;
   private final ConsumerSettings settings;
 
-  /// The members of the classic protocol that have been told to join again, by the names of their
+  /// The members of the classic protocol that have been told to rejoin, by the names of their
   /// timeouts.
   private final TreeSet<String> awaitedJoins = new TreeSet<>();
 
@@ -38,10 +38,10 @@ final class ConsumerTimers {
         groupId,
         member,
         timeoutMs,
-        new Reason(Cause.SESSION_TIMEOUT, "was not heard of in its session timeout"));
+        new Reason(Cause.SESSION_TIMEOUT, "sent no heartbeat within its session timeout"));
   }
 
-  /// Removes a member whose subscription is missing in the log, so that it joins again.
+  /// Removes a member whose subscription is missing in the log, so that it rejoins.
   void sendAway(String groupId, ConsumerMember member) {
     set(
         Kind.SESSION,
@@ -51,7 +51,7 @@ final class ConsumerTimers {
         new Reason(Cause.OTHER, "has no subscription in the log"));
   }
 
-  /// Expects a member to give up partitions within its rebalance timeout.
+  /// Expects a member to revoke partitions within its rebalance timeout.
   void awaitRevocation(String groupId, ConsumerMember member) {
     set(
         name(Kind.REBALANCE, groupId, member.id()),
@@ -63,7 +63,7 @@ final class ConsumerTimers {
     timeouts.cancel(name(Kind.REBALANCE, groupId, memberId));
   }
 
-  /// Expects a member of the classic protocol to join again. The time counts from the first call.
+  /// Expects a member of the classic protocol to rejoin. The time counts from the first call.
   void awaitJoin(String groupId, ConsumerMember member) {
     if (awaitedJoins.add(name(Kind.JOIN, groupId, member.id()))) {
       int timeoutMs = member.metadata().rebalanceTimeoutMs();
@@ -72,7 +72,7 @@ final class ConsumerTimers {
           groupId,
           member,
           timeoutMs,
-          new Reason(Cause.REBALANCE_TIMEOUT, "did not join again in time"));
+          new Reason(Cause.REBALANCE_TIMEOUT, "did not rejoin in time"));
     }
   }
 
@@ -105,7 +105,7 @@ final class ConsumerTimers {
     cancelSync(groupId, memberId);
   }
 
-  /// Has the next target assignment computed after the delay.
+  /// Schedules the next target assignment.
   void awaitAssignment(String groupId, long delayMs) {
     set(assignmentName(groupId), delayMs, new ConsumerTimeout.NextAssignment(groupId));
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// | 0, joins | rebalance timeout, subscription, no partitions, from version 1 on member id | |
 /// | above 0 | member id | |
 /// | -1, leaves | member id | |
-/// | -2, leaves and comes back | instance id | |
+/// | -2, leaves temporarily | instance id | |
 /// | below | | always |
 final class HeartbeatChecks {
   private HeartbeatChecks() {}

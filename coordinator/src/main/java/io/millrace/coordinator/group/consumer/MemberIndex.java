@@ -9,7 +9,7 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /// Finds members of a consumer group by instance id, partition or subscription. Immutable:
-/// [#changed] returns the index after a change of one member, and costs as much as the change.
+/// [#changed] returns the index after a change of one member, at a cost proportional to the change.
 ///
 /// @param byInstance the ids of static members
 /// @param owners the member that has each partition, or may still read it

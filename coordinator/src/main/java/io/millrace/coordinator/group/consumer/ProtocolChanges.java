@@ -5,7 +5,7 @@ import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the protocol of groups while their members go on.
+/// Converts groups between protocols online.
 public interface ProtocolChanges {
   /// Whether a group is a classic group. No other kind can become a consumer group, even if it is
   /// empty: it may have state elsewhere, as a share group has (KIP-932).

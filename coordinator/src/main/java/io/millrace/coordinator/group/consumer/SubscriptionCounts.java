@@ -6,8 +6,8 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /// Counts the members of a consumer group that subscribe to each topic by name, and with each
-/// regular expression. Immutable: [#changed] returns the counts after a change of one member, and
-/// costs as much as the change. Groups may have thousands of members and topics.
+/// regular expression. Immutable: [#changed] returns the counts after a change of one member, at a
+/// cost proportional to the change. Groups may have thousands of members and topics.
 public record SubscriptionCounts(
     PSortedMap<String, Integer> byName, PSortedMap<String, Integer> byRegex) {
   static final SubscriptionCounts NONE = new SubscriptionCounts(TreePMap.empty(), TreePMap.empty());

@@ -18,11 +18,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Computes the target assignment for an epoch of a group. All that it reads is immutable, so any
-/// task may run it while the group goes on.
+/// Computes the target assignment for one group epoch. It reads only immutable state, so any task
+/// may run it while the group keeps changing.
 record TargetComputation(ConsumerGroup group, Assignor assignor, ClusterImage image)
     implements AssignmentProtocol.Computation<ConsumerGroup> {
-  /// The subscription of a member. Many members have the same.
+  /// A member's subscription. Many members share the same one.
   private record Subscription(List<String> topics, String regex) {}
 
   /// An assignor may look at each partition for each member.

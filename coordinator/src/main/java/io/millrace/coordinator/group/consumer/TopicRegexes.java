@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
 final class TopicRegexes {
   private static final Logger LOG = LoggerFactory.getLogger(TopicRegexes.class);
 
-  /// The least time between two searches for new topics.
+  /// The minimum time between two searches for new topics.
   private static final long MIN_REFRESH_MS = 10_000;
 
   private final GroupContext<?> context;
   private final ConsumerSettings settings;
 
-  /// The offset of the metadata log at which topics were created last.
+  /// The metadata log offset of the latest topic creation.
   private long newTopicsOffset = -1;
 
   TopicRegexes(GroupContext<?> context, ConsumerSettings settings) {
@@ -43,7 +43,7 @@ final class TopicRegexes {
     }
   }
 
-  /// A message if the expression is not valid; null if it is.
+  /// Returns an error message if the expression is invalid, else null.
   static @Nullable String check(String regex) {
     try {
       ClientRegex.compile(regex);
@@ -58,10 +58,11 @@ final class TopicRegexes {
   /// Resolves the expression of a member if the group does not have it yet, and those of the whole
   /// group if that is due. Returns whether the topics of a member may have changed.
   ///
-  /// The records that this writes are good without those that follow: an expression that no member
-  /// uses does no harm.
+  /// The records that this writes are valid without the following ones: an unused expression is
+  /// harmless.
   ///
-  /// @param sees which topics the member may know of: the others are left out, as by Kafka
+  /// @param sees which topics the member is authorized to describe; the others are left out, as in
+  ///   Kafka
   boolean resolve(
       ConsumerDraft draft, String before, String after, Predicate<String> sees, long wallMs) {
     if (!after.isEmpty() && !draft.group().regexes().containsKey(after)) {
@@ -100,7 +101,7 @@ final class TopicRegexes {
       if (before != null && !fits(draft.group().id(), regex, after)) {
         LOG.warn(
             "The regular expression {} of group {} matches {} topics, more than max.message.bytes of"
-                + " __consumer_offsets allows: the group reads the {} that it had",
+                + " __consumer_offsets allows: the group keeps its previous {}",
             regex,
             draft.group().id(),
             after.topics().size(),

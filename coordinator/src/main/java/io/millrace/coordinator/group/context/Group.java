@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// A group of any kind, as far as offsets, listings and deletion have to know it.
+/// A group of any kind, as seen by offsets, listings and deletion.
 public interface Group {
   String id();
 
@@ -24,15 +24,15 @@ public interface Group {
   /// The number of members.
   int size();
 
-  /// An estimate of the heap that the group takes beyond that of an empty one, without its offsets.
-  /// The same for every call.
+  /// Estimates the group's heap size beyond that of an empty group, excluding offsets. Every call
+  /// returns the same value.
   default long heapBytes() {
     return 0;
   }
 
-  /// The part of that which a member takes; 0 if there is no such member.
+  /// One member's share of that size; 0 if there is no such member.
   ///
-  /// @param instanceId finds a static member that is back without its member id
+  /// @param instanceId identifies a static member that rejoins without its member id
   default long heapBytesOf(String memberId, @Nullable String instanceId) {
     return 0;
   }
@@ -86,8 +86,8 @@ public interface Group {
     return ErrorCode.NONE;
   }
 
-  /// When the retention time of an offset begins that was committed at `commitMs`, in milliseconds
-  /// since the Unix epoch. Empty if offsets of the group do not expire in its present state.
+  /// When retention starts for an offset committed at `commitMs`, in milliseconds since the Unix
+  /// epoch. Empty if the group's offsets do not expire in its current state.
   default OptionalLong retentionStartMs(long commitMs) {
     return OptionalLong.of(commitMs);
   }

@@ -23,11 +23,10 @@ public record GroupContext<T>(
     Computations<T> computations,
     BatchLimit limit,
     StateBudget budget) {
-  /// More than the header of a batch and the lengths in its records take.
+  /// An upper bound for a batch header plus the length fields of its records.
   private static final int BATCH_OVERHEAD = 256;
 
-  /// The most that one step of a larger piece of work writes: other commands wait while it is
-  /// decided.
+  /// The maximum that one step of a long operation writes, because other commands wait meanwhile.
   private static final int STEP_BYTES = 256 * 1024;
 
   public ClusterImage image() {
@@ -39,7 +38,7 @@ public record GroupContext<T>(
     return limit.bytes() - (long) BATCH_OVERHEAD;
   }
 
-  /// How many bytes one step of a larger piece of work may write.
+  /// How many bytes one step of a long operation may write.
   public long maxStepBytes() {
     return Math.clamp(maxRecordBytes() / 2, 1, STEP_BYTES);
   }

@@ -23,14 +23,14 @@ public interface GroupPart<T> {
   /// partition.
   void begin(Now now);
 
-  /// Follows a change of the cluster's topics, brokers or settings in the soft state. A part that
-  /// has to write a record sets a timeout, and writes it then.
+  /// Updates the soft state for a change of the cluster's topics, brokers or settings. A part that
+  /// must write a record sets a timeout and writes it when that fires.
   void onMetadata(ImageDelta delta);
 
-  /// Decides about a timeout that the part has set ([Timeouts]), or about the result of a
-  /// computation that it has started ([GroupContext#computations]).
+  /// Handles a timeout that the part has set ([Timeouts]), or the result of a computation that it
+  /// has started ([GroupContext#computations]).
   Decision<?> onTimeout(T timeout, Now now);
 
-  /// The hard state, to compare machines by: equal after equal logs.
+  /// The hard state, for comparing machines: equal logs give equal states.
   Object hardState();
 }

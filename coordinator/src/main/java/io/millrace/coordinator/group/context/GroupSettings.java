@@ -11,10 +11,9 @@ public interface GroupSettings {
   /// broker's.
   Config group(String groupId);
 
-  /// The largest computation that a command does itself, in steps: 100,000 take a few milliseconds.
+  /// The largest computation that a command runs inline, in steps: 100,000 take a few milliseconds.
   /// A larger one gets a task of its own ([io.millrace.coordinator.Computations]). Other groups
-  /// need not wait for it then, but the members of its group hear of the result only with a later
-  /// heartbeat.
+  /// need not wait for it then, but its own members get the result only with a later heartbeat.
   default long maxCommandSteps() {
     return 100_000;
   }

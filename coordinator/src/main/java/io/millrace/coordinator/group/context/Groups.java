@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The groups of one partition of `__consumer_offsets`, of all kinds, in the order of their ids. An
 /// id belongs to one group.
 public final class Groups {
-  /// The heap of an empty group, with its entries in the tables here.
+  /// The heap size of an empty group, including its entries in these tables.
   private static final int GROUP_BYTES = 220;
 
   private final TreeMap<String, Group> byId = new TreeMap<>();
@@ -23,14 +23,14 @@ public final class Groups {
   private final Rebalances rebalances = new Rebalances(byId::containsKey);
   private final OutsideCommits outsideCommits = new OutsideCommits(byId::containsKey);
 
-  /// @param simpleGroup makes the group of an id that only keeps offsets
+  /// @param simpleGroup creates the group for an id that only has offsets
   public Groups(Function<String, Group> simpleGroup) {
     this.simpleGroup = simpleGroup;
   }
 
-  /// Whether a group with this id can have members. Every text is valid, also with control
-  /// characters: some clients read the id from a file that ends with a newline. Only offsets can be
-  /// kept for the group without a name, as old clients do.
+  /// Whether a group with this id can have members. Any string is valid, even with control
+  /// characters: some clients read the id from a file that ends with a newline. The empty id can
+  /// only hold offsets, which old clients rely on.
   public static boolean isValidId(String groupId) {
     return !groupId.isEmpty();
   }
@@ -45,7 +45,7 @@ public final class Groups {
     return kind.isInstance(found) ? kind.cast(found) : null;
   }
 
-  /// Adds a group, or puts it in the place of the one with its id.
+  /// Adds a group, or replaces the one with the same id.
   public void put(Group group) {
     heapBytes += heapBytesOf(group) - heapBytesOf(byId.put(group.id(), group));
     if (group.isEmpty()) {
@@ -56,18 +56,18 @@ public final class Groups {
   /// Adds a group that only keeps offsets, unless there is one with this id.
   public void ensure(String id) {
     if (!byId.containsKey(id)) {
-      Group group = simpleGroup.apply(id.intern()); // the offsets have the same instance
+      Group group = simpleGroup.apply(id.intern()); // the offsets share this instance
       byId.put(group.id(), group);
       heapBytes += heapBytesOf(group);
     }
   }
 
-  /// The heap of all groups and of what is remembered of them.
+  /// The heap size of all groups and their histories.
   public long heapBytes() {
     return heapBytes + rebalances.heapBytes();
   }
 
-  /// The heap of a group without members and offsets.
+  /// The heap size of a group without members or offsets.
   public static long heapBytesOfNew(String id) {
     return GROUP_BYTES + HeapSizes.of(id);
   }
@@ -106,7 +106,7 @@ public final class Groups {
     outsideCommits.forget(id);
   }
 
-  /// Which groups are read for by clients that are no members.
+  /// Tracks the groups for which non-members commit offsets.
   public OutsideCommits outsideCommits() {
     return outsideCommits;
   }

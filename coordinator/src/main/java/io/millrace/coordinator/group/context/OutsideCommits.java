@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Tells whether clients that are no members read for a group: they commit offsets again and again.
-/// An operator who resets the group's offsets does so once.
+/// Detects non-members that consume for a group: they commit offsets repeatedly, whereas an
+/// operator who resets offsets commits once.
 public final class OutsideCommits {
   /// Consumers commit every five seconds.
   private static final long SHORTEST_MS = 10_000;
@@ -23,7 +23,7 @@ public final class OutsideCommits {
     this.exists = exists;
   }
 
-  /// A client that is no member has committed offsets.
+  /// Records an offset commit by a non-member.
   public void note(String groupId, long nowMs) {
     if (exists.test(groupId)) {
       Rhythm before = byGroup.get(groupId);
@@ -32,7 +32,7 @@ public final class OutsideCommits {
     }
   }
 
-  /// Whether the next commit is not overdue yet.
+  /// Whether the commits continue, that is, the next one is not yet overdue.
   public boolean goOn(String groupId, long nowMs) {
     Rhythm rhythm = byGroup.get(groupId);
     return rhythm != null

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Counts why groups have rebalanced since this node leads them, and remembers who dropped out
-/// last.
+/// Counts rebalances by cause since this node became the leader, and remembers the last members
+/// that dropped out.
 public final class Rebalances {
   private static final int KEPT_DEPARTURES = 20;
 
-  /// The heap of the history of a group without departures.
+  /// The heap size of a group's history without departures.
   private static final int PAST_BYTES = 320;
 
   private long departureBytes;
@@ -32,16 +32,16 @@ public final class Rebalances {
   public enum Cause {
     JOINED,
     LEFT,
-    /// A member that had left is back under its id. Consumers leave for a while when their handler
-    /// takes longer than `max.poll.interval.ms`.
+    /// A member that had left has rejoined with the same id. Consumers leave temporarily when
+    /// processing takes longer than `max.poll.interval.ms`.
     RETURNED,
-    /// A member has said that its handler takes longer than `max.poll.interval.ms`.
+    /// A member reported that processing took longer than `max.poll.interval.ms`.
     POLL_TIMEOUT,
-    /// No heartbeat has come within `session.timeout.ms`.
+    /// No heartbeat arrived within `session.timeout.ms`.
     SESSION_TIMEOUT,
-    /// A member has not joined again, or not given up its partitions, in time.
+    /// A member did not rejoin, or did not revoke its partitions, in time.
     REBALANCE_TIMEOUT,
-    /// The topics have changed, or what a member subscribes to.
+    /// The topics or a member's subscription have changed.
     CHANGED,
     OTHER;
 
@@ -60,12 +60,13 @@ public final class Rebalances {
       return OTHER;
     }
 
-    /// Why a member leaves. Java clients say when their handler takes too long (KIP-800).
+    /// Classifies the reason that a leaving member sent. Java clients report a poll timeout
+    /// (KIP-800).
     public static Cause ofLeaving(@Nullable String reason) {
       return reason != null && reason.contains("poll timeout") ? POLL_TIMEOUT : LEFT;
     }
 
-    /// Whether the member did not want to leave for good.
+    /// Whether the member dropped out unintentionally.
     public boolean isFailure() {
       return this == RETURNED
           || this == POLL_TIMEOUT
@@ -74,7 +75,7 @@ public final class Rebalances {
     }
   }
 
-  /// The cause of a rebalance, with what the log says of it.
+  /// The cause of a rebalance, with the text to log.
   public record Reason(Cause cause, String text) {}
 
   public record Departure(
@@ -142,13 +143,13 @@ public final class Rebalances {
     return past == null ? 0 : past.counts.size();
   }
 
-  /// Whether a member with this id has left of its own accord.
+  /// Whether a member with this id has left voluntarily.
   public boolean hasLeft(String groupId, String memberId) {
     Past past = byGroup.get(groupId);
     return past != null && past.departures.stream().anyMatch(gone -> gone.isLeaving(memberId));
   }
 
-  /// A member that had left is back, so it had not meant to leave for good.
+  /// Records that a member has rejoined, so its departure was not meant to be permanent.
   public void noteReturn(String groupId, String memberId) {
     ArrayDeque<Departure> departures = past(groupId).departures;
     List<Departure> all = new ArrayList<>(departures);

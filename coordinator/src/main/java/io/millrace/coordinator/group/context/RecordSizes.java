@@ -1,13 +1,13 @@
 package io.millrace.coordinator.group.context;
 
-/// Estimates the largest size that a record can have in the log, without encoding it.
+/// Computes upper bounds for the size of records in the log, without encoding them.
 public final class RecordSizes {
-  /// The largest size of a record without its texts and lists.
+  /// The maximum size of a record without its strings and lists.
   public static final int OVERHEAD = 96;
 
   private RecordSizes() {}
 
-  /// The bytes of a text in UTF-8.
+  /// The size of a string in UTF-8.
   public static long ofText(String text) {
     long size = text.length();
     for (int i = 0; i < text.length(); i++) {

@@ -2,5 +2,5 @@ package io.millrace.coordinator.group.context;
 
 import io.millrace.protocol.message.ErrorCode;
 
-/// An error with a message for the people who read the log of the client.
+/// An error code with a message for the client's log.
 public record Refusal(ErrorCode error, String message) {}

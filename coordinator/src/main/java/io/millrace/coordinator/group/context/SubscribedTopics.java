@@ -49,8 +49,8 @@ public final class SubscribedTopics {
     known.clear();
   }
 
-  /// A hash of the topics that exist: their ids, names, numbers of partitions and racks. Groups
-  /// write it down, so it must be the same in all versions.
+  /// A hash of the topics that exist: their ids, names, numbers of partitions and racks. It is
+  /// persisted, so it must be the same in all versions.
   public long hash(Collection<String> names, ClusterImage image) {
     long hash = 0;
     for (String name : new TreeSet<>(names)) {

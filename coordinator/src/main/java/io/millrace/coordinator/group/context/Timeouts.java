@@ -3,7 +3,7 @@ package io.millrace.coordinator.group.context;
 import java.time.Duration;
 
 /// The timeouts of one [GroupPart]. They are data, so that classes that set a timeout do not depend
-/// on those that decide about it.
+/// on those that handle it.
 ///
 /// @param <T> the argument of [GroupPart#onTimeout]
 public interface Timeouts<T> {

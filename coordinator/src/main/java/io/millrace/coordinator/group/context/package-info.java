@@ -1,6 +1,5 @@
-/// The common ground of all kinds of groups: the settings, metadata, timeouts and answers that they
-/// work with ([GroupContext]), the groups by their ids, and the interface of each kind
-/// ([GroupPart]).
+/// Types shared by all kinds of groups: the settings, metadata, timeouts and answers that they work
+/// with ([GroupContext]), the groups by their ids, and the interface of each kind ([GroupPart]).
 @NullMarked
 package io.millrace.coordinator.group.context;
 

@@ -2,7 +2,7 @@ package io.millrace.coordinator.group.embedded;
 
 import java.nio.ByteBuffer;
 
-/// Copies of the bytes that requests and records carry, so that their buffers can be used again.
+/// Copies of the bytes that requests and records carry, so that their buffers can be reused.
 public final class Bytes {
   private Bytes() {}
 

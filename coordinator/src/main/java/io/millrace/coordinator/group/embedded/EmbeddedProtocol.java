@@ -52,7 +52,7 @@ public final class EmbeddedProtocol {
     }
   }
 
-  /// Reads an assignment; null if the bytes are not an assignment. No bytes are an empty
+  /// Reads an assignment; null if the bytes are not an assignment. Zero bytes mean an empty
   /// assignment.
   public static @Nullable ConsumerProtocolAssignment assignment(ByteBuffer bytes) {
     if (!bytes.hasRemaining()) {

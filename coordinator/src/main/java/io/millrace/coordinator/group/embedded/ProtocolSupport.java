@@ -11,7 +11,7 @@ import org.pcollections.TreePMap;
 /// How many members of a group support each embedded protocol, to find one that all of them
 /// support. Immutable.
 ///
-/// @param supporters by protocol; no protocol without any
+/// @param supporters member count by protocol; never zero
 public record ProtocolSupport(PSortedMap<String, Integer> supporters, int memberCount) {
   public static final ProtocolSupport NONE = new ProtocolSupport(TreePMap.empty(), 0);
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface AssignmentProtocol<G extends Membership> {
   /// Computes a target assignment. It reads only immutable state, so any task may run it.
   interface Computation<G> {
-    /// The group as it was when the computation was made.
+    /// The group as it was when the computation was created.
     G group();
 
     /// Whether the computation takes too long to run inside a command.
@@ -32,10 +32,10 @@ public interface AssignmentProtocol<G extends Membership> {
 
   StateRecord targetEpochRecord(String groupId, int epoch, long wallMs);
 
-  /// The least time between two target assignments of a group (KIP-1263).
+  /// The minimum time between two target assignments of a group (KIP-1263).
   long intervalMs(String groupId);
 
-  /// Has [TargetAssignments#update] called after a delay.
+  /// Schedules a call of [TargetAssignments#update].
   void schedule(String groupId, long delayMs);
 
   void cancelScheduled(String groupId);

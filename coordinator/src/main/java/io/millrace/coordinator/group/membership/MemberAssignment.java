@@ -6,7 +6,7 @@ package io.millrace.coordinator.group.membership;
 /// @param previousEpoch the epoch before, which the member still uses until it gets the response
 ///   with `epoch`
 /// @param assigned the partitions that it may read
-/// @param pendingRevocation the partitions that it has to give up and may still read
+/// @param pendingRevocation the partitions that it must revoke and may still read
 public record MemberAssignment(
     int epoch,
     int previousEpoch,

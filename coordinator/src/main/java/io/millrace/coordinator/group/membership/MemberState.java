@@ -1,14 +1,14 @@
 package io.millrace.coordinator.group.membership;
 
-/// The state of a member on its way to its target assignment (KIP-848).
+/// A member's state while it is reconciled with its target assignment (KIP-848).
 public enum MemberState {
   /// The member has the target assignment of its epoch.
   STABLE(0),
-  /// The member still has to give up partitions.
+  /// The member still has partitions to revoke.
   UNREVOKED_PARTITIONS(1),
-  /// Other members still have partitions of its target.
+  /// Other members still own partitions of its target.
   UNRELEASED_PARTITIONS(2),
-  /// A state that a later version has written.
+  /// A state written by a newer version.
   UNKNOWN(127);
 
   private final byte code;

@@ -6,14 +6,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a member a step towards its target assignment with each answer. First the member gives up
+/// Moves a member a step towards its target assignment with each response. First the member revokes
 /// partitions that are not in its target. It gets new partitions after their former owners have
-/// given them up, so no partition has two readers.
+/// revoked them, so no partition has two readers.
 ///
 /// | state | next step |
 /// |---|---|
 /// | STABLE | has the target of its epoch; continues with a newer target |
-/// | UNREVOKED_PARTITIONS | stays in its epoch until it no longer reports the partitions that it has to give up |
+/// | UNREVOKED_PARTITIONS | stays in its epoch until it no longer reports the partitions that it must revoke |
 /// | UNRELEASED_PARTITIONS | is in the epoch of the target and waits for partitions of other members |
 public final class Reconciliation {
   private final Membership group;
@@ -75,8 +75,8 @@ public final class Reconciliation {
     return reported == null || partitions.containsAnyOf(reported);
   }
 
-  /// Takes partitions away to which the member no longer subscribes, without waiting for a new
-  /// target.
+  /// Revokes partitions of topics that the member no longer subscribes to, without waiting for a
+  /// new target.
   private MemberAssignment shrunk() {
     OwnedPartitions.Builder kept = new OwnedPartitions.Builder();
     OwnedPartitions.Builder revoked = new OwnedPartitions.Builder();

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /// Gives each group a target assignment for its epoch.
 ///
-/// The target of a small group is computed by the command that raises the epoch. For a large group
-/// a task computes it, one per group at a time, and members go on with the last target until then
+/// The target of a small group is computed by the command that bumps the epoch. For a large group a
+/// task computes it, one per group at a time, and members keep using the last target until then
 /// (KIP-1263). The fields are soft state.
 public final class TargetAssignments<G extends Membership> {
   private static final Logger LOG = LoggerFactory.getLogger(TargetAssignments.class);
@@ -55,13 +55,14 @@ public final class TargetAssignments<G extends Membership> {
     protocol.cancelScheduled(groupId);
   }
 
-  /// Whether members were refused for the size of their targets, and the limit has been raised.
+  /// Whether members were rejected for the size of their targets, and the limit has since been
+  /// raised.
   public boolean mayHaveRoom(String groupId) {
     Overfull refused = overfull.get(groupId);
     return refused != null && refused.limitBytes() < context.maxRecordBytes();
   }
 
-  /// Computes a target assignment, or has it computed, if the epoch of the group has none. If the
+  /// Computes a target assignment, inline or in a task, if the epoch of the group has none. If the
   /// last one was computed less than the assignment interval ago, a timeout does it later
   /// (KIP-1263).
   ///
@@ -86,7 +87,7 @@ public final class TargetAssignments<G extends Membership> {
       return Collections.emptySortedMap();
     }
     AssignmentProtocol.Computation<G> computation = protocol.computation(group);
-    // Without any target a new member would get epoch 0, which says that it has to join.
+    // Without any target a new member would get epoch 0, which means "joining".
     if (group.target().epoch() > 0 && computation.exceeds(context.settings().maxCommandSteps())) {
       draft.afterwards(() -> start(new Running<>(computation, followsDropped)));
       return Collections.emptySortedMap();
@@ -99,11 +100,11 @@ public final class TargetAssignments<G extends Membership> {
     protocol.start(next.computation());
   }
 
-  /// Decides about a target assignment that a task has computed.
+  /// Handles a target assignment that a task has computed.
   ///
-  /// If the group has a newer epoch by now, the result is dropped and the task starts again for the
-  /// newest. The second result in a row is taken even so: a group whose members come and go all the
-  /// time would never have a new target.
+  /// If the group has a newer epoch by now, the result is dropped and the task restarts for the
+  /// latest epoch. The second stale result in a row is accepted anyway: otherwise a group with
+  /// constant member churn would never get a new target.
   @SuppressWarnings("ReferenceEquality")
   public // a group may be removed, and another have its id and epoch
   void take(
@@ -129,8 +130,8 @@ public final class TargetAssignments<G extends Membership> {
     }
   }
 
-  /// The targets of those who are still members. A static member may have come back under another
-  /// id, which does not change the epoch.
+  /// Returns the targets of the remaining members. A static member may have rejoined with a new id,
+  /// which does not change the epoch.
   private SortedMap<String, Assignment> ofPresentMembers(
       G before, G now, SortedMap<String, Assignment> targets) {
     TreeMap<String, Assignment> present = new TreeMap<>();
@@ -191,7 +192,7 @@ public final class TargetAssignments<G extends Membership> {
     }
     LOG.warn(
         "{} members of group {} would have more partitions than max.message.bytes of"
-            + " __consumer_offsets lets be written down: they are refused",
+            + " __consumer_offsets allows: they are rejected",
         members.partitions().size(),
         groupId);
     overfull.put(groupId, members);

@@ -7,7 +7,7 @@ import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Groups;
 
 /// Checks the offsets of one commit against the [StateBudget]. An offset that replaces another one
-/// needs no room, unless its metadata is longer or it is pending in a transaction.
+/// needs no extra space, unless its metadata is longer or it is pending in a transaction.
 final class CommitRoom {
   private final StateBudget budget;
   private final OffsetTable table;
@@ -31,7 +31,7 @@ final class CommitRoom {
     this.bytes = isNewGroup ? Groups.heapBytesOfNew(groupId) : 0;
   }
 
-  /// Returns false if there is no room for the offset.
+  /// Returns false if the offset does not fit into the budget.
   boolean take(String topic, int partition, String metadata, long expireMs) {
     OffsetBlock block = table.block(groupId, topic, partition);
     int index = block == null ? -1 : block.indexOf(partition);
@@ -61,7 +61,7 @@ final class CommitRoom {
     return true;
   }
 
-  /// Has the decision count and log the refusal, if there was one.
+  /// Makes the decision count and log the rejection, if there was one.
   <A> Decision<A> noting(Decision<A> decision, Now now) {
     return hasRefused
         ? decision.changing(() -> budget.noteRefusal("offsets of group " + groupId, now))

@@ -8,11 +8,11 @@ import io.millrace.protocol.Uuid;
 
 /// The offset that a group has committed for a partition.
 ///
-/// @param recordOffset of the record in the log: the later commit counts, also if its transaction
-///   ended afterwards
+/// @param recordOffset of the record in the log: the later commit wins, even if the earlier one's
+///   transaction ends afterwards
 /// @param offset of the next record to read
 /// @param leaderEpoch of the last record that was read, -1 if it is not known
-/// @param expireMs when the offset expires, as old clients could ask for; -1 if only the retention
+/// @param expireMs when the offset expires, which old clients could set; -1 if only the retention
 ///   time counts
 /// @param topicId zero if it is not known
 record CommittedOffset(
@@ -23,7 +23,7 @@ record CommittedOffset(
     long commitMs,
     long expireMs,
     Uuid topicId) {
-  /// The last version that has the time of expiry.
+  /// The last version with an expiry timestamp.
   private static final int EXPIRING_VERSION = 1;
 
   private static final int VALUE_VERSION = 4;

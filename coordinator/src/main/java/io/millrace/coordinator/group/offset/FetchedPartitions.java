@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
-/// The offsets of a topic in a response. The elements are made when they are read, so that a
-/// response with all offsets takes less heap than the offsets do.
+/// The offsets of a topic in a response. The elements are created on access, so that a response
+/// with all offsets takes less heap than the offsets do.
 final class FetchedPartitions extends AbstractList<OffsetFetchResponsePartitions>
     implements RandomAccess {
-  /// In place of the metadata of an offset that a transaction is about to replace.
+  /// Stands in for the metadata of an offset that a transaction is about to replace.
   private static final Object UNSTABLE = new Object();
 
   /// For each offset its partition and leader epoch, then the offset itself.

@@ -17,10 +17,10 @@ final class OffsetBlock {
         return order != 0 ? order : Integer.compare(one.number, other.number);
       };
 
-  /// The heap of a block without offsets, with its entry in a tree.
+  /// The heap size of a block without offsets, with its entry in a tree.
   static final int BLOCK_BYTES = 128;
 
-  /// The heap of an offset without metadata, with the room that its array keeps free.
+  /// The heap size of an offset without metadata, including spare array capacity.
   static final int OFFSET_BYTES = 42;
 
   private static final int EXTRA_BYTES = 64;
@@ -28,7 +28,7 @@ final class OffsetBlock {
   private static final int SLOT_MASK = (1 << SHIFT) - 1;
   private static final long WITHOUT_TOPIC_ID = 1 << SHIFT;
 
-  // The words of an offset. The first has the leader epoch, a flag, and the end of the partition.
+  // The longs per offset. The first holds the leader epoch, a flag, and the partition's low bits.
   private static final int WORDS = 4;
   private static final int RECORD_OFFSET = 1;
   private static final int OFFSET = 2;
@@ -36,7 +36,7 @@ final class OffsetBlock {
 
   private static final long[] NO_WORDS = {};
 
-  /// What few offsets have.
+  /// Fields that few offsets have.
   private record Extra(String metadata, long expireMs, Uuid topicId) {}
 
   final String groupId;
@@ -48,7 +48,7 @@ final class OffsetBlock {
   private long[] words = NO_WORDS;
   private @Nullable Extra @Nullable [] extras;
 
-  /// The empty block in which a partition belongs.
+  /// Creates the empty block for a partition.
   OffsetBlock(String groupId, String topic, int partition) {
     this.groupId = groupId;
     this.topic = topic;
@@ -63,7 +63,7 @@ final class OffsetBlock {
     return size;
   }
 
-  /// Returns the index of a partition, or as [Arrays#binarySearch] does where it belongs.
+  /// Returns the index of a partition, or its insertion point encoded as in [Arrays#binarySearch].
   int indexOf(int partition) {
     int low = 0;
     int high = size - 1;
@@ -112,7 +112,7 @@ final class OffsetBlock {
     return extra == null ? 0 : EXTRA_BYTES + HeapSizes.of(extra.metadata());
   }
 
-  /// Stores an offset. Returns by how much the heap of the block has grown.
+  /// Stores an offset. Returns how much the block's heap size has grown.
   long put(int partition, CommittedOffset committed) {
     int index = indexOf(partition);
     long growth = index < 0 ? OFFSET_BYTES : -extraBytesAt(index);
@@ -153,7 +153,7 @@ final class OffsetBlock {
     size++;
   }
 
-  /// Removes an offset. Returns by how much the heap of the block has shrunk.
+  /// Removes an offset. Returns how much the block's heap size has shrunk.
   long removeAt(int index) {
     long bytes = OFFSET_BYTES + extraBytesAt(index);
     size--;

@@ -22,21 +22,20 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Commits offsets, with or without a transaction, for members and for clients that are not
-/// members.
+/// Commits offsets, with or without a transaction, for members and non-members.
 public final class OffsetCommits {
   /// From these versions on requests name topics by their ids.
   private static final short IDS_VERSION = 10;
 
   private static final short TRANSACTIONAL_IDS_VERSION = 6;
 
-  /// From this version on clients know that a group may not be there.
+  /// From this version on, a missing group has its own error code.
   private static final short GROUP_NOT_FOUND_VERSION = 9;
 
   private static final short NO_ERROR = ErrorCode.NONE.code();
 
-  /// The most that one request may write, in several batches: other commands wait while it is
-  /// decided.
+  /// The maximum that one request may write, in several batches, because other commands wait
+  /// meanwhile.
   static final long MAX_BYTES = 16 * 1024 * 1024;
 
   private final GroupContext<OffsetTimeout> context;
@@ -233,14 +232,14 @@ public final class OffsetCommits {
         .build();
   }
 
-  /// The response that says `error` of every partition.
+  /// Builds a response with `error` for every partition.
   public static OffsetCommitResponse failed(OffsetCommitRequest request, ErrorCode error) {
     return OffsetCommitResponse.builder()
         .topics(request.topics().stream().map(topic -> failed(topic, error)).toList())
         .build();
   }
 
-  /// What a response says of a topic if it says `error` of each partition.
+  /// Builds a topic's part of a response, with `error` for every partition.
   public static OffsetCommitResponse.OffsetCommitResponseTopic failed(
       OffsetCommitRequest.OffsetCommitRequestTopic topic, ErrorCode error) {
     return answer(
@@ -342,14 +341,14 @@ public final class OffsetCommits {
         .build();
   }
 
-  /// The response that says `error` of every partition.
+  /// Builds a response with `error` for every partition.
   public static TxnOffsetCommitResponse failed(TxnOffsetCommitRequest request, ErrorCode error) {
     return TxnOffsetCommitResponse.builder()
         .topics(request.topics().stream().map(topic -> failed(topic, error)).toList())
         .build();
   }
 
-  /// What a response says of a topic if it says `error` of each partition.
+  /// Builds a topic's part of a response, with `error` for every partition.
   public static TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic failed(
       TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic topic, ErrorCode error) {
     return answer(

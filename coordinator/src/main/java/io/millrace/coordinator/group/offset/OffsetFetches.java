@@ -22,10 +22,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Answers OffsetFetch requests.
+/// Handles OffsetFetch requests.
 ///
-/// An answer leaves after everything that was decided before it is committed, so clients never get
-/// an offset that could still be lost.
+/// A response is sent only after all earlier decisions are committed, so clients never get an
+/// offset that could still be lost.
 public final class OffsetFetches {
   /// From this version on topics are named by their ids.
   private static final short IDS_VERSION = 10;
@@ -38,9 +38,9 @@ public final class OffsetFetches {
     this.offsets = offsets;
   }
 
-  /// Answers an OffsetFetch for one group.
+  /// Handles an OffsetFetch for one group.
   ///
-  /// @param requireStable whether partitions for which a transaction wants to commit are refused
+  /// @param requireStable whether to reject partitions with a pending transactional commit
   public Decision<OffsetFetchResponseGroup> fetch(
       OffsetFetchRequestGroup request, boolean requireStable, short version) {
     String groupId = request.groupId();
@@ -80,7 +80,7 @@ public final class OffsetFetches {
     return count;
   }
 
-  /// The response that says `error` of a group.
+  /// Builds a group's response with `error`.
   static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup request, ErrorCode error) {
     return OffsetFetchResponseGroup.builder()
         .groupId(request.groupId())

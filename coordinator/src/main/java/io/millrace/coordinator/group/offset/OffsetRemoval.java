@@ -25,7 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Removes offsets when their retention time is over, when their topic was deleted, and on request.
+/// Removes offsets when their retention expires, when their topic was deleted, and on request.
 /// Removes groups that have nothing left.
 ///
 /// A group may have any number of offsets, so the work is done in steps. Each step writes a limited
@@ -34,7 +34,7 @@ public final class OffsetRemoval {
   private static final String EXPIRY = "offset-expiry";
   private static final String DELETED_TOPICS = "offsets-of-deleted-topics";
 
-  /// The most groups that one step looks at.
+  /// The maximum number of groups that one step checks.
   private static final int GROUPS_PER_STEP = 1_000;
 
   private final GroupContext<OffsetTimeout> context;
@@ -46,8 +46,8 @@ public final class OffsetRemoval {
 
   private String nextGroup = "";
 
-  /// Groups that are being deleted in several steps. Nobody may join them before that is done: a
-  /// deletion that ended half way would leave some of their offsets.
+  /// Groups that are being deleted in several steps. No member may join until that is done, because
+  /// an interrupted deletion would leave some of their offsets.
   private final TreeSet<String> deleting = new TreeSet<>();
 
   private long deletions;
@@ -91,7 +91,7 @@ public final class OffsetRemoval {
     }
   }
 
-  /// Topics may have been deleted while nobody led this partition, or while it was loaded.
+  /// Topics may have been deleted while this partition had no leader or was loading.
   void begin() {
     scheduleExpiry();
     ClusterImage image = context.image();
@@ -122,7 +122,7 @@ public final class OffsetRemoval {
     context.timeouts().set(EXPIRY, interval, new OffsetTimeout.Expiry(""));
   }
 
-  /// Sets a timeout for the next step of a larger piece of work.
+  /// Schedules the next step of a long operation.
   private void goOnWith(String name, OffsetTimeout next) {
     context.timeouts().set(name, Duration.ZERO, next);
   }
@@ -291,7 +291,7 @@ public final class OffsetRemoval {
             });
   }
 
-  /// Whether a group is being deleted. Those who want to join it have to wait.
+  /// Whether a group is being deleted. Joining members must wait.
   public boolean isDeleting(String groupId) {
     return deleting.contains(groupId);
   }
@@ -338,8 +338,8 @@ public final class OffsetRemoval {
             });
   }
 
-  /// Adds tombstones for all offsets of a group. Returns false if the chunk has no room for all of
-  /// them.
+  /// Adds tombstones for all offsets of a group. Returns false if they do not all fit into the
+  /// chunk.
   private boolean addAll(String groupId, Chunk chunk) {
     for (OffsetTable.Entry entry : offsets.of(groupId)) {
       if (chunk.isFull()) {

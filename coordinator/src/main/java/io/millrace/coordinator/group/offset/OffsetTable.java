@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// The offsets that groups have committed: hard state.
 ///
 /// Offsets that are committed in a transaction are *pending* until the transaction ends (KIP-447).
-/// If there is another commit for the same partition, the later one in the log counts.
+/// If there is another commit for the same partition, the later one in the log wins.
 final class OffsetTable {
 
-  /// The heap of a pending offset without metadata, with its share of a transaction.
+  /// The heap size of a pending offset without metadata, with its share of a transaction.
   private static final int PENDING_BYTES = 480;
 
   private final TreeSet<OffsetBlock> blocks = new TreeSet<>(OffsetBlock.ORDER);
@@ -86,7 +86,7 @@ final class OffsetTable {
     return PENDING_BYTES + HeapSizes.of(metadata);
   }
 
-  /// The block in which an offset belongs; null if there is none.
+  /// The block that would hold this offset; null if there is none.
   @Nullable OffsetBlock block(String groupId, String topic, int partition) {
     OffsetBlock wanted = new OffsetBlock(groupId, topic, partition);
     OffsetBlock found = blocks.floor(wanted);
@@ -128,13 +128,13 @@ final class OffsetTable {
     if (offsets != null) {
       heapBytes -= pendingBytes(offsets.remove(place));
       if (offsets.isEmpty()) {
-        // Its epoch stays: the transaction is open in the log until its marker comes.
+        // Its epoch stays: the transaction is open in the log until its marker arrives.
         pending.remove(producerId);
       }
     }
   }
 
-  /// Makes the pending offsets of a transaction count, or removes them.
+  /// Commits or discards the pending offsets of a transaction.
   void applyMarker(Machine.EndMarker marker) {
     TreeMap<Place, CommittedOffset> ended = pending.remove(marker.producerId());
     epochs.remove(marker.producerId());
@@ -169,7 +169,7 @@ final class OffsetTable {
     return size;
   }
 
-  /// Names each group that has offsets, committed or pending, at least once.
+  /// Calls `action` at least once for each group with committed or pending offsets.
   void forEachGroup(Consumer<String> action) {
     blocks.forEach(block -> action.accept(block.groupId));
     producers.keySet().forEach(place -> action.accept(place.groupId()));

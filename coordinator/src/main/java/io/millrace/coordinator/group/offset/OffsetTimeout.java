@@ -3,8 +3,7 @@ package io.millrace.coordinator.group.offset;
 import io.millrace.coordinator.Answer;
 import io.millrace.protocol.message.ErrorCode;
 
-/// The timeouts for the removal of offsets: the time of the next check, or the next step of work
-/// that is too large for one.
+/// The timeouts for offset removal: the next periodic check, or the next step of a long operation.
 public sealed interface OffsetTimeout {
   /// Removes offsets whose retention time is over.
   ///
@@ -14,8 +13,8 @@ public sealed interface OffsetTimeout {
   /// Removes the offsets of deleted topics.
   record DeletedTopics() implements OffsetTimeout {}
 
-  /// Deletes the next offsets of a group, and at last the group.
+  /// Deletes the next offsets of a group, and finally the group.
   ///
-  /// @param answer to the request for that
+  /// @param answer to the deletion request
   record GroupDeletion(String groupId, Answer<ErrorCode> answer) implements OffsetTimeout {}
 }

@@ -10,7 +10,8 @@ import io.millrace.metadata.ImageDelta;
 
 /// The offsets of all groups: commits, fetches and removal.
 public final class Offsets implements GroupPart<OffsetTimeout> {
-  /// From this version of transactions on, a marker has a higher epoch than what it ends (KIP-890).
+  /// From this transaction version on, a marker has a higher epoch than the transaction it ends
+  /// (KIP-890).
   private static final short FIRST_VERSION_WITH_NEW_EPOCH = 2;
 
   private final GroupContext<OffsetTimeout> context;
@@ -28,8 +29,7 @@ public final class Offsets implements GroupPart<OffsetTimeout> {
     this.removal = new OffsetRemoval(context, table);
   }
 
-  /// Offsets without a group belong to clients that are not members, and get a group without
-  /// members.
+  /// Offsets without a group belong to non-members; an empty group is created for them.
   @Override
   public void apply(String groupId, StateRecord record, Machine.Provenance provenance) {
     table.apply(record, provenance);
@@ -43,12 +43,12 @@ public final class Offsets implements GroupPart<OffsetTimeout> {
     return table.pendingEpoch(producerId) >= 0;
   }
 
-  /// A transaction of the producer has ended: what it was about to commit is void.
+  /// Invalidates the producer's commits that await verification, because its transaction has ended.
   public void voidVerifications(long producerId) {
     verifications.endAll(producerId);
   }
 
-  /// Makes the pending offsets of a transaction count, or removes them.
+  /// Commits or discards the pending offsets of a transaction.
   public void applyMarker(Machine.EndMarker marker) {
     voidVerifications(marker.producerId());
     table.applyMarker(marker);

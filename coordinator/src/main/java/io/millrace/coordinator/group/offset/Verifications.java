@@ -4,20 +4,19 @@ import io.millrace.coordinator.Decision;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Transactional commits that wait until the transaction coordinator has confirmed that their
-/// transaction is open. If the transaction ends in the meantime, the commit becomes void: it would
-/// open the transaction again, and nothing would end it.
+/// Transactional commits that wait for the transaction coordinator to confirm that their
+/// transaction is open. If the transaction ends meanwhile, the commit is invalidated: it would
+/// reopen the transaction, and nothing would end it.
 ///
-/// This is soft state, so a change of the leadership makes all of them void.
+/// This is soft state, so a leader change invalidates all of them.
 public final class Verifications {
-  /// The most commits that wait at a time; the oldest ones become void.
+  /// The maximum number of waiting commits; beyond it the oldest are invalidated.
   private static final int LIMIT = 10_000;
 
   private final Map<Long, Long> producers = new HashMap<>();
   private long last;
 
-  /// Registers a commit for the transaction of this producer. Answers with the number of the
-  /// verification.
+  /// Registers a commit for the transaction of this producer. Returns the verification's number.
   public Decision<Long> begin(long producerId) {
     long number = last + 1;
     return Decision.reply(number)
@@ -29,7 +28,7 @@ public final class Verifications {
             });
   }
 
-  /// Answers whether the commit of this verification would still be accepted.
+  /// Returns whether the commit of this verification would still be accepted.
   public Decision<Boolean> check(long verification) {
     return Decision.reply(isGood(verification));
   }
@@ -38,7 +37,7 @@ public final class Verifications {
     return producers.containsKey(verification);
   }
 
-  /// Whether the verification is one for this producer. Another term may have used its number.
+  /// Whether the verification belongs to this producer. Another term may have used the same number.
   boolean isGood(long verification, long producerId) {
     return Long.valueOf(producerId).equals(producers.get(verification));
   }

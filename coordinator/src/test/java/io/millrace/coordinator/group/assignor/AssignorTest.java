@@ -162,7 +162,7 @@ class AssignorTest {
     }
   }
 
-  /// The assignments that are possible, one after the other.
+  /// Enumerates all possible assignments.
   private static final class Oracle {
     private final List<List<Integer>> candidates = new ArrayList<>();
     private final List<Integer> currentOwner = new ArrayList<>();
@@ -216,7 +216,7 @@ class AssignorTest {
     return assignments.values().stream().mapToLong(a -> (long) a.size() * a.size()).sum();
   }
 
-  /// The current owners, as far as nobody has a partition twice and all are subscribed.
+  /// The current owners, without duplicate owners and without unsubscribed topics.
   private static Subscribers cleaned(Subscribers group) {
     Layout layout = new Layout(group);
     return after(group, layout.assignments(layout.currentOwners()));
@@ -331,7 +331,7 @@ class AssignorTest {
       SortedMap<String, Assignment> assignments = UNIFORM.assign(group);
       assertCompleteAndDisjoint(group, assignments, "large");
       assertThat(spread(assignments)).isLessThanOrEqualTo(1);
-      // A member more moves no more than its share.
+      // Adding a member moves no more than its share.
       TreeMap<String, Subscribers.Member> more = new TreeMap<>(after(group, assignments).members());
       more.put("new", member(group.topics().keySet(), Assignment.EMPTY));
       Subscribers larger = new Subscribers(more, group.topics());
@@ -341,8 +341,8 @@ class AssignorTest {
     }
   }
 
-  /// Neighbours share a topic, so that the first members, who have too much, can only pass it on
-  /// from one to the next.
+  /// Neighbours share a topic, so the overloaded first members can only pass partitions along the
+  /// chain.
   @Test
   void longChainsAreBalanced() {
     TreeMap<Uuid, Subscribers.Topic> topics = new TreeMap<>();

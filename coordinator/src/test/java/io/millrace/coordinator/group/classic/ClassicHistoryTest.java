@@ -57,7 +57,7 @@ final class ClassicHistoryTest {
     private final ClassicShard group = new ClassicShard();
     private final List<Client> clients = new ArrayList<>();
 
-    /// What offsets should be, by partition; and what transactions would make them.
+    /// The expected offsets by partition, and those pending in transactions.
     private final Map<Integer, Long> offsets = new HashMap<>();
 
     private final Map<Integer, Integer> committedAt = new HashMap<>();
@@ -207,7 +207,7 @@ final class ClassicHistoryTest {
 
     private void reload() {
       group.shard.reload();
-      // Whoever waited is told that the coordinator has moved.
+      // Waiting clients are told that the coordinator has moved.
       clients.forEach(client -> client.joining = null);
       lastGeneration = 0;
     }
@@ -271,7 +271,7 @@ final class ClassicHistoryTest {
       if (now.is(ClassicState.STABLE) && written != null) {
         assertThat(written.generation()).as(where()).isEqualTo(now.generation());
         assertThat(written.members()).as(where()).hasSize(now.size());
-        // Nobody works on what another one of the same generation works on.
+        // No two members of a generation have the same assignment.
         assertThat(
                 now.members().stream()
                     .map(m -> ClassicShard.text(ByteBuffer.wrap(m.assignment())))

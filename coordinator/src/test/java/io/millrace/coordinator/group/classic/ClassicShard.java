@@ -40,14 +40,14 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A machine of groups with what members of classic groups ask of it.
+/// A group machine, with helpers for the requests of classic members.
 public final class ClassicShard {
   public static final String GROUP = "g";
   public static final String TOPIC = "t";
   public static final int SESSION_MS = 10_000;
   public static final int REBALANCE_MS = 60_000;
 
-  /// A session and no more.
+  /// Just over one session timeout.
   public static final Duration SESSION = Duration.ofMillis(SESSION_MS + 1);
 
   public static final Duration REBALANCE = Duration.ofMillis(REBALANCE_MS + 1);
@@ -55,7 +55,7 @@ public final class ClassicShard {
   public final TreeMap<String, String> settings = new TreeMap<>();
   public final TestShard<GroupMachine> shard;
 
-  /// The largest computation that a command does itself.
+  /// The largest computation that a command runs inline.
   public long maxCommandSteps = 100_000;
 
   private ClusterImage image = ClusterImage.EMPTY;
@@ -141,7 +141,7 @@ public final class ClassicShard {
     return group().classicState();
   }
 
-  /// A JoinGroup of a consumer with two ways to assign partitions.
+  /// A JoinGroup of a consumer with two assignors.
   public static JoinGroupRequest.Builder joining(String memberId) {
     return JoinGroupRequest.builder()
         .groupId(GROUP)
@@ -180,7 +180,7 @@ public final class ClassicShard {
     return join(request, 9);
   }
 
-  /// What a JoinGroup is answered with at once.
+  /// Sends a JoinGroup and returns its immediate response.
   public JoinGroupResponse joinNow(JoinGroupRequest.Builder request) {
     return shard.result(join(request));
   }
@@ -198,7 +198,7 @@ public final class ClassicShard {
     return response.memberId();
   }
 
-  /// A stable group of so many members; their ids in the order in which they came.
+  /// Creates a stable group of this size; returns the member ids in join order.
   public List<String> stableGroup(int size) {
     List<String> ids = new ArrayList<>();
     for (int i = 0; i < size; i++) {
@@ -212,7 +212,7 @@ public final class ClassicShard {
   private void rebalance(List<String> ids) {
     ids.forEach(id -> join(joining(id)));
     if (ids.size() > 1) {
-      // The group began, without delay, with the first: it comes again because others came.
+      // The first member formed the group without delay; it rejoins because others have joined.
       join(joining(ids.getFirst()));
     }
     ids.forEach(id -> sync(id, group().generation()));
@@ -228,7 +228,7 @@ public final class ClassicShard {
         .protocolName("range");
   }
 
-  /// A SyncGroup that gives everybody its own id to work on, if it comes from the leader.
+  /// Sends a SyncGroup. The leader's assigns each member its own id.
   public Answer<SyncGroupResponse> sync(String memberId, int generation) {
     List<SyncGroupRequest.SyncGroupRequestAssignment> assignments = new ArrayList<>();
     if (group().isLeader(memberId)) {

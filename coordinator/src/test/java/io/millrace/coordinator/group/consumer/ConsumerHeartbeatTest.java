@@ -36,7 +36,7 @@ class ConsumerHeartbeatTest {
     cluster.shard.advance(Duration.ofMillis(ms));
   }
 
-  /// Its offsets may be old by then: members commit only what is new.
+  /// Its offsets may be old by then: members commit only offsets that have changed.
   @Test
   void theRetentionTimeBeginsWhenTheLastMemberLeaves() {
     cluster.createTopic("t", 1);
@@ -71,13 +71,13 @@ class ConsumerHeartbeatTest {
     ConsumerGroupHeartbeatResponse b = heartbeat(join("b", "t"));
     assertThat(b.memberEpoch()).isEqualTo(3);
     assertThat(cluster.assigned(b, "t")).isEmpty();
-    // It waits, so it is to come again soon.
+    // It waits for partitions, so its heartbeat interval is short.
     assertThat(b.heartbeatIntervalMs()).isEqualTo(500);
     ConsumerGroupHeartbeatResponse a = heartbeat(beat("a", 2));
     assertThat(a.memberEpoch()).isEqualTo(2);
     assertThat(cluster.assigned(a, "t")).containsExactly(0, 1);
     assertThat(heartbeat(beat("b", 3)).assignment()).isNull();
-    // As long as it says that it has them, nothing moves on.
+    // Nothing advances while it still reports the partitions as its own.
     assertThat(heartbeat(beat("a", 2).topicPartitions(cluster.owned("t", 0, 1, 2))).memberEpoch())
         .isEqualTo(2);
     assertThat(cluster.group().state()).isEqualTo("Reconciling");
@@ -132,7 +132,7 @@ class ConsumerHeartbeatTest {
     cluster.growTopic("t", 5);
     pass(1000);
     assertThat(heartbeat(beat("a", 2)).memberEpoch()).isEqualTo(3);
-    // The answer may have been lost.
+    // The response may have been lost.
     assertThat(
             heartbeat(beat("a", 2).topicPartitions(cluster.owned("t", 0, 1, 2, 3))).memberEpoch())
         .isEqualTo(3);

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Random histories of members that join, leave, fail and change their minds, of topics that come
-/// and go, and of coordinators that are loaded anew.
+/// Random histories of members that join, leave, fail and resubscribe, of topics that are created
+/// and deleted, and of coordinators that reload.
 class ConsumerHistoryTest {
   private static final int SEEDS = 20 * Integer.getInteger("millrace.rounds", 1);
   private static final int STEPS = 250;
@@ -29,7 +29,7 @@ class ConsumerHistoryTest {
   private SplittableRandom random = new SplittableRandom(0);
   private int clientCount;
 
-  /// A consumer as clients are: it reads what it was told to once it has got round to it.
+  /// A realistic consumer: it applies its assignment with a delay.
   private static final class Client {
     final String id;
     final @Nullable String instanceId;
@@ -174,7 +174,7 @@ class ConsumerHistoryTest {
     }
   }
 
-  /// Gives up what it was told to give up, and begins with what is new.
+  /// Revokes the partitions that it has lost, and starts reading the new ones.
   private static void read(Client client) {
     client.reads = copy(client.told);
   }
@@ -206,7 +206,7 @@ class ConsumerHistoryTest {
     ConsumerGroupHeartbeatResponse response = cluster.heartbeat(request);
     ErrorCode error = ConsumerShard.error(response);
     if (error == ErrorCode.UNRELEASED_INSTANCE_ID && client.epoch == 0) {
-      // It is fenced and does not know it was, or failed: its session has to run out.
+      // It was fenced without knowing it, or has failed: its session must expire.
       return;
     }
     if (error == ErrorCode.FENCED_INSTANCE_ID && client.epoch == 0) {

@@ -23,7 +23,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.junit.jupiter.api.Test;
 
-/// Kafka's own classes read what is written of consumer groups, and write the same bytes.
+/// Kafka's own classes read the records of consumer groups, and write the same bytes.
 class ConsumerRecordsTest {
   private static ByteBuffer bytes(short prefix, ApiMessage message, short version) {
     MessageWriter writer = new MessageWriter();
@@ -32,7 +32,7 @@ class ConsumerRecordsTest {
     return ByteBuffer.wrap(Bytes.copy(writer.toByteBuffer()));
   }
 
-  /// What all kinds of events write.
+  /// The records of all kinds of events.
   private static List<StateRecord> records() {
     ConsumerShard cluster = new ConsumerShard();
     cluster.createTopic("t", 4);

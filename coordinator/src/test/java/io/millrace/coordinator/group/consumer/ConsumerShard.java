@@ -37,7 +37,7 @@ public final class ConsumerShard {
   public final TreeMap<String, String> brokerSettings = new TreeMap<>();
   public final TreeMap<String, String> groupSettings = new TreeMap<>();
 
-  /// The largest computation that a command does itself.
+  /// The largest computation that a command runs inline.
   public long maxCommandSteps = 100_000;
 
   private ClusterImage image = ClusterImage.EMPTY;
@@ -136,7 +136,7 @@ public final class ConsumerShard {
     return shard.ask(new GroupCommand.ConsumerHeartbeat(built, caller));
   }
 
-  /// A heartbeat that says nothing new.
+  /// A heartbeat without changes.
   public static ConsumerGroupHeartbeatRequest.Builder beat(String memberId, int epoch) {
     return ConsumerGroupHeartbeatRequest.builder()
         .groupId(GROUP)
@@ -182,7 +182,7 @@ public final class ConsumerShard {
     return owned(new TreeMap<>(Map.of(topicId(topic), new TreeSet<>(List.of(partitions)))));
   }
 
-  /// The partitions of a topic in an answer.
+  /// The partitions of a topic in a response.
   public List<Integer> assigned(ConsumerGroupHeartbeatResponse response, String topic) {
     ConsumerGroupHeartbeatResponse.Assignment assignment = response.assignment();
     if (assignment == null) {
@@ -212,7 +212,7 @@ public final class ConsumerShard {
     return group().targetOf(memberId);
   }
 
-  /// The epoch of a member; 0 if it is none.
+  /// The epoch of a member; 0 if there is no such member.
   public int epochOf(String memberId) {
     ConsumerMember member = member(memberId);
     return member == null ? 0 : member.epoch();

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Groups whose members, topics or partitions are so many that they do not fit into one batch of
-/// the internal topic, or that work per member and partition would take seconds.
+/// Groups with so many members, topics or partitions that they do not fit into one batch of the
+/// internal topic, or that work per member and partition would take seconds.
 class LargeGroupTest {
   private final ConsumerShard cluster = new ConsumerShard();
 
@@ -59,7 +59,8 @@ class LargeGroupTest {
     }
   }
 
-  /// A member joins a group, but only so many parts of that are kept. Returns how many there were.
+  /// Joins a member, but keeps only the first `kept` parts of the decision. Returns the total
+  /// number of parts.
   private static int joinsAfterACrash(int kept) {
     ConsumerShard shard = new ConsumerShard();
     shard.createTopic("t", 4);
@@ -113,7 +114,7 @@ class LargeGroupTest {
     assertThat(cluster.shard.refusals()).isZero();
   }
 
-  /// The target is computed by a timer here, after the member was taken in.
+  /// The target is computed by a timer here, after the member was admitted.
   @Test
   void aMemberThatIsToHaveTooMuchLaterIsToldWithItsHeartbeat() {
     cluster.createTopic("t", 2);

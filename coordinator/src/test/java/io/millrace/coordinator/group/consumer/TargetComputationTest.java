@@ -40,7 +40,7 @@ class TargetComputationTest {
     cluster.shard.advance(Duration.ofMillis(ms));
   }
 
-  /// Ends the computation that is under way. Another one may follow.
+  /// Finishes the running computation. Another one may follow.
   private void finish() {
     assertThat(cluster.shard.computationCount()).isOne();
     cluster.shard.finishComputations();
@@ -88,7 +88,7 @@ class TargetComputationTest {
     finish();
     assertThat(targetEpoch()).isEqualTo(4);
     assertThat(cluster.group().target().byMember()).containsOnlyKeys("a", "b");
-    // The next target keeps the interval.
+    // The next target waits for the assignment interval.
     assertThat(cluster.shard.computationCount()).isZero();
     pass(1_000);
     finish();

@@ -34,7 +34,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What groups commit, path by path.
+/// Offset commits, path by path.
 final class OffsetsTest {
   private static final Duration RETENTION = Duration.ofDays(7);
   private static final Duration CHECK = Duration.ofMillis(600_001);
@@ -120,7 +120,7 @@ final class OffsetsTest {
     assertThat(group.hasGroup()).isFalse();
   }
 
-  /// Some clients commit -1 for the end and -2 for the beginning, and look for that later.
+  /// Some clients commit -1 for the end and -2 for the beginning, and fetch that later.
   @Test
   void negativeOffsetsAreKept() {
     for (long offset : new long[] {-1, -2, -3, Long.MIN_VALUE}) {
@@ -133,7 +133,7 @@ final class OffsetsTest {
     }
   }
 
-  /// Older versions took them.
+  /// Older versions accepted them.
   @Test
   void offsetsForMissingPartitionsAreForgotten() {
     group.commit(committing(GROUP, 3, 42));
@@ -256,7 +256,7 @@ final class OffsetsTest {
     assertThat(offsets().isPending(GROUP, TOPIC, 0)).isFalse();
   }
 
-  /// The offsets may still be on their way to the log, so only the machine knows of them.
+  /// The offsets may not be appended yet, so only the machine knows of them.
   @Test
   void aLateMarkerDoesNotEndTheNextTransaction() {
     long next = group.verify(7);
@@ -292,7 +292,7 @@ final class OffsetsTest {
     return end(epoch, transactionVersion, false);
   }
 
-  /// @param isInLog whether the log knows this marker as the last of the producer
+  /// @param isInLog whether this marker is the producer's last entry in the log
   private ErrorCode end(int epoch, int transactionVersion, boolean isInLog) {
     return group.shard.ask(
         new GroupCommand.EndTransaction(
@@ -307,7 +307,7 @@ final class OffsetsTest {
     group.deleteTopic(TOPIC);
     group.createTopic(TOPIC);
     assertThat(group.commitInTransaction(7, 0, 6)).isEqualTo(ErrorCode.NONE);
-    group.shard.advance(Duration.ZERO); // offsets of the old topic go
+    group.shard.advance(Duration.ZERO); // the old topic's offsets are removed
     group.endTransaction(7, true);
     assertThat(group.offsetOf(0)).isEqualTo(6);
   }
@@ -350,7 +350,7 @@ final class OffsetsTest {
     assertThat(group.hasGroup()).isFalse();
   }
 
-  /// A reader without members commits for a group that others have left.
+  /// A non-member commits for a group whose members have left.
   @Test
   void aCommitRenewsTheOffsetsOfAnEmptyGroup() {
     group.stableGroup(1);
@@ -440,7 +440,7 @@ final class OffsetsTest {
     }
   }
 
-  /// Whoever joined half way would make the rest of the deletion fail, and find some offsets.
+  /// A member that joined midway would fail the rest of the deletion, and find some of the offsets.
   @Test
   void nobodyJoinsAGroupThatIsBeingDeleted() {
     commitMany();
