@@ -46,8 +46,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Access rules. Whoever connects to PLAINTEXT is ANONYMOUS and has no rights at first; the
-/// administrator comes in at SASL_PLAINTEXT.
+/// ACLs. Clients on PLAINTEXT are ANONYMOUS and start with no permissions; the administrator
+/// connects to SASL_PLAINTEXT.
 @Timeout(120)
 final class AccessTest {
   private static final String SECRET = "mystery";
@@ -124,8 +124,8 @@ final class AccessTest {
         .get();
   }
 
-  /// Every API in every version, by a client that may do nothing: it learns neither the name nor
-  /// the id of a topic, and changes nothing.
+  /// Sends every API in every version from a client without permissions: it learns neither the name
+  /// nor the id of a topic, and changes nothing.
   @Test
   void whoeverHasNoRightsLearnsNothing() throws Exception {
     forbidAll();
@@ -159,13 +159,13 @@ final class AccessTest {
         boolean saysNo = text.matches("(?s).*rrorCode=(29|30|31|53|61|62|64|65)\\b.*");
         boolean isOpen =
             switch (sample.api()) {
-              // The samples ask for no changes.
+              // The samples request no changes.
               case DELETE_TOPICS,
                   WRITE_TXN_MARKERS,
                   ALTER_CLIENT_QUOTAS,
                   ALTER_USER_SCRAM_CREDENTIALS ->
                   text.endsWith("=[])");
-              // These have nothing to hide, or an empty list for those who may not see it.
+              // These have nothing to hide, or return an empty list to unauthorized clients.
               case API_VERSIONS,
                   DESCRIBE_CLUSTER,
                   SASL_HANDSHAKE,
@@ -189,7 +189,7 @@ final class AccessTest {
     }
   }
 
-  /// A consumer of several topics hears with every fetch which of them it may not read.
+  /// Every fetch tells a consumer of several topics which of them it is denied.
   @Test
   void whatMayNotBeReadIsRefusedEachTime() throws Exception {
     forbidAll();
@@ -266,7 +266,7 @@ final class AccessTest {
     }
   }
 
-  /// The password has a colon, which only ends the name.
+  /// The password contains a colon; only the first colon ends the user name.
   @Test
   void metricsAreForThoseWhoMayDescribeTheCluster() throws Exception {
     forbidAll();

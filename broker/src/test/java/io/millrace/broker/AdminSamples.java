@@ -33,7 +33,7 @@ final class AdminSamples {
               .timeoutMs(Requests.TIMEOUT_MS)
               .build();
       case DELETE_TOPICS ->
-          // By name up to version 5, by name or id from 6 on: nothing named is valid in all.
+          // By name up to version 5, by name or id from 6 on; an empty request is valid in all.
           DeleteTopicsRequest.builder().timeoutMs(Requests.TIMEOUT_MS).build();
       case CREATE_PARTITIONS ->
           CreatePartitionsRequest.builder()

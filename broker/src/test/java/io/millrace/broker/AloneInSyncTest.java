@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The only replica that has all committed records is on a disk that cannot be read. Either
-/// somebody mends the disk, or somebody gives up the records.
+/// The only replica with all committed records is on an unreadable disk. The operator either
+/// repairs the disk or gives up the records.
 class AloneInSyncTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final TopicPartition NAME = new TopicPartition("a", 0);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a broker says of the records that wait for a reader.
+/// How a broker reports a consumer's backlog.
 @Timeout(120)
 final class BacklogTest {
   @TempDir Path directory;

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Batches that must not be appended: damaged, miscounted, oversized, or with attributes that only
-/// a broker may set. Each is answered with its error, and the log stays as it was.
+/// Batches that must not be appended: corrupt, miscounted, oversized, or with attributes that only
+/// a broker may set. Each gets its error, and the log stays as it was.
 @Timeout(60)
 final class BadBatchTest {
   private static final String TOPIC = "batches";
@@ -159,7 +159,7 @@ final class BadBatchTest {
 
   @Test
   void nullRecordsAreRefused() throws Exception {
-    // A null field of records, which no batch stands for.
+    // A null records field, which no batch can express.
     client
         .wire()
         .sendBody(
@@ -174,7 +174,7 @@ final class BadBatchTest {
         .isEqualTo(ErrorCode.INVALID_RECORD);
   }
 
-  /// Records cannot be read any more from what a bomb would unpack to after its first record.
+  /// What a decompression bomb expands to after its first record cannot be parsed as records.
   @ParameterizedTest(name = "a bomb of {0} behind its only record")
   @EnumSource(names = {"GZIP", "SNAPPY", "LZ4", "ZSTD"})
   void whatFollowsTheRecordsOfABombIsRefused(Compression codec) throws Exception {
@@ -222,7 +222,7 @@ final class BadBatchTest {
         Arguments.of("nothing", Compression.GZIP, ""));
   }
 
-  /// Not `CORRUPT_MESSAGE`, at which producers send the same bytes again until they give up.
+  /// Not `CORRUPT_MESSAGE`, which makes producers resend the same bytes until they give up.
   @ParameterizedTest(name = "{0}")
   @MethodSource("streams")
   void aBrokenStreamIsRefused(String row, Compression codec, String stream) throws Exception {
@@ -234,7 +234,7 @@ final class BadBatchTest {
     unchanged();
   }
 
-  /// A batch is refused or taken as it is whichever of its bits a line has turned.
+  /// Whichever bit flips in transit, a batch is either rejected or stored unchanged.
   @Test
   void everyBitThatTheChecksumCoversMatters() throws Exception {
     ByteBuffer batch = Batches.of("covered");
@@ -251,7 +251,7 @@ final class BadBatchTest {
     }
   }
 
-  /// With acks=0 the only answer to a bad batch is that the connection ends.
+  /// With acks=0 the only way to report a bad batch is to close the connection.
   @Test
   void withoutAcksABadBatchClosesTheConnection() throws Exception {
     try (BrokerClient other = broker.connect()) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Record batches as producers send them, good and bad.
 final class Batches {
-  // Where the fields of a batch are.
+  // The positions of a batch's fields.
   static final int LENGTH = 8;
   static final int MAGIC = 16;
   static final int CRC = 17;
@@ -30,7 +30,7 @@ final class Batches {
 
   private Batches() {}
 
-  /// A batch with one record for each value, all of the present time.
+  /// A batch with one record for each value, all with the current timestamp.
   static ByteBuffer of(String... values) {
     return compressed(Compression.NONE, values);
   }
@@ -68,13 +68,13 @@ final class Batches {
         .build();
   }
 
-  /// A batch whose header is changed, with the checksum that belongs to it.
+  /// A batch with a modified header and a matching checksum.
   static ByteBuffer changed(ByteBuffer batch, Consumer<ByteBuffer> change) {
     change.accept(batch);
     return sealed(batch);
   }
 
-  /// A batch that says it has `count` records, and has these bytes in their place.
+  /// A batch that claims `count` records, with these bytes as its body.
   static ByteBuffer raw(int count, int attributes, byte... records) {
     ByteBuffer header = of("template");
     ByteBuffer batch = ByteBuffer.allocate(RECORDS + records.length);
@@ -106,14 +106,14 @@ final class Batches {
     return records == null ? 0 : records.sizeInBytes();
   }
 
-  /// The values of all records in what a fetch brought.
+  /// The values of all fetched records.
   static List<String> values(@Nullable RecordData records) {
     List<String> values = new ArrayList<>();
     forEach(records, record -> values.add(text(record)));
     return values;
   }
 
-  /// The offsets of all records in what a fetch brought.
+  /// The offsets of all fetched records.
   static List<Long> offsets(@Nullable RecordData records) {
     List<Long> offsets = new ArrayList<>();
     forEach(records, record -> offsets.add(record.offset()));

@@ -22,7 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What tests ask of a broker, by a [WireClient] and in the newest versions.
+/// Sends the requests that tests need through a [WireClient], in the newest versions.
 final class BrokerClient implements Closeable {
   /// The newest version that names topics by name.
   static final int PRODUCE_BY_NAME = 12;
@@ -47,7 +47,8 @@ final class BrokerClient implements Closeable {
     return wire.call(type, api, version, request);
   }
 
-  /// Creates topics, with `num.partitions` partitions, by asking for them; the id of the last.
+  /// Auto-creates topics, with `num.partitions` partitions, by a Metadata request. Returns the id
+  /// of the last.
   Uuid create(String... topics) throws IOException {
     Uuid id = Uuid.ZERO;
     for (MetadataResponse.MetadataResponseTopic topic : metadata(topics).topics()) {
@@ -81,7 +82,7 @@ final class BrokerClient implements Closeable {
     return response.responses().getFirst().partitionResponses().getFirst();
   }
 
-  /// Appends one batch, waits until it is committed, and answers its base offset.
+  /// Appends one batch, waits until it is committed, and returns its base offset.
   long append(String topic, int partition, ByteBuffer records) throws IOException {
     ProduceResponse.PartitionProduceResponse answer = produce(topic, partition, records);
     check(answer.errorCode());
@@ -92,7 +93,7 @@ final class BrokerClient implements Closeable {
     return call(FetchResponse.class, ApiKey.FETCH, version, request);
   }
 
-  /// What is there from an offset on, without waiting.
+  /// Fetches from an offset without waiting.
   FetchResponse.PartitionData fetch(String topic, int partition, long offset) throws IOException {
     return onlyPartition(
         fetch(
@@ -120,7 +121,7 @@ final class BrokerClient implements Closeable {
     return all;
   }
 
-  /// The offset that a timestamp, or a negative number with a meaning of its own, stands for.
+  /// The offset for a timestamp, or for one of the special negative values.
   long offset(String topic, int partition, long timestamp) throws IOException {
     ListOffsetsResponse.ListOffsetsPartitionResponse answer =
         listOffset(LIST_OFFSETS, topic, partition, timestamp, -1);
@@ -141,7 +142,7 @@ final class BrokerClient implements Closeable {
         .getFirst();
   }
 
-  /// The end of the log beyond what is committed too: a refused batch must not move it.
+  /// The log end offset, including uncommitted records: a rejected batch must not move it.
   long logEndOffset(String topic, int partition) throws IOException {
     return call(
             ListOffsetsResponse.class,

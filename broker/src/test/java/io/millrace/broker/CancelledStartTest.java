@@ -45,7 +45,8 @@ final class CancelledStartTest {
     }
   }
 
-  /// Cancels the start after as many steps, and stops the broker. Returns the steps of the start.
+  /// Cancels the start after this many steps, and stops the broker. Returns the number of steps
+  /// that the start took.
   private long startAndStop(Simulation simulation, SimulatedHost host, long steps) {
     BrokerServer broker = new BrokerServer(host, config);
     Tasks.Task start = host.tasks().start("start", broker::start);

@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The network of a client, with taps that see each request and its answer.
+/// A client's network, with taps that see each request and its response.
 ///
-/// A client hides a wrong answer when it retries. A tap judges the answer before that. A tap can
-/// also change a message, or lose a request.
+/// A client hides a wrong response when it retries; a tap checks the response before that. A tap
+/// can also change a message or drop a request.
 final class ClientWire implements Net {
   private final Host host;
   private final List<Tap> taps;
@@ -31,7 +31,7 @@ final class ClientWire implements Net {
     void sending(Exchange exchange);
   }
 
-  /// A request, and the listeners for its answer.
+  /// A request, and the listeners for its response.
   static final class Exchange {
     private final Endpoint node;
     private final ApiKey api;
@@ -73,7 +73,7 @@ final class ClientWire implements Net {
       isLost = true;
     }
 
-    /// The listener runs when the client reads the answer, which may be never.
+    /// The listener runs when the client reads the response, which may be never.
     <T extends ApiMessage> void onAnswer(Class<T> type, Consumer<T> listener) {
       listeners.add(answer -> listener.accept(type.cast(answer)));
     }

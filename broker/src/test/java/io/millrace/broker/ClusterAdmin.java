@@ -54,7 +54,7 @@ final class ClusterAdmin {
     this.replicas = replicas;
   }
 
-  /// Creates topics; returns when they are there.
+  /// Creates topics; returns when they exist.
   void create(List<String> topics, int partitions) throws InterruptedException {
     try (Client client = new ProductClients(nodes).connect(host)) {
       for (String topic : topics) {
@@ -85,7 +85,8 @@ final class ClusterAdmin {
     electLeaders(PREFERRED);
   }
 
-  /// Has partitions without a leader led by replicas that may lack committed records.
+  /// Triggers unclean elections for leaderless partitions; the new leaders may lack committed
+  /// records.
   void electUncleanly() {
     electLeaders(UNCLEAN);
   }
@@ -103,7 +104,7 @@ final class ClusterAdmin {
             .build());
   }
 
-  /// Has a broker move one of its replicas to another log directory.
+  /// Tells a broker to move one of its replicas to another log directory.
   void moveReplica(Net.Endpoint broker, Path directory, SplittableRandom random) {
     TopicPartition partition = history.partition(random.nextInt(history.keyCount()));
     AlterReplicaLogDirsRequest request =
@@ -123,7 +124,7 @@ final class ClusterAdmin {
     send("move replica", () -> broker, ApiKey.ALTER_REPLICA_LOG_DIRS, 2, request);
   }
 
-  /// Gives one key other replicas, or the same in another order.
+  /// Reassigns one key's partition to other replicas, or reorders its replicas.
   void reassign(SplittableRandom random) {
     TopicPartition partition = history.partition(random.nextInt(history.keyCount()));
     TreeMap<Long, Integer> shuffled = new TreeMap<>();
@@ -163,7 +164,7 @@ final class ClusterAdmin {
                 pool.call(
                     to.get(), api, (short) version, request, host.clock().deadlineIn(ATTEMPT));
               } catch (IOException e) {
-                // It is no matter.
+                // The outcome does not matter.
               }
             });
   }

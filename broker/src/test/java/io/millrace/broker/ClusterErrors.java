@@ -4,7 +4,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Errors after which a client of a cluster tries again.
+/// The errors that a client of a cluster retries.
 final class ClusterErrors {
   private static final Set<ErrorCode> TEMPORARY =
       EnumSet.of(

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// What the clients of a simulated cluster do and see, for the checker; and the keys and values
-/// that they use.
+/// Records what the clients of a simulated cluster do and see, for the checker, and defines their
+/// keys and values.
 final class ClusterHistory {
   private static final int PAYLOAD = 20;
 
@@ -55,7 +55,8 @@ final class ClusterHistory {
     return keys.indexOf(new TopicPartition(topic, partition));
   }
 
-  /// The step of reading a record. Fails if no producer of the run has made it for its partition.
+  /// The history step for reading a record. Fails if no producer of the run wrote it to this
+  /// partition.
   Mop.Read read(StoredRecord<byte[], byte[]> record) {
     byte[] value = record.value();
     if (value == null) {
@@ -65,7 +66,7 @@ final class ClusterHistory {
     return new Mop.Read(key, record.offset(), value(key, ByteBuffer.wrap(value)));
   }
 
-  /// Has the checker judge the history, after the final reads. Returns the number of operations.
+  /// Runs the checker on the history, after the final reads. Returns the number of operations.
   int check() {
     Report report = Checker.checkWithFinalReads(history);
     if (!report.isClean()) {

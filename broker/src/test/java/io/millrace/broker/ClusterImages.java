@@ -34,7 +34,7 @@ public final class ClusterImages {
     return next;
   }
 
-  /// The metadata of a node that has heard of an image, and acted upon none.
+  /// The metadata of a node that has received an image but not applied any.
   public static ClusterMetadata committed(CommittedMetadata source) {
     return new ClusterMetadata(source, new JdkHost((_, _) -> {}).clock());
   }

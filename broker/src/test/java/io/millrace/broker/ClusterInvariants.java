@@ -17,15 +17,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What holds between any two steps, whatever has failed. Looks at all nodes at once and waits for
-/// nothing.
+/// Invariants that hold between any two steps, whatever has failed. Inspects all nodes at once and
+/// never waits.
 final class ClusterInvariants {
   private final SimulatedCluster cluster;
 
-  /// What is committed of each partition, for good: the highest watermark that a leader has shown.
+  /// The highest high watermark that any leader of each partition has shown. Records below it are
+  /// committed for good.
   private final TreeMap<TopicPartition, Long> committed = new TreeMap<>();
 
-  /// Who led in which epoch.
+  /// The leader of each leader epoch.
   private final TreeMap<TopicPartition, TreeMap<Integer, Integer>> leaders = new TreeMap<>();
 
   private @Nullable ClusterImage checkedImage;
@@ -39,7 +40,7 @@ final class ClusterInvariants {
     return checks;
   }
 
-  /// What is committed of a partition.
+  /// The committed offset of a partition.
   long committed(TopicPartition partition) {
     return committed.getOrDefault(partition, 0L);
   }
@@ -93,7 +94,7 @@ final class ClusterInvariants {
     committed.merge(led.name(), watermark, Math::max);
   }
 
-  /// Whoever may become leader has everything that is committed; so has whoever leads.
+  /// The leader, and every replica eligible to become leader, has all committed records.
   private void checkReplicas(TopicPartition name, Partition partition) {
     List<Integer> eligible = new ArrayList<>(partition.isr());
     eligible.addAll(partition.elr());
@@ -127,7 +128,7 @@ final class ClusterInvariants {
     return followed.map(partition -> partition);
   }
 
-  /// What holds in the metadata after every decision.
+  /// Checks the metadata invariants after every decision.
   private static void checkImage(ClusterImage image) {
     for (Topic topic : image.topics().all()) {
       topic

@@ -19,8 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Lets things go wrong. Each run has its own choice of what can, so that some see much of one
-/// fault.
+/// Injects faults. Each run picks its own subset of faults, so that some runs see a lot of one.
 final class ClusterNemesis {
   private static final Path DATA = Path.of("/data");
 
@@ -29,13 +28,13 @@ final class ClusterNemesis {
   private final ClusterHistory history;
   private final SplittableRandom random;
 
-  /// For what only happens to nodes with several log directories.
+  /// For faults that need several log directories.
   private final SplittableRandom directoryRandom;
 
   /// For full disks.
   private final SplittableRandom spaceRandom;
 
-  /// For what only happens in runs with damaged data.
+  /// For faults in runs with corrupt data.
   private final SplittableRandom damageRandom;
 
   private final List<String> clientHosts;
@@ -45,7 +44,7 @@ final class ClusterNemesis {
   private final ClusterAdmin admin;
   private final StorageNemesis storage;
 
-  /// What can go wrong, or at least happen.
+  /// The faults and other events.
   enum Fault {
     KILL,
     CRASH,
@@ -68,9 +67,9 @@ final class ClusterNemesis {
     /// Only where nodes have several log directories.
     DIRECTORY_ERROR,
     MOVE_REPLICA,
-    /// Also where nodes have one.
+    /// Also where nodes have a single log directory.
     DISK_FULL,
-    /// Only in some runs, and always on the same node: other replicas have what is lost.
+    /// Only in some runs, and always on the same node: other replicas still have the lost data.
     DAMAGE,
     /// These are for [StorageNemesis].
     DISK_GOES_BACK,
@@ -106,12 +105,12 @@ final class ClusterNemesis {
     faults.add(Fault.HEAL);
   }
 
-  /// What happened how often.
+  /// How often each fault occurred.
   Map<Fault, Integer> counts() {
     return counts;
   }
 
-  /// Lets some time pass and something happen.
+  /// Lets some time pass, then injects a fault.
   void disturb() {
     storage.disturb();
     damage();
@@ -119,7 +118,7 @@ final class ClusterNemesis {
       if (!node.host().isUp() && random.nextInt(3) == 0) {
         restart(node);
         if (cluster.directories().size() > 1 && directoryRandom.nextInt(4) == 0) {
-          breakSecondDirectory(node); // It may not even be opened.
+          breakSecondDirectory(node); // The directory may even fail to open.
         }
       } else if (node.host().isPaused() && random.nextInt(3) == 0) {
         history.note("resume " + node.name());
@@ -141,9 +140,9 @@ final class ClusterNemesis {
     }
   }
 
-  /// Damages a segment of the same node again and again, in every fourth run. Other replicas have
-  /// the records. The end of a log stays as it is: after a crash, damage there looks like a write
-  /// that was cut short.
+  /// Corrupts segments of the same node repeatedly, in every fourth run. Other replicas have the
+  /// records. The tail of a log is left alone: after a crash, corruption there looks like a torn
+  /// write.
   private void damage() {
     if (simulation.seed() % 4 != 1 || damageRandom.nextInt(2) == 0) {
       return;
@@ -167,7 +166,7 @@ final class ClusterNemesis {
     try {
       damage(disk, replica, choice);
     } catch (IOException e) {
-      // Then this is not needed.
+      // Then there is no need to corrupt it.
     }
   }
 
@@ -188,7 +187,8 @@ final class ClusterNemesis {
     int index = choice % segments.size();
     boolean isLast = index == segments.size() - 1;
     Path segment = replica.resolve(segments.get(index));
-    // Without its first segment, a log that no checkpoint knows yet looks like one that was cut.
+    // Without its first segment, a log that no checkpoint knows yet looks like one whose start was
+    // truncated.
     if (choice % 5 == 0 && !isLast && index > 0) {
       disk.delete(segment);
       return;
@@ -260,7 +260,7 @@ final class ClusterNemesis {
       case DISK_FULL -> {
         fill(host.disk());
         if (host.isUp() && !node.isServing()) {
-          // A log directory that cannot be opened is offline until somebody starts the node again.
+          // A log directory that cannot be opened is offline until the node is restarted.
           brokenDisks.add(node.id());
         }
       }
@@ -272,7 +272,7 @@ final class ClusterNemesis {
     counts.merge(fault, 1, Integer::sum);
   }
 
-  /// Leaves no room, or a little.
+  /// Leaves little or no free space.
   private void fill(SimulatedDisk disk) {
     disk.setCapacity(disk.usedBytes() + spaceRandom.nextInt(3) * 100_000L);
   }
@@ -295,7 +295,7 @@ final class ClusterNemesis {
     simulation.network().cutOneWay(there ? one : other, there ? other : one);
   }
 
-  /// From all other brokers, and in half of the cases from the clients too.
+  /// Isolates a node from all other brokers, and half of the time from the clients too.
   private void isolate(Node node) {
     boolean fromClients = random.nextBoolean();
     for (Node other : cluster.nodes()) {
@@ -333,7 +333,7 @@ final class ClusterNemesis {
     }
   }
 
-  /// The node goes on without it.
+  /// The node continues without that directory.
   private void breakSecondDirectory(Node node) {
     brokenDisks.add(node.id());
     Operation operation = directoryRandom.nextBoolean() ? Operation.FORCE : Operation.WRITE;
@@ -353,8 +353,8 @@ final class ClusterNemesis {
     }
   }
 
-  /// A disk that had errors is looked after before the machine is used again: whatever was not
-  /// written in truth is gone with the page cache.
+  /// Repairs a disk that had errors before the node restarts: data that never reached the disk is
+  /// lost with the page cache.
   private void restart(Node node) {
     history.note("start " + node.name());
     makeRoom(node);
@@ -366,8 +366,8 @@ final class ClusterNemesis {
     node.restart();
   }
 
-  /// Takes everything back, and starts whoever is down. Called until all is well: what is on its
-  /// way to fail may still do so.
+  /// Removes all faults and starts the nodes that are down. Called until the cluster is healthy,
+  /// because a node that is about to fail may still do so.
   void heal() {
     storage.heal();
     simulation.network().healAll();

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What clients ask about the cluster: Metadata, DescribeTopicPartitions, DescribeCluster,
-/// DescribeLogDirs, InitProducerId.
+/// Queries about the cluster: Metadata, DescribeTopicPartitions, DescribeCluster, DescribeLogDirs,
+/// InitProducerId.
 @Timeout(60)
 final class ClusterQueriesTest {
   private static final int PARTITIONS = 3;
@@ -150,7 +150,7 @@ final class ClusterQueriesTest {
     String name = "created" + version;
     MetadataResponse.MetadataResponseTopic first =
         client.metadata(version, Requests.metadata(name)).topics().getFirst();
-    // Kafka says LEADER_NOT_AVAILABLE at first; a client asks until there is a leader.
+    // Kafka returns LEADER_NOT_AVAILABLE at first; a client retries until there is a leader.
     assertThat(BrokerClient.error(first.errorCode()))
         .isIn(ErrorCode.NONE, ErrorCode.LEADER_NOT_AVAILABLE);
     MetadataResponse.MetadataResponseTopic second =
@@ -231,7 +231,7 @@ final class ClusterQueriesTest {
     }
   }
 
-  /// kafka-python cannot read that they are missing.
+  /// kafka-python cannot parse a response that omits them.
   @ParameterizedTest(name = "version {0}")
   @ValueSource(ints = {8, 13})
   void whoAsksForOperationsIsToldThoseOnUnknownTopicsToo(int version) throws Exception {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Records the commits of one group on one topic, and judges every fetched offset by them.
+/// Records the commits of one group on one topic, and checks every fetched offset against them.
 ///
 /// The tap gives each commit unique metadata, so a fetched offset tells which commit it is from.
 final class CommitLedger implements Tap {
@@ -26,7 +26,7 @@ final class CommitLedger implements Tap {
   /// The commits that a fetch may find.
   private final Set<Entry> tried = new HashSet<>();
 
-  /// The least offset that a fetch has to find, by partition.
+  /// The minimum offset that a fetch must find, by partition.
   private final Map<Integer, Long> bounds = new TreeMap<>();
 
   /// The commits in open transactions, by producer id and epoch.
@@ -144,7 +144,7 @@ final class CommitLedger implements Tap {
     if (found.offset >= 0 && !tried.contains(found)) {
       throw new AssertionError("%s: %s was fetched, but never committed".formatted(group, found));
     }
-    // The committer may have died before the answer. An offset that was seen has to stay, too.
+    // The committer may have died before the response. An offset that was seen must persist, too.
     bounds.merge(found.partition, found.offset, Math::max);
   }
 }

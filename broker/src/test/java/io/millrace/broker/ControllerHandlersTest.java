@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What nodes ask of a controller, through the wire format of every version.
+/// Requests from nodes to a controller, through the wire format of every version.
 @Timeout(60)
 final class ControllerHandlersTest {
   private static final String CLUSTER = "the-cluster";
@@ -153,7 +153,7 @@ final class ControllerHandlersTest {
                 api, api.highestStableVersion(), CLUSTER, brokerEpoch, topicId)));
   }
 
-  /// Makes broker 1 known and puts it into service; its epoch.
+  /// Registers and unfences broker 1; returns its epoch.
   private long join() throws Exception {
     BrokerRegistrationResponse registered =
         call(BrokerRegistrationResponse.class, ApiKey.BROKER_REGISTRATION, registration());

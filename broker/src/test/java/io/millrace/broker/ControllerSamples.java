@@ -21,15 +21,15 @@ import io.millrace.protocol.message.UpdateFeaturesRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Valid requests to controllers; none changes the topic that the other samples use, nor who is in
-/// the cluster.
+/// Valid requests to controllers; none changes the topic that the other samples use, nor the
+/// cluster's membership.
 public final class ControllerSamples {
   private static final String ANOTHER_CLUSTER = "another";
   private static final int NOBODY = 999;
 
   private ControllerSamples() {}
 
-  /// What clients may ask of a broker too.
+  /// Requests that clients may also send to a broker.
   static @Nullable ApiMessage request(ApiKey api, int version, String topic) {
     return switch (api) {
       case ELECT_LEADERS ->
@@ -101,7 +101,7 @@ public final class ControllerSamples {
     };
   }
 
-  /// What only nodes ask of each other: of broker 1, whose epoch is given.
+  /// Requests that only nodes send, here from broker 1 with this epoch.
   public static @Nullable ApiMessage ofNodes(
       ApiKey api, int version, String clusterId, long brokerEpoch, Uuid topicId) {
     return switch (api) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What becomes of a replica that is not what it was when its broker went down.
+/// What happens to a replica whose files changed while its broker was down.
 class DamagedReplicaTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Path DATA = Path.of("/data");
@@ -46,7 +46,7 @@ class DamagedReplicaTest {
   private final SimulatedHost client = simulation.host("client");
   private final ClusterAdmin admin = new ClusterAdmin(client, cluster.addresses(), history, 4, 3);
 
-  /// What had been acknowledged.
+  /// The end of the acknowledged records.
   private long end;
 
   @BeforeEach
@@ -64,7 +64,7 @@ class DamagedReplicaTest {
                     .run(isOver::get));
     simulation.runFor(Duration.ofSeconds(5));
     isOver.set(true);
-    // So that the checkpoints know all of it.
+    // So that the checkpoints cover all records.
     simulation.runFor(Duration.ofSeconds(10));
     end = hosted(leader()).highWatermark();
     assertThat(end).isGreaterThan(20);
@@ -93,7 +93,7 @@ class DamagedReplicaTest {
         .orElseThrow();
   }
 
-  /// Asks until a controller takes it: there may be none for a moment.
+  /// Retries until a controller accepts it: there may be none for a moment.
   private void reassign(List<Integer> replicas) {
     do {
       admin.reassign(NAME, replicas);
@@ -115,7 +115,7 @@ class DamagedReplicaTest {
     EVERYTHING_GONE
   }
 
-  /// The power fails everywhere. The first to be back is the one that led, and lacks records.
+  /// All nodes lose power. The first one back is the former leader, which lacks records.
   @ParameterizedTest
   @EnumSource
   void oneThatLacksRecordsDoesNotLeadBeforeItHasThem(Damage damage) {
@@ -164,7 +164,7 @@ class DamagedReplicaTest {
         .toList();
   }
 
-  /// The others go on without it.
+  /// The others continue without it.
   @Test
   void oneThatCannotBeReadIsOfflineAndTheOthersLead() throws IOException {
     Node damaged = leader();
@@ -183,7 +183,7 @@ class DamagedReplicaTest {
     assertAllHaveEverything();
   }
 
-  /// What nobody has any more is a jump in offsets for all replicas, and only one.
+  /// Records that no replica has any more become a single offset gap on all replicas.
   @ParameterizedTest
   @ValueSource(ints = {1, -1})
   void othersCopyAcrossWhatIsLost(int segment) throws IOException {
@@ -213,7 +213,7 @@ class DamagedReplicaTest {
     }
   }
 
-  /// Nobody would ever look at it again.
+  /// Nothing would ever use it again.
   @Test
   void oneThatWasGivenToAnotherMeanwhileIsDeleted() throws IOException {
     Node away = cluster.node(partition().replicas().getLast());

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Delegation tokens, as Kafka's client makes and uses them.
+/// Delegation tokens, as Kafka's client creates and uses them.
 @Timeout(120)
 final class DelegationTokenTest {
   @TempDir static Path directory;

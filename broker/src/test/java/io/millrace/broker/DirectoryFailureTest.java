@@ -44,7 +44,7 @@ class DirectoryFailureTest {
       simulation.run(simulation.host("admin"), "create topics", () -> admin.create(TOPICS, 4));
       simulation.runUntil(cluster::isWhole, LIMIT);
 
-      // Nodes hear of what they are to lead a moment after the metadata say so.
+      // Nodes become leaders a moment after the metadata says so.
       simulation.runUntil(() -> withBoth(cluster).isPresent(), LIMIT);
       Node node = withBoth(cluster).orElseThrow();
       TopicPartition lost = ledIn(node, SECOND);

@@ -48,14 +48,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What earlier versions have written opens whole. How the directories were made is told beside
-/// them, in `src/test/resources/earlier`.
+/// Data directories written by earlier versions open without loss. `src/test/resources/earlier` has
+/// them, and describes how they were created.
 @Timeout(120)
 final class EarlierVersionTest {
   private static final Path DIRECTORIES = Path.of("src/test/resources/earlier");
   private static final String PADDING = " " + "x".repeat(40);
 
-  /// When the directories of each format were made: what expires has not yet.
+  /// When the directories of each format were created; at that time nothing in them has expired.
   private static final Instant FORMAT_1 = Instant.parse("2026-12-18T07:00:00Z");
 
   private static final Instant FORMAT_2 = Instant.parse("2026-12-26T09:00:00Z");
@@ -286,7 +286,7 @@ final class EarlierVersionTest {
     return result.configs().getFirst().value();
   }
 
-  /// What the last producer sent last, sent again, is known to be there.
+  /// The last producer's last batch is recognized as a duplicate when it is resent.
   private static void assertKnowsProducer(BrokerClient client, Instant then) throws IOException {
     DescribeProducersResponse.ProducerState producer =
         client
@@ -309,7 +309,7 @@ final class EarlierVersionTest {
             .activeProducers()
             .getFirst();
     assertThat(producer.lastSequence()).isEqualTo(49);
-    // The broker refuses a record that is an hour ahead of its clock, which is not that of today.
+    // The broker rejects a record that is an hour ahead of its clock, which is set to the past.
     ByteBuffer again =
         new RecordBatchBuilder()
             .producer(producer.producerId(), (short) producer.producerEpoch(), 49)
@@ -340,7 +340,7 @@ final class EarlierVersionTest {
         "1@127.0.0.1:" + port);
   }
 
-  /// Runs from when the directories were made.
+  /// A clock that starts when the directories were created.
   private static final class ClockOfThen implements Clock {
     private final Clock clock;
     private final Instant then;

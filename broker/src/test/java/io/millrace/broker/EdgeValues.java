@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Values at the edges of what settings can be: most are wrong for most of them.
+/// Boundary values for settings; most are invalid for most settings.
 final class EdgeValues {
   private static final List<String> ANY =
       List.of("", " ", "0", "1", "-1", "x", "a,a", ",", "\n", "1e400");
@@ -38,7 +38,7 @@ final class EdgeValues {
     return values;
   }
 
-  /// Words that some setting knows.
+  /// Keywords that some setting accepts.
   private static List<String> words(ConfigDefinition key) {
     List<String> words =
         new ArrayList<>(List.of("*", "0:1", "0:1,0:1", "none", "gzip", "zstd", "LogAppendTime"));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What the broker announces, it serves: every API in every version.
+/// The broker serves every API version that it advertises.
 @Timeout(60)
 final class EveryVersionTest {
   @TempDir static Path directory;
@@ -38,7 +38,7 @@ final class EveryVersionTest {
     askForMetrics("1000");
   }
 
-  /// Metrics of clients are taken only when somebody wants them.
+  /// Client metrics are accepted only when there is a subscription.
   private static void askForMetrics(@Nullable String intervalMs) throws Exception {
     IncrementalAlterConfigsResponse answer =
         client.call(

@@ -12,8 +12,8 @@ import io.millrace.protocol.record.RecordBatches;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Judges the answers to Fetch. Batches are intact and below the limit of the isolation level, and
-/// a fault explains every error.
+/// Checks Fetch responses: batches are intact and below the limit of the isolation level, and a
+/// fault explains every error.
 final class FetchAudit implements Tap {
   @Override
   public void sending(Exchange exchange) {

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Fetch sessions on the wire (KIP-227), with session ids that are guessed and more sessions than
-/// there is room for.
+/// Fetch sessions on the wire (KIP-227), with guessed session ids and more sessions than the cache
+/// holds.
 @Timeout(60)
 final class FetchSessionTest {
   private static final int PARTITIONS = 3;
@@ -59,7 +59,7 @@ final class FetchSessionTest {
   void aSessionTellsOnlyWhatIsNew() throws Exception {
     client.append(topic, 1, Batches.of("one"));
     int session = open(0, 0, 0);
-    // Nothing was taken yet: what was given is given again.
+    // The fetch offset has not advanced, so the same records are returned again.
     assertThat(indexes(go(session, 1))).containsExactly(1);
     assertThat(indexes(go(session, 2, Requests.partition(1, 1)))).isEmpty();
     assertThat(indexes(go(session, 3))).isEmpty();
@@ -188,7 +188,7 @@ final class FetchSessionTest {
     assertThat(open(0, 0, 0)).isNotZero();
   }
 
-  /// What a partition gave puts it behind the others, so that a small limit starves none.
+  /// A partition that returned data moves to the back, so that a small limit starves none.
   @Test
   void partitionsTakeTurns() throws Exception {
     for (int i = 0; i < 4; i++) {

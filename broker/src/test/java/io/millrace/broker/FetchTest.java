@@ -155,7 +155,7 @@ final class FetchTest {
             .errorCode());
   }
 
-  /// As Kafka answers where it cannot tell where the client's log and this one part.
+  /// Kafka responds the same way when it cannot tell where the client's log diverges.
   @Test
   void aLastFetchedEpochThatIsUnknownIsOutOfRange() throws Exception {
     FetchRequest.FetchPartition partition =
@@ -183,7 +183,7 @@ final class FetchTest {
         .hasSize(10);
   }
 
-  /// More is asked for than may be given: that would never come.
+  /// The minimum exceeds the maximum, so it could never be reached.
   @Test
   void minBytesOverMaxBytesIsAnsweredWithMaxBytes() throws Exception {
     FetchRequest request =
@@ -300,7 +300,7 @@ final class FetchTest {
         .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   }
 
-  /// An error is worth answering for at once, however long the client would wait.
+  /// An error is returned at once, however long the client would wait.
   @Test
   void anErrorEndsTheWait() throws Exception {
     FetchRequest request =
@@ -320,7 +320,7 @@ final class FetchTest {
     assertThat(response.responses()).isEmpty();
   }
 
-  /// While a fetch waits, requests behind it are carried out; their answers wait for its.
+  /// While a fetch waits, later requests are processed, but their responses wait for the fetch's.
   @Test
   void aWaitingFetchHoldsUpAnswersButNotWork() throws Exception {
     Uuid own = client.create("pipelined");

@@ -7,8 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Passes everything on between a log and its follower, and fails where the log does not do what
-/// the port promises.
+/// Sits between a log and its follower, and fails when the log violates the port's contract.
 final class FollowerContract implements MetadataLog {
   private final MetadataLog log;
   private final Seen seen = new Seen();
@@ -18,7 +17,7 @@ final class FollowerContract implements MetadataLog {
   private int leadingEpoch = -1;
   private boolean isInside;
 
-  /// How often what happened.
+  /// Event counts.
   static final class Seen {
     int snapshots;
     int leaderships;
@@ -37,7 +36,7 @@ final class FollowerContract implements MetadataLog {
     }
   }
 
-  /// What was appended, and what is known of it.
+  /// An appended entry and its known state.
   private static final class Appended {
     final List<MetadataRecord> records;
     boolean isCommitted;
@@ -53,7 +52,7 @@ final class FollowerContract implements MetadataLog {
     this.log = log;
   }
 
-  /// What has happened, up to now.
+  /// The event counts so far.
   Seen seen() {
     for (Appended append : appends) {
       if (append.isReturned && !append.isCommitted) {

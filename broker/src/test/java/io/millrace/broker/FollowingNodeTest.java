@@ -71,7 +71,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that keeps the metadata, and one that follows it and passes on what it cannot decide.
+/// A node that keeps the metadata, and one that follows it and forwards the requests that it cannot
+/// decide.
 @Timeout(60)
 final class FollowingNodeTest {
   private static final String CLUSTER = "the-cluster";
@@ -118,7 +119,7 @@ final class FollowingNodeTest {
     unfenceKeeper();
   }
 
-  /// New brokers are fenced until they are heard of.
+  /// New brokers are fenced until they send a heartbeat.
   private void unfenceKeeper() throws Exception {
     Broker broker = keeper.image().broker(KEEPER).orElseThrow();
     if (broker.fenced()) {
@@ -131,7 +132,7 @@ final class FollowingNodeTest {
     return keeper.image();
   }
 
-  /// With an address, which a node that is alone has none of.
+  /// Adds an address, which a standalone node does not have.
   private static Quorum.Description asSeen(Quorum quorum) {
     Quorum.Description now = quorum.describe();
     return new Quorum.Description(
@@ -480,7 +481,7 @@ final class FollowingNodeTest {
     assertThat(answer.topics().getFirst().errorCode()).isEqualTo(ErrorCode.NOT_CONTROLLER.code());
   }
 
-  /// It would take itself for the controller for a moment longer, and answer the client.
+  /// It would still consider itself the controller for a moment, and respond to the client.
   @Test
   void whatANodeCannotDecideAnyMoreIsSentOn() throws Exception {
     Follower follower = new Follower();
@@ -505,7 +506,7 @@ final class FollowingNodeTest {
     }
   }
 
-  /// A request that the controller has to answer item by item.
+  /// A request that the controller must respond to item by item.
   private static ApiMessage toDecide(ApiKey api) {
     return switch (api) {
       case DELETE_TOPICS ->

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Frames that hold no request, and requests that arrive in pieces or are never answered to the
-/// end. Whatever one client sends, the broker goes on serving the others.
+/// Frames that hold no request, and requests that arrive in pieces or whose responses are never
+/// read in full. Whatever one client sends, the broker keeps serving the others.
 @Timeout(60)
 final class FramingTest {
   private static final int MAX_REQUEST = 1_000_000;
@@ -69,7 +69,8 @@ final class FramingTest {
     }
   }
 
-  /// A thousand claims of all that a request may have would be a gigabyte: all that this JVM has.
+  /// A thousand frames that claim the maximum request size would take a gigabyte, this JVM's whole
+  /// heap.
   @Test
   void aLengthThatIsOnlyClaimedTakesNoMemory() throws Exception {
     List<BrokerClient> silent = new ArrayList<>();
@@ -100,7 +101,7 @@ final class FramingTest {
   void anotherProtocolClosesTheConnection(String opening) throws Exception {
     try (BrokerClient client = broker.connect()) {
       client.wire().sendBytes(opening.getBytes(StandardCharsets.ISO_8859_1));
-      client.wire().awaitClosedByBroker(); // or the time of the test is over
+      client.wire().awaitClosedByBroker(); // or the test times out
     }
   }
 
@@ -152,7 +153,7 @@ final class FramingTest {
                 assertThat(known.apiKey()).isEqualTo(ApiKey.API_VERSIONS.id());
                 assertThat(known.maxVersion()).isEqualTo((short) 5);
               });
-      // The client asks again on the same connection.
+      // The client retries on the same connection.
       assertThat(
               client
                   .call(ApiVersionsResponse.class, ApiKey.API_VERSIONS, 5, Requests.apiVersions())
@@ -164,7 +165,7 @@ final class FramingTest {
   @Test
   void bytesAfterTheBodyAreIgnored() throws Exception {
     try (BrokerClient client = broker.connect()) {
-      // All topics, of a version that has no more than that, and then more.
+      // A complete request for all topics, followed by extra bytes.
       client.wire().sendBody(ApiKey.METADATA, 1, Requests.hex("ffffffff 00 01 02 03 04"));
       MetadataResponse answer = client.wire().receive(MetadataResponse.class, ApiKey.METADATA, 1);
       assertThat(answer.brokers()).hasSize(1);
@@ -172,14 +173,14 @@ final class FramingTest {
     }
   }
 
-  /// The responses fill what TCP takes; then the broker stops reading, and so do the requests wait.
-  /// Once the client reads, it gets every answer, in order.
+  /// The responses fill the TCP buffers; then the broker stops reading, so the requests wait. Once
+  /// the client reads, it gets every response, in order.
   @Test
   void whoDoesNotReadIsNotReadFrom() throws Exception {
     BrokerClient client = broker.connect();
     Uuid id = client.create("unread");
     client.append("unread", 0, Batches.sized(500_000));
-    int requests = 2000; // a gigabyte of answers
+    int requests = 2000; // a gigabyte of responses
     Thread sender = Thread.startVirtualThread(() -> sendFetches(client, id, requests));
     othersAreServed();
     for (int i = 0; i < requests / 10; i++) {
@@ -187,7 +188,7 @@ final class FramingTest {
           client.wire().receive(FetchResponse.class, ApiKey.FETCH, BrokerClient.FETCH_BY_ID);
       assertThat(BrokerClient.onlyPartition(answer).highWatermark()).isEqualTo(1);
     }
-    // Who goes away without reading the rest costs nothing any more.
+    // A client that disconnects without reading the rest holds no more resources.
     client.close();
     sender.join();
   }
@@ -228,7 +229,7 @@ final class FramingTest {
     }
   }
 
-  /// Two requests in one stream, which is cut in two at every byte in turn.
+  /// Two requests in one stream, which is split in two at every byte in turn.
   @Test
   void requestsMayBeCutAnywhere() throws Exception {
     try (BrokerClient client = broker.connect()) {

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// A broker whose disk is full when a topic is created. It cannot make the logs, and does so once
-/// there is room.
+/// A broker whose disk is full when a topic is created. It creates the logs once there is space.
 class FullDiskClusterTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final List<String> TOPICS = List.of("a", "b", "c");

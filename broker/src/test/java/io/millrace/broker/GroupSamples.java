@@ -18,7 +18,7 @@ import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Valid requests about classic groups and offsets; none waits for anybody.
+/// Valid requests about classic groups and offsets; none waits for other members.
 final class GroupSamples {
   private static final String GROUP = "sample-group";
 
@@ -100,7 +100,7 @@ final class GroupSamples {
     };
   }
 
-  /// Old clients join at once and would wait for others: theirs is a member that is not there.
+  /// Old clients join at once and would wait for others, so their request names an unknown member.
   private static JoinGroupRequest join(int version) {
     return JoinGroupRequest.builder()
         .groupId(GROUP)

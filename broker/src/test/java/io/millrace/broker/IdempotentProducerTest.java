@@ -62,7 +62,7 @@ final class IdempotentProducerTest {
     for (int i = 1; i < 6; i++) {
       accepts(i, 0, i, "v" + i);
     }
-    // Kafka takes what is older for a gap in the order, and its client then writes it once more.
+    // Kafka reports an older batch as out of order, and its client then writes it again.
     refuses(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, 0, 0, "v0");
     assertThat(client.logEndOffset(topic, 0)).isEqualTo(6);
   }
@@ -134,7 +134,7 @@ final class IdempotentProducerTest {
     accepts(3, 0, 1, "d");
   }
 
-  /// What is remembered outlives the broker, whether it stops or is found dead.
+  /// Producer state survives a restart, after a clean stop or a crash.
   @Test
   void duplicatesAreKnownAfterARestart(@TempDir Path own) throws Exception {
     long producer;
@@ -165,7 +165,7 @@ final class IdempotentProducerTest {
       try (InProcessBroker restarted = InProcessBroker.start(own);
           BrokerClient one = restarted.connect();
           BrokerClient two = restarted.connect()) {
-        for (int i = 0; i < 600; i++) { // with two clients more than one block
+        for (int i = 0; i < 600; i++) { // with two clients, more than one block of ids
           given.add(one.newProducerId());
           given.add(two.newProducerId());
           count += 2;

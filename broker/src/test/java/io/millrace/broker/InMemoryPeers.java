@@ -13,13 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/// Other brokers, as functions from what they are asked to what they answer. Both go through the
-/// wire format.
+/// Other brokers, as functions from request to response. Both go through the wire format.
 public final class InMemoryPeers implements PeerConnections {
   private final Map<Integer, Function<ApiMessage, ApiMessage>> brokers = new ConcurrentHashMap<>();
   private final List<ApiMessage> requests = new CopyOnWriteArrayList<>();
 
-  /// A broker that nobody put here cannot be reached.
+  /// A broker that was not added here is unreachable.
   public void put(int broker, Function<ApiMessage, ApiMessage> answers) {
     brokers.put(broker, answers);
   }

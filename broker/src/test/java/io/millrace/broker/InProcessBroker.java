@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 
-/// A whole broker in the process of the test, on the real host. What fails in a task of it fails
-/// the test when the broker is closed.
+/// A whole broker in the test's process, on the real host. A failure in one of its tasks fails the
+/// test when the broker is closed.
 public final class InProcessBroker implements Closeable {
   static final Path KEYS = Path.of("../security/src/test/resources/keys");
 
@@ -42,7 +42,7 @@ public final class InProcessBroker implements Closeable {
     return start(directory, clock -> clock, namesAndValues);
   }
 
-  /// The same with the lines of a settings file, in which `~` is the package of Kafka's login
+  /// The same with the lines of a settings file, in which `~` is the package of Kafka's JAAS login
   /// modules and `KEYS` the directory of the test keys.
   static InProcessBroker startWith(Path directory, String lines) throws Exception {
     return start(
@@ -55,7 +55,7 @@ public final class InProcessBroker implements Closeable {
             .toArray(String[]::new));
   }
 
-  /// The same with another clock, made of that of the real host.
+  /// The same with another clock, derived from the real host's.
   static InProcessBroker start(Path directory, UnaryOperator<Clock> clock, String... namesAndValues)
       throws Exception {
     InProcessBroker broker = new InProcessBroker(directory, clock, settings(namesAndValues));
@@ -92,7 +92,7 @@ public final class InProcessBroker implements Closeable {
     return server.endpoints();
   }
 
-  /// The addresses of metrics and health that `http.listeners` asks for.
+  /// The addresses for metrics and health, from `http.listeners`.
   List<Net.Endpoint> web() {
     return server.webEndpoints();
   }
@@ -105,7 +105,7 @@ public final class InProcessBroker implements Closeable {
     return server.partitions().find(new TopicPartition(topic, index)).orElseThrow();
   }
 
-  /// All partitions, for this broker leads them.
+  /// All partitions, since this broker leads them all.
   List<LedPartition> led() {
     return server.partitions().led();
   }

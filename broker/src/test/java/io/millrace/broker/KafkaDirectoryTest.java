@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A start on a directory of Apache Kafka's changes nothing there.
+/// Starting on an Apache Kafka data directory changes nothing in it.
 class KafkaDirectoryTest {
   private static final String META =
       "#\n#Fri Dec 18 03:10:26 UTC 2026\ncluster.id=9dVzHbtgTLSCfgSvPKl3MR\ndirectory.id=mDsExUrcuaBV5PAuxjtysg\nnode.id=1\nversion=1\n";
@@ -23,7 +23,7 @@ class KafkaDirectoryTest {
   @TempDir Path root;
   private Path kafka = Path.of("");
 
-  /// What a node of Kafka has left, by its files.
+  /// The files that a Kafka node leaves behind.
   enum Left {
     FORMATTED,
     IN_USE,
@@ -101,7 +101,7 @@ class KafkaDirectoryTest {
     assertRefused(own, "log.dirs", own.toString(), "metadata.log.dir", kafka.toString());
   }
 
-  /// Without its checkpoint a directory of ours has the files of Kafka's.
+  /// Without its checkpoint, a Millrace directory has the same files as Kafka's.
   @Test
   void oneOfOursIsNotTakenForKafkas() throws Exception {
     Path own = root.resolve("own");

@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The requests that the network held back: they reach the broker seconds later, on connections of
-/// their own, when whoever sent them has long sent them again, or given up, or died; or together
-/// with a later request that they should have come before.
+/// Requests that the network delays. They reach the broker seconds later on connections of their
+/// own, when the sender has long since retried, given up or died; or together with a later request
+/// that they should have preceded.
 final class LateRequests {
   private static final int MAX_RESPONSE = 16 << 20;
 
@@ -45,13 +45,13 @@ final class LateRequests {
     this.maxDelayMs = maxDelayMs;
   }
 
-  /// The tap that makes some requests of a client late.
+  /// The tap that delays some of a client's requests.
   Tap tap() {
     Set<String> cutOff = new HashSet<>();
     return exchange -> {
       switch (exchange.request()) {
         case ProduceRequest _ -> {
-          // The late request is the original, or a copy that the network has made.
+          // The late request is the original, or a duplicate.
           if (takes(exchange) && limbo.entropy().nextInt(2) == 0) {
             exchange.lose();
           }
@@ -100,7 +100,7 @@ final class LateRequests {
     return delivered;
   }
 
-  /// Lets all go on that are held back now: somebody is about to end a transaction.
+  /// Releases all delayed requests, because a client is about to end a transaction.
   private void free() {
     lock.lock();
     try {
@@ -118,7 +118,7 @@ final class LateRequests {
       connection.call(api, (short) version, request, Deadline.NEVER);
       delivered++;
     } catch (IOException e) {
-      // The broker is away: this one stays lost.
+      // The broker is down: this request stays lost.
     }
   }
 

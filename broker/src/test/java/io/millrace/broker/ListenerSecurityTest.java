@@ -73,7 +73,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whom the listeners of a running broker let in, and for how long.
+/// Which clients the listeners of a running broker authenticate, and for how long.
 @Timeout(120)
 final class ListenerSecurityTest {
   private static final Path KEYS = Path.of("../security/src/test/resources/keys");
@@ -100,7 +100,7 @@ final class ListenerSecurityTest {
     admin = administrator();
   }
 
-  /// It has a certificate of a private authority, and has moved its keys.
+  /// Its certificate is from a private certificate authority, and it has moved its keys.
   private static HttpsServer startIssuer() throws Exception {
     char[] password = "secret".toCharArray();
     KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
@@ -357,7 +357,7 @@ final class ListenerSecurityTest {
     }
   }
 
-  /// The salt and the iterations that a name is told.
+  /// The SCRAM salt and iteration count that the broker sends for a user name.
   private static String greeting(int listener, String name) throws IOException {
     try (WireClient client = connect(listener)) {
       String answer =
@@ -508,7 +508,7 @@ final class ListenerSecurityTest {
     alter(keys, null);
     assertThat(askOverTls("alice.pem")).isEqualTo("CN=localhost");
 
-    // Mallory's name fits no rule, so a trusted certificate ends the connection.
+    // Mallory's name matches no mapping rule, so a trusted certificate would close the connection.
     assertThat(askOverTls("mallory.pem")).as("not shown: of another authority").isNotEmpty();
     alter(trusted, Files.readString(KEYS.resolve("foreign-ca.pem")));
     assertThatThrownBy(() -> askOverTls("mallory.pem")).isInstanceOf(IOException.class);

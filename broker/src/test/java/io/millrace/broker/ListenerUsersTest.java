@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which users each listener admits, and which of them have the rights of the nodes. The nodes
+/// Which users each listener admits, and which of them have the permissions of the nodes. The nodes
 /// authenticate as `alice`.
 @Timeout(120)
 final class ListenerUsersTest {

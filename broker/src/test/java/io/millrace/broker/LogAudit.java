@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Judges the batches of a log after a run. Offsets have no gap, and the sequence numbers of each
-/// producer have neither gaps nor repetitions.
+/// Checks the batches of a log after a run. Offsets have no gap, and the sequence numbers of each
+/// producer have neither gaps nor duplicates.
 final class LogAudit {
   private final TopicPartition partition;
 

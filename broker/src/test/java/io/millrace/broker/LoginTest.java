@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Encrypted connections and logins, with Kafka's clients and our own.
+/// TLS and authentication, with Kafka's clients and our own.
 @Timeout(120)
 final class LoginTest {
   private static final String KEYS = "../security/src/test/resources/keys/";
@@ -210,7 +210,7 @@ final class LoginTest {
     }
   }
 
-  /// Listeners tell who speaks another protocol so, in that protocol.
+  /// A listener reports a protocol mismatch in the protocol that the client used.
   @Test
   void otherProtocolsAreAnsweredInTheirOwnWords() throws Exception {
     byte[] http = "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -238,7 +238,8 @@ final class LoginTest {
         : settings.tls(TlsSettings.client().withTrusted(StoreSource.pem(Path.of(KEYS + "ca.pem"))));
   }
 
-  /// The login of the first listener ends every second, and is renewed while records flow.
+  /// Sessions on the first listener expire every second, and the client re-authenticates while
+  /// records flow.
   @Test
   void ourClientLogsInAndRenewsItsLogin() throws Exception {
     addUser("dora", ScramMechanism.SCRAM_SHA_512, "d");

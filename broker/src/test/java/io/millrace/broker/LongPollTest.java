@@ -109,7 +109,8 @@ final class LongPollTest {
     assertThat(poll.values()).hasSize(1);
   }
 
-  /// A client whose limit keeps out what is there gains nothing by waiting for more.
+  /// A client whose size limit already excludes available records gains nothing by waiting for
+  /// more.
   @Test
   void whatALimitKeepsOutIsNotWaitedFor() {
     for (int i = 0; i < 3; i++) {
@@ -197,7 +198,7 @@ final class LongPollTest {
     return new Poll(request);
   }
 
-  /// A fetch under way: how long it took and what it brought.
+  /// A fetch in flight: how long it took and what it returned.
   private final class Poll {
     private final Tasks.Task task;
     private final List<FetchResponse> responses = new ArrayList<>();

@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A log has lost the end of a transaction.
+/// A log has lost a transaction marker.
 @Timeout(60)
 final class LostMarkersTest {
   private static final Path DATA = Path.of("/data");
@@ -46,7 +46,7 @@ final class LostMarkersTest {
               new SplittableRandom(1),
               "transaction.max.timeout.ms",
               "60000",
-              // The batches are of the real present.
+              // The batches have timestamps from the real clock.
               "log.message.timestamp.after.max.ms",
               Long.toString(Long.MAX_VALUE));
       SimulatedHost host = simulation.host("client");
@@ -69,7 +69,7 @@ final class LostMarkersTest {
     }
   }
 
-  /// A transaction that is to be committed may wait for its coordinator for any time.
+  /// A transaction that is being committed may wait for its coordinator indefinitely.
   @Test
   void nothingIsAbortedBeforeTheCoordinatorsHadTimeToEndIt() {
     try (Simulation simulation = new Simulation(1)) {

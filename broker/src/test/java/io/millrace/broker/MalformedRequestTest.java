@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Requests whose body cannot be parsed, and topic names that are not allowed. If the response has
-/// a field for an error of the whole request, the client gets INVALID_REQUEST and may go on;
-/// otherwise the connection is closed.
+/// a top-level error field, the client gets INVALID_REQUEST and may continue; otherwise the
+/// connection is closed.
 @Timeout(60)
 final class MalformedRequestTest {
   private static final String NULL_ID_AND_TIMEOUT = "00 0000ea60";
@@ -228,7 +228,7 @@ final class MalformedRequestTest {
     }
   }
 
-  /// 16 MB of them, each of which gets an answer.
+  /// 16 MB of partitions, each of which gets an entry in the response.
   @Test
   void halfAMillionPartitionsThatAreNotThereAreSurvived() throws Exception {
     FetchResponse answer = fetchPartitions(500_000, "a1c21e");
@@ -325,9 +325,9 @@ final class MalformedRequestTest {
     }
   }
 
-  /// Valid requests of every kind with random bytes in them changed, left out or added: whatever
-  /// comes of them, the broker serves the next client. It is another broker than that of the other
-  /// tests, since it may make topics for a while after.
+  /// Valid requests of every kind with random bytes changed, removed or added: whatever happens,
+  /// the broker serves the next client. It uses a separate broker, because that one may keep
+  /// creating topics for a while.
   @Test
   void mutatedRequestsDoNoHarm(@TempDir Path own) throws Exception {
     long seed = 20_260_101;

@@ -202,7 +202,7 @@ final class ManyGroupsTest {
                     join.build())
                 .errorCode()
             != 0) {
-          Thread.sleep(10); // room is made in the background
+          Thread.sleep(10); // eviction runs in the background
         }
         client.call(
             ConsumerGroupHeartbeatResponse.class,

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A page of metrics, read as strictly as Prometheus describes its text format: the type comes
-/// before the samples, the samples of a metric follow each other, and each is there once.
+/// A page of metrics, parsed strictly by Prometheus's text format: the type comes before the
+/// samples, the samples of a metric follow each other, and each is there once.
 record MetricsPage(Map<String, Double> samples) {
   private static final String NAME = "[a-z_][a-z0-9_]*";
   private static final Pattern TYPE =

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a broker shows over HTTP of the work of Kafka's clients.
+/// The metrics that a broker serves over HTTP while Kafka's clients use it.
 @Timeout(120)
 final class MetricsTest {
   private static final String TRAFFIC = "kafka_server_brokertopicmetrics_";
@@ -169,7 +169,7 @@ final class MetricsTest {
       producer.commitTransaction();
     }
     while (MetricsPage.of(broker).samples().containsKey(sample)) {
-      Thread.onSpinWait(); // the marker follows the answer
+      Thread.onSpinWait(); // the marker follows the response
     }
   }
 
@@ -221,7 +221,7 @@ final class MetricsTest {
     }
   }
 
-  /// More clients that send nothing than there may be connections.
+  /// More idle clients than the connection limit allows.
   @Test
   void silentClientsKeepNobodyOut() throws Exception {
     List<Socket> silent = new ArrayList<>();

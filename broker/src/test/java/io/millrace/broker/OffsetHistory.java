@@ -20,12 +20,12 @@ import io.millrace.protocol.message.OffsetFetchResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Records commits, fetches of committed offsets, and questions for the ends of logs.
+/// Records commits, fetches of committed offsets, and queries for log end offsets.
 ///
-/// Each request is an operation of its own. A call of the client is not: an attempt without an
-/// answer can take effect after the call has returned.
+/// Each request is its own operation. A client call is not: an attempt without a response can take
+/// effect after the call has returned.
 ///
-/// A replaced leader that does not know it yet answers with old offsets, as in Kafka. So an answer
+/// A deposed leader that does not know it yet returns stale offsets, as in Kafka. So a response
 /// counts only if its sender still leads.
 final class OffsetHistory implements Tap {
   private static final long END = -1;

@@ -36,7 +36,7 @@ final class OffsetQueriesTest {
   private static BrokerClient client;
   private static long base;
 
-  /// Topic `times` has records of the times base + 0, 10, 20, 50, 30, 40, in batches of two.
+  /// Topic `times` has records with the timestamps base + 0, 10, 20, 50, 30, 40, in batches of two.
   @BeforeAll
   static void start() throws Exception {
     broker = InProcessBroker.start(directory);
@@ -77,7 +77,7 @@ final class OffsetQueriesTest {
     }
   }
 
-  /// The first record, by offset, whose time is at or after the one asked for.
+  /// The first record, by offset, whose timestamp is at or after the requested one.
   @ParameterizedTest(name = "time {0} is at offset {1}")
   @CsvSource({
     "-1000,0,0",
@@ -132,7 +132,7 @@ final class OffsetQueriesTest {
     assertThat(client.offset("empty", 0, base)).isEqualTo(-1);
   }
 
-  /// Names of offsets came with versions: before, they were nobody's.
+  /// Each special timestamp was introduced with a version; before it, the value had no meaning.
   @ParameterizedTest(name = "{0} in version {1}")
   @CsvSource({"-3,6", "-4,7", "-5,8", "-6,10", "-7,11", "-9223372036854775808,11"})
   void aNameThatTheVersionDoesNotHaveIsRefused(long timestamp, int version) throws Exception {
@@ -214,7 +214,7 @@ final class OffsetQueriesTest {
     assertThat(BrokerClient.error(client.fetch("deleted", 0, 2).errorCode()))
         .isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
     assertThat(client.fetch("deleted", 0, 3).logStartOffset()).isEqualTo(3);
-    // What is gone already stays gone.
+    // Deleted records stay deleted.
     assertThat(delete("deleted", 0, 1)).isEqualTo(3);
     assertThat(delete("deleted", 0, -1)).isEqualTo(8);
     assertThat(client.readAll("deleted", 0)).isEmpty();
@@ -253,7 +253,7 @@ final class OffsetQueriesTest {
     }
   }
 
-  /// The leader is alone in sync: the answer comes when the record is committed.
+  /// The leader is the only ISR member, so the response is sent once the record is committed.
   @Test
   void whatWasAcknowledgedByTheLeaderIsFoundByTheNextRequest() throws Exception {
     client.create("found");

@@ -14,13 +14,13 @@ import java.lang.constant.ClassDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Code that is left out: a method of the product that does nothing but return.
+/// Omitted code: a product method whose body is replaced by a return.
 ///
-/// @param className in which the method is
+/// @param className the class that declares the method
 @Immutable
 record Omission(String className, String method, Instead instead) {
 
-  /// What the method does then.
+  /// What the method does instead.
   enum Instead {
     NOTHING,
     ANSWERS_TRUE,

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/// Three simulated brokers with the topic `a`, for tests that lead them through one fault.
+/// Three simulated brokers with the topic `a`, for tests that take them through one fault.
 final class OneTopicCluster implements AutoCloseable {
   static final Duration LIMIT = Duration.ofMinutes(3);
   static final TopicPartition NAME = new TopicPartition("a", 0);

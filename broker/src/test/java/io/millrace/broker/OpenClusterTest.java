@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What tools are told of access rules, quotas and credentials, of which there are none.
+/// What tools see of ACLs, quotas and credentials when there are none.
 @Timeout(60)
 final class OpenClusterTest {
   @TempDir static Path directory;

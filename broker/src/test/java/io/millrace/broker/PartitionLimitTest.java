@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `max.partitions.per.broker`, by each way in which clients add partitions.
+/// `max.partitions.per.broker`, for each way in which clients add partitions.
 @Timeout(60)
 final class PartitionLimitTest {
   @TempDir Path directory;

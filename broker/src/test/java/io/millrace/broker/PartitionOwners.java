@@ -26,8 +26,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The partitions that the members of a group own, by their requests and the answers. No member may
-/// get a partition that another one owns. Ownership ends a session after the last heartbeat.
+/// Tracks which partitions the members of a group own, from their requests and responses. No member
+/// may get a partition that another one owns. Ownership ends one session timeout after the last
+/// heartbeat.
 final class PartitionOwners {
   private final Simulation simulation;
   private final Map<String, Member> members = new TreeMap<>();

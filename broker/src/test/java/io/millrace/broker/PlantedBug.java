@@ -4,10 +4,9 @@ import io.millrace.broker.Omission.Instead;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Bugs that the nodes of a cluster are given, to see whether a simulation finds them. Most come
-/// from outside: what a disk does is not what it was asked for, what a node is asked and answers is
-/// changed on the way, or the metadata log does not do as it is told ([PlantedBugs]). The others
-/// are code that is left out.
+/// Bugs planted in the nodes of a cluster, to check that a simulation finds them. Most are injected
+/// from outside: a disk misbehaves, a node's requests and responses are altered in transit, or the
+/// metadata log misbehaves ([PlantedBugs]). The others are omitted code.
 enum PlantedBug {
   // In the replication of records.
   ACKNOWLEDGES_BEFORE_REPLICATION,
@@ -27,7 +26,7 @@ enum PlantedBug {
   ACKNOWLEDGES_UNWRITTEN_METADATA,
   SKIPS_METADATA,
 
-  // In what brokers do with records and offsets.
+  // In the brokers' handling of records and offsets.
   NO_DEDUPLICATION,
   SAME_PRODUCER_ID,
   MISROUTES,

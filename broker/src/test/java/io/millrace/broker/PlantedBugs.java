@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
-/// Gives all nodes of a cluster one bug, which shows now and then.
+/// Plants one intermittent bug in all nodes of a cluster.
 final class PlantedBugs implements Seams {
   private final PlantedBug bug;
   private final SplittableRandom random;

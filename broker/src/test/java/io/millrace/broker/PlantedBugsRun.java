@@ -7,15 +7,15 @@ import java.util.regex.Pattern;
 final class PlantedBugsRun {
   private static final int SHOWN = 150;
 
-  /// What [SimulatedSeeds#replayable] says before.
+  /// The lines that [SimulatedSeeds#replayable] puts before the failure.
   private static final int PREFIX_LINES = 2;
 
   private static final Pattern FOUND = Pattern.compile("(\\w+) +(\\d+)  .*");
 
   private PlantedBugsRun() {}
 
-  /// The number of seeds, and the bugs. One that is code left out is only there if its class is on
-  /// the class path.
+  /// The arguments are the number of seeds and the bugs. A bug of omitted code takes effect only if
+  /// its class is on the class path.
   public static void main(String[] arguments) {
     int seeds = Integer.parseInt(arguments[0]);
     for (String name : List.of(arguments).subList(1, arguments.length)) {

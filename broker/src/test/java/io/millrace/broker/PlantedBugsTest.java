@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A check that finds no bug is none: the simulated cluster finds every [PlantedBug].
+/// Tests the checks themselves: the simulated cluster finds every [PlantedBug].
 class PlantedBugsTest {
   private static final int SEEDS = 1_000;
 
-  /// It takes several seeds to catch these, or many. Which ones do changes with the code.
+  /// Catching these takes several or many seeds, and which seeds do changes with the code.
   private static final Set<PlantedBug> RARE =
       Set.of(
           PlantedBug.HIGH_WATERMARK_TOO_HIGH,
@@ -48,8 +48,8 @@ class PlantedBugsTest {
           PlantedBug.CHANGES_SENT_OFFSETS,
           PlantedBug.ACKNOWLEDGES_UNWRITTEN_METADATA);
 
-  /// A JVM that lives for seconds: the optimizing compiler would take more than it gives, and so
-  /// would a collector with tasks of its own.
+  /// For a JVM that lives for seconds, the optimizing compiler and a concurrent collector cost more
+  /// than they save.
   private static final List<String> SHORT_LIVED =
       List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
@@ -68,8 +68,8 @@ class PlantedBugsTest {
     find(bug -> RARE.contains(bug) || SIMILAR.contains(bug));
   }
 
-  /// What a bug is planted with changes nothing by itself. The code that this one leaves out is
-  /// there in this JVM.
+  /// The planting mechanism changes nothing by itself. The code that this bug omits is present in
+  /// this JVM.
   @Test
   void seedsPassWithoutTheBug() {
     PlantedBug absent = PlantedBug.ACKNOWLEDGES_BEFORE_COMMIT;

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Changes what a node is asked, and what it answers, as the bug wants it.
+/// Alters a node's requests and responses as the bug requires.
 final class PlantedMessages {
   private static final int PRODUCER_ID = 43;
   private static final int PRODUCER_EPOCH = 51;
@@ -43,7 +43,7 @@ final class PlantedMessages {
   private final SplittableRandom random;
   private final Supplier<ClusterImage> image;
 
-  /// By group and partition, what was committed before.
+  /// The previously committed offsets, by group and partition.
   private final Map<String, Long> earlier = new HashMap<>();
 
   private final Map<String, Long> newest = new HashMap<>();
@@ -88,7 +88,7 @@ final class PlantedMessages {
     return random.nextInt(oneIn) == 0;
   }
 
-  /// What the node gets instead of `request`.
+  /// Returns the request that the node gets instead of `request`.
   ApiMessage request(ApiKey api, ApiMessage request) {
     return switch (request) {
       case ProduceRequest produce -> produce(produce);
@@ -181,7 +181,7 @@ final class PlantedMessages {
     return request;
   }
 
-  /// Adds a replica that nobody asked for, or keeps all that are in sync.
+  /// Adds an unrequested replica to the ISR, or keeps the ISR from shrinking.
   private ApiMessage alter(AlterPartitionRequest request) {
     List<AlterPartitionRequest.TopicData> topics = new ArrayList<>();
     for (AlterPartitionRequest.TopicData topic : request.topics()) {
@@ -246,7 +246,7 @@ final class PlantedMessages {
         .build();
   }
 
-  /// What the node is taken to answer instead of `response`.
+  /// Returns the response that is sent instead of `response`.
   ApiMessage response(ApiKey api, ApiMessage request, ApiMessage response) {
     return switch (response) {
       case ProduceResponse produce when bug == PlantedBug.ACKNOWLEDGES_ERRORS -> cheerful(produce);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
-/// A metadata log in which other decisions arrive than were taken.
+/// A metadata log that delivers other decisions than were made.
 final class PlantedMetadataLog implements MetadataLog {
   private static final int UNCHANGED = -2;
 

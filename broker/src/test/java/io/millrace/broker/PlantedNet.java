@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Stands between a node and those who connect to it: takes requests and responses apart, and lets
-/// [PlantedMessages] change them.
+/// Sits between a node and its clients: parses requests and responses, and lets [PlantedMessages]
+/// change them.
 final class PlantedNet implements Net {
   private final Net real;
   private final PlantedMessages messages;
@@ -50,7 +50,7 @@ final class PlantedNet implements Net {
     return real.connect(endpoint, deadline);
   }
 
-  /// A request that was passed on and not answered yet.
+  /// A forwarded request that has no response yet.
   private record Asked(ApiKey api, short version, ApiMessage request) {}
 
   private final class Tapped extends FramedConnection {

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Judges a single broker's answers to Produce. A fault explains every error, and the batch that
+/// Checks a single broker's Produce responses. A fault explains every error, and the batch that
 /// follows an acknowledged one is never out of order.
 final class ProduceAudit implements Tap {
   /// The errors of a transaction that was aborted or fenced.

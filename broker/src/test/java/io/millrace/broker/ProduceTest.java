@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Good records in all versions and with all acknowledgements.
+/// Valid records in all versions and with all `acks` values.
 @Timeout(60)
 final class ProduceTest {
   @TempDir static Path directory;
@@ -88,7 +88,7 @@ final class ProduceTest {
     return response.responses().getFirst().partitionResponses().getFirst();
   }
 
-  /// Without acknowledgement nothing is answered; the next response is that of the next request.
+  /// With acks=0 there is no response; the next response belongs to the next request.
   @ParameterizedTest(name = "version {0}")
   @ValueSource(ints = {3, 8, 9, 13})
   void withoutAcksThereIsNoAnswer(int version) throws Exception {
@@ -178,7 +178,7 @@ final class ProduceTest {
     assertThat(produce(7, "zstd", id, 0, -1, batch.duplicate()).errorCode()).isZero();
   }
 
-  /// The batch is larger than the buffers that connections start with, and than what a read takes.
+  /// The batch is larger than a connection's initial buffers, and larger than one read.
   @ParameterizedTest(name = "a record of {0} bytes")
   @ValueSource(ints = {0, 1, 8_000, 16_384, 70_000, 300_000, 1_000_000})
   void recordsOfAllSizesComeBack(int size) throws Exception {
@@ -189,7 +189,7 @@ final class ProduceTest {
     assertThat(Batches.values(client.fetch(topic, 0, 0).records())).containsExactly(value);
   }
 
-  /// What is acknowledged is there after a stop and a start.
+  /// Acknowledged records survive a restart.
   @Test
   void recordsOutliveTheBroker(@TempDir Path own) throws Exception {
     for (int start = 0; start < 3; start++) {
@@ -212,7 +212,7 @@ final class ProduceTest {
     }
   }
 
-  /// Clients send it again after this error.
+  /// Clients retry after this error.
   @Test
   void recordsAreRefusedWhileTheDiskHasLittleRoom(@TempDir Path own) throws Exception {
     try (InProcessBroker restarted = InProcessBroker.start(own);
@@ -244,7 +244,7 @@ final class ProduceTest {
     }
   }
 
-  /// A batch may compress by more than a thousand, and have a record larger than the heap is wide.
+  /// A batch may compress more than a thousandfold, and hold a record that is larger than the heap.
   @ParameterizedTest
   @EnumSource(
       value = Compression.class,
@@ -270,7 +270,7 @@ final class ProduceTest {
     assertThat(client.readAll("history", 0)).containsExactly("moon", "new year's eve");
   }
 
-  /// KIP-467: the producer puts the bad ones aside and sends the others again.
+  /// KIP-467: the producer drops the bad records and resends the others.
   @Test
   void onlyBadRecordsAreBlamed() throws Exception {
     CreateTopicsRequest.CreatableTopicConfig compact =

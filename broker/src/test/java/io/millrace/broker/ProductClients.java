@@ -43,7 +43,7 @@ final class ProductClients {
   /// Hides KIP-890, so that the client adds partitions itself and keeps its epoch.
   static final Tap TRANSACTIONS_V1 = without("transaction.version");
 
-  /// Leaves the client to the newest protocols.
+  /// Lets the client use the newest protocols.
   static final Tap NEWEST = _ -> {};
 
   private final String bootstrap;

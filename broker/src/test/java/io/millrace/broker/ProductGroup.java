@@ -63,7 +63,7 @@ abstract class ProductGroup {
   /// Starts a member, whose handler passes each record to [#note].
   abstract Subscription start(Client client, Host host, Consumption<byte[], byte[]> consumption);
 
-  /// Judges the results of the group by the committed records of its topic.
+  /// Checks the group's results against the committed records of its topic.
   abstract void check(Client client, Host host, List<StoredRecord<byte[], byte[]>> input)
       throws InterruptedException;
 
@@ -99,7 +99,7 @@ abstract class ProductGroup {
     try {
       member.commit();
     } catch (ClientException.TimedOut e) {
-      // The next commit has these offsets.
+      // The next commit includes these offsets.
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/// Commits and fetches the offsets of groups without members, and asks for the ends of logs.
+/// Commits and fetches the offsets of groups without members, and queries log end offsets.
 /// [OffsetHistory] records the results.
 final class ProductOffsets {
   private static final List<String> OWN_GROUPS = List.of("g1", "g2");
@@ -30,8 +30,8 @@ final class ProductOffsets {
     this.history = history;
   }
 
-  /// Names the partitions in a request for all offsets of a group. Then the answer tells a missing
-  /// offset from one whose transaction has not ended.
+  /// Names the partitions in a request for all offsets of a group. Then the response distinguishes
+  /// a missing offset from one whose transaction has not ended.
   static Tap naming(List<TopicPartition> partitions) {
     var topics =
         ByTopic.indexes(

@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// A group that writes the place of each input record to its output topics, exactly once. Some
+/// A group that writes the position of each input record to its output topics, exactly once. Some
 /// handlers fail, which aborts their transaction.
 final class ProductPipeline extends ProductGroup {
   /// Begins the message of a failure in which the output does not match the input.
@@ -27,7 +27,7 @@ final class ProductPipeline extends ProductGroup {
   private final Flaw flaw;
   private boolean stalls;
 
-  /// A topic to write to. Partitions of the input share a partition if it has fewer.
+  /// An output topic. If it has fewer partitions than the input, input partitions share one.
   record Output(String topic, int partitions) {}
 
   /// A bug of the application, which the check has to find.
@@ -63,7 +63,7 @@ final class ProductPipeline extends ProductGroup {
     note(host, record);
     for (Output output : outputs) {
       if (host.entropy().nextInt(8) == 0) {
-        // Earlier records leave meanwhile, so a transaction has several batches.
+        // Earlier records are sent meanwhile, so a transaction has several batches.
         host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(10)));
       }
       if (host.entropy().nextInt(60) == 0) {

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
-/// The producer of Millrace's own client, many records at a time. What it says of each goes into
-/// the history, and records of one partition have to keep their order.
+/// Produces with Millrace's own client, many records at a time. Each record's result goes into the
+/// history, and the records of one partition must keep their order.
 final class ProductProducer {
   private final Client client;
   private final ClusterHistory history;

@@ -70,7 +70,7 @@ final class ProductReader {
     return all;
   }
 
-  /// Waits until these partitions have no open transaction, and returns their ends.
+  /// Waits until these partitions have no open transaction, and returns their end offsets.
   static Map<TopicPartition, Long> awaitStable(
       Client client, Host host, List<TopicPartition> partitions) throws InterruptedException {
     while (true) {

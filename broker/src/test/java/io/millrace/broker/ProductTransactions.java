@@ -34,7 +34,7 @@ final class ProductTransactions {
   private final String group;
   private int process;
 
-  /// A transaction that is given up on purpose.
+  /// A transaction that is aborted on purpose.
   private static final class GivenUp extends Exception {
     private static final long serialVersionUID = 1L;
   }
@@ -56,14 +56,14 @@ final class ProductTransactions {
           host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(200)));
         }
       } catch (ClientException e) {
-        // No node answers now.
+        // No node responds now.
       }
       host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(200)));
     }
     client.close();
   }
 
-  /// Returns false if another producer has to go on.
+  /// Returns false if another producer must take over.
   private boolean transact(Transactions transactions) throws InterruptedException {
     List<Mop> wanted = new ArrayList<>();
     for (int i = 1 + host.entropy().nextInt(5); i > 0; i--) {
@@ -133,7 +133,7 @@ final class ProductTransactions {
     }
   }
 
-  /// A record that stands for the last one before the offset that is committed.
+  /// A stand-in for the last record before the offset to commit.
   private static StoredRecord<byte[], byte[]> readAt(TopicPartition partition, long offset) {
     return new StoredRecord<>(
         partition.topic(), partition.partition(), offset, -1, 0, null, null, List.of());

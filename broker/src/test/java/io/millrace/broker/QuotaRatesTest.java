@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients that take all they can get for a simulated minute, and ignore throttle times. Each quota
+/// Clients that run at full speed for a simulated minute, and ignore throttle times. Each quota
 /// holds within 20 %, whatever the size of the requests and the number of connections.
 @Timeout(120)
 final class QuotaRatesTest {
@@ -147,7 +147,7 @@ final class QuotaRatesTest {
     assertHeld(BYTE_RATE);
   }
 
-  /// The batches are worth so many seconds of the quota that few are served in a minute.
+  /// Each batch uses so many seconds of quota that few are served in a minute.
   @ParameterizedTest
   @CsvSource({"30000, 3, 500", "30000, 6, 500", "18000, 12, 500", "100000, 3, 0", "9000, 30, 0"})
   void consumersOfOneQuotaTakeTurns(int batchBytes, int consumers, int maxWaitMs) {

@@ -92,7 +92,7 @@ final class QuotaTest {
   void producersAndConsumersKeepToTheirRates() throws Exception {
     set(entity("client-id", "slow"), "producer_byte_rate", 5.0 * RECORD);
     set(entity("client-id", null), "consumer_byte_rate", 5.0 * RECORD);
-    // The first second is free, and nobody waits for the last record.
+    // The first second is free, and the last record causes no wait.
     assertThat(produce("slow", 16)).isGreaterThan(Duration.ofMillis(1_900));
     assertThat(produce("other", 16)).isPositive();
     long begin = System.nanoTime();
@@ -165,7 +165,7 @@ final class QuotaTest {
             || sample.api().name().startsWith("SASL")) {
           continue;
         }
-        // Another value forgets the debt.
+        // Changing the value resets the debt.
         percentage *= 0.99;
         var change = new ClientQuotaAlteration.Op("request_percentage", percentage);
         limiting
@@ -188,7 +188,7 @@ final class QuotaTest {
     }
   }
 
-  /// Kafka's client tries again by itself when it is refused.
+  /// Kafka's client retries by itself when it is throttled.
   @Test
   void topicsAreMadeAtTheRateThatIsSet() throws Exception {
     set(entity("client-id", "maker"), "controller_mutation_rate", 10.0);
@@ -198,7 +198,7 @@ final class QuotaTest {
         maker.createTopics(List.of(new NewTopic(name, 40, (short) 1))).all().get();
       }
     }
-    // 60 partitions are free, and the third topic waits until the second is earned.
+    // 60 partitions are free; the third topic waits until the quota has covered the second.
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(1_900));
   }
 }

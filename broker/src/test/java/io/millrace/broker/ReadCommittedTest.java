@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Readers of committed transactions, over the wire.
+/// `read_committed` consumers, over the wire.
 @Timeout(60)
 final class ReadCommittedTest {
   private static final byte READ_COMMITTED = 1;
@@ -144,7 +144,7 @@ final class ReadCommittedTest {
     assertThat(latest(topic, READ_COMMITTED)).isEqualTo(5);
   }
 
-  /// A fetch that a limit of size cuts off is told of the transactions in what it got.
+  /// A fetch cut short by a size limit lists only the transactions in the returned records.
   @Test
   void isToldOfNoMoreThanItGot() throws Exception {
     Uuid id = client.create("cut");

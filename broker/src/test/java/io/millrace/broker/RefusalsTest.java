@@ -76,7 +76,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Kafka's own classes understand each refusal of a client that has no permissions.
+/// Kafka's own classes can parse each denial sent to a client without permissions.
 @Timeout(120)
 final class RefusalsTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -93,7 +93,7 @@ final class RefusalsTest {
           ApiKey.GET_TELEMETRY_SUBSCRIPTIONS,
           ApiKey.PUSH_TELEMETRY);
 
-  /// Their samples name nothing that could be refused.
+  /// Their samples name nothing that could be denied.
   private static final Set<ApiKey> EMPTY =
       Set.of(
           ApiKey.DELETE_TOPICS,
@@ -220,7 +220,7 @@ final class RefusalsTest {
   }
 
   private static boolean isRefusal(ValidRequests.Sample sample, String response) {
-    // Before version 3 the refusal is an empty list.
+    // Before version 3 the denial is an empty list.
     return (sample.api() == ApiKey.DESCRIBE_LOG_DIRS && sample.version() < 3)
         || EMPTY.contains(sample.api())
         || response.matches("(?s).*rrorCode=(29|30|31|53|64)\\b.*");

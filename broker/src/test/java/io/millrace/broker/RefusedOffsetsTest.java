@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// The coordinator refuses offsets with `INVALID_TXN_STATE` if their transaction ends while it is
-/// verified. The race is rare, so a tap gives that answer.
+/// verified. The race is rare, so a tap injects that response.
 final class RefusedOffsetsTest {
   private int commits;
 

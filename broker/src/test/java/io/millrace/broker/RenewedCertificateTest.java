@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A certificate is replaced again and again while clients work and others come. None of their
-/// requests fails, although nobody tries twice.
+/// A certificate is replaced repeatedly while clients work and new ones connect. No request fails,
+/// although no client retries.
 @Timeout(180)
 final class RenewedCertificateTest {
   private static final Path KEYS = Path.of("../security/src/test/resources/keys");
@@ -64,7 +64,7 @@ final class RenewedCertificateTest {
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /// The number of the certificate that a new connection is shown.
+  /// The serial number of the certificate presented to a new connection.
   private static BigInteger shown(InProcessBroker broker) throws Exception {
     KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
     trusted.load(null, null);

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// What a replica has, batch by batch.
+/// A replica's contents, batch by batch.
 final class ReplicaBatches {
   private ReplicaBatches() {}
 
@@ -36,7 +36,7 @@ final class ReplicaBatches {
                     .or(() -> server.partitions().findFollowed(name)));
   }
 
-  /// The first few places where two replicas are not the same.
+  /// The first few differences between two replicas.
   static List<String> differences(List<String> one, List<String> other) {
     List<String> found = new ArrayList<>();
     for (int i = 0; i < Math.max(one.size(), other.size()) && found.size() < 5; i++) {

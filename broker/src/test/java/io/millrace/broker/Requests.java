@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Requests that tests send, short to write.
+/// Shorthands for the requests that tests send.
 final class Requests {
   static final short ACKS_ALL = -1;
   static final int TIMEOUT_MS = 30_000;
@@ -149,7 +149,7 @@ final class Requests {
         .build();
   }
 
-  /// The bytes that hexadecimal digits stand for; anything else is passed over.
+  /// Parses hexadecimal digits, and skips all other characters.
   static byte[] hex(String digits) {
     List<Byte> bytes = new ArrayList<>();
     String clean = digits.replaceAll("[^0-9a-fA-F]", "");

@@ -136,7 +136,8 @@ final class RestoredDiskTest {
     test.await(() -> cluster.nodes().stream().allMatch(Node::isServing));
     assertThat(cluster.nodes()).noneMatch(node -> test.list(node, DATA).contains("a-0"));
 
-    // To the real metadata the directories have gone back, so an operator has to elect a leader.
+    // Relative to the real metadata the directories were rolled back, so an operator must elect a
+    // leader.
     crashAll();
     cluster.findMetadata();
     cluster.nodes().forEach(Node::restart);

@@ -19,9 +19,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Valid requests about access rules, quotas and credentials.
+/// Valid requests about ACLs, quotas and credentials.
 final class SecuritySamples {
-  /// Of patterns of resources, operations and permissions.
+  /// The ANY code of resource patterns, operations and permissions.
   static final byte ANY = 1;
 
   private SecuritySamples() {}

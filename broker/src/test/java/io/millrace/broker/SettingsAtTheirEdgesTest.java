@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Every setting with every edge value is refused in words, or the broker goes on with it: it takes
-/// requests, starts again, and lets the setting be taken back. What fails in a task of the broker
-/// fails the simulation.
+/// Every setting with every boundary value is either rejected with a message, or the broker keeps
+/// working: it serves requests, restarts, and lets the setting be reverted. A failure in a broker
+/// task fails the simulation.
 @Timeout(300)
 final class SettingsAtTheirEdgesTest {
   /// Addresses and directories, without which nothing starts in the simulator.
@@ -55,7 +55,7 @@ final class SettingsAtTheirEdgesTest {
 
   private static final String TOPIC = "t";
 
-  /// Brokers are started with all accepted values at night, otherwise with each third.
+  /// The nightly run starts brokers with all accepted values, other runs with every third.
   private static final int STEP = Integer.getInteger("millrace.rounds", 1) > 1 ? 1 : 3;
 
   @Test
@@ -107,7 +107,7 @@ final class SettingsAtTheirEdgesTest {
     }
   }
 
-  /// Asks for what every client does; answers that refuse are fine.
+  /// Sends the requests that every client does; error responses are fine.
   private static void use(Simulation simulation, SimulatedHost client) {
     simulation.run(
         client,
@@ -116,8 +116,8 @@ final class SettingsAtTheirEdgesTest {
           try (BrokerClient user = new BrokerClient(client, SimulatedBroker.ADDRESS)) {
             use(user);
           } catch (IOException e) {
-            // A limit may be so low that a request is too large: the connection ends, not the
-            // broker.
+            // A limit may be so low that a request is too large: the connection closes, but the
+            // broker survives.
           }
         });
   }
@@ -191,7 +191,7 @@ final class SettingsAtTheirEdgesTest {
     assertThat(failures).isEmpty();
   }
 
-  /// Sets a value, or takes it back if it is null.
+  /// Sets a value, or deletes it if it is null.
   private static ErrorCode alter(
       Simulation simulation,
       SimulatedHost client,

@@ -29,8 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What clients are told of a cluster in which not everybody is well: broker 1 is fenced, 2 and 3
-/// are alive, 4 is alive and has another listener only.
+/// What clients see of a partly unhealthy cluster: broker 1 is fenced, 2 and 3 are alive, 4 is
+/// alive but has only another listener.
 final class SeveralBrokersTest {
   private static final ClusterImage IMAGE = image();
 

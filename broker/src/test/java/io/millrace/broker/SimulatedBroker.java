@@ -26,17 +26,17 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A broker on a simulated host and what can happen to it: it stops, loses its power, and its
-/// coordinators move, which for one broker means that they are dropped and loaded anew.
+/// A broker on a simulated host, with its faults: it stops, loses power, and its coordinators move,
+/// which on a single broker means that they are dropped and reloaded.
 ///
-/// Its methods are called between the steps of the simulation, where nothing else runs; so what is
-/// compared before and after a move is the state at one moment.
+/// Its methods are called between simulation steps, when nothing else runs, so the states compared
+/// before and after a move are from the same moment.
 final class SimulatedBroker {
   static final Net.Endpoint ADDRESS = new Net.Endpoint("server", 9092);
   static final ProductClients CLIENTS = new ProductClients(List.of(ADDRESS));
   static final int STATE_PARTITIONS = 2;
 
-  /// More than anything takes that is not stuck.
+  /// Anything that takes longer is stuck.
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final Simulation simulation;
@@ -54,12 +54,12 @@ final class SimulatedBroker {
     String partitions = Integer.toString(STATE_PARTITIONS);
     this.settings.putIfAbsent("offsets.topic.num.partitions", partitions);
     this.settings.putIfAbsent("transaction.state.log.num.partitions", partitions);
-    // A full index ends a segment: the smallest of it makes for many small ones.
+    // A full index rolls the segment, so the smallest index gives many small segments.
     this.settings.putIfAbsent("log.index.interval.bytes", "256");
     this.settings.putIfAbsent("log.index.size.max.bytes", "240");
   }
 
-  /// A broker whose groups notice soon who is gone.
+  /// A broker whose groups detect dead members quickly.
   static SimulatedBroker ofGroups(Simulation simulation, SplittableRandom random, int partitions) {
     SimulatedBroker broker =
         new SimulatedBroker(simulation, random, "num.partitions", Integer.toString(partitions));
@@ -88,7 +88,7 @@ final class SimulatedBroker {
     simulation.run(server, "stop", running::stop);
   }
 
-  /// Stops the broker, in order or by taking its power, and starts it again after a while.
+  /// Stops the broker, cleanly or by a power loss, and restarts it after a while.
   void restart(boolean losesPower) {
     if (losesPower) {
       awaitBadMoment();
@@ -102,7 +102,7 @@ final class SimulatedBroker {
     start();
   }
 
-  /// Waits, mostly, until something was written and is not on stable storage yet.
+  /// Usually waits until some written data is not yet on stable storage.
   private void awaitBadMoment() {
     List<LedPartition> all = running().partitions().led();
     long limit = simulation.nanos() + 1_000_000_000L;
@@ -136,7 +136,7 @@ final class SimulatedBroker {
     return running().partitions().find(new TopicPartition(topic, index));
   }
 
-  /// How often a state that was loaded was compared with the one that was dropped.
+  /// How often a reloaded state was compared with the dropped one.
   int comparedStates() {
     return comparedStates;
   }
@@ -176,7 +176,7 @@ final class SimulatedBroker {
     pause(random.nextInt(4) == 0 ? 3_000 : 100);
     running().coordinators().onLeading(partition);
     if (before == null) {
-      // Something was decided and not committed: it may be lost or not.
+      // An uncommitted decision may or may not be lost.
       return;
     }
     Object[] after = new Object[1];
@@ -194,7 +194,7 @@ final class SimulatedBroker {
     comparedStates++;
   }
 
-  /// The hard state of a machine; null if it is not there, or is ahead of what is committed.
+  /// The hard state of a machine; null if it is not loaded, or has uncommitted changes.
   private static <M extends Machine> @Nullable Object stateOf(
       Coordinator<M> coordinator, int index, Function<M, Object> hardState) {
     try {
@@ -211,7 +211,7 @@ final class SimulatedBroker {
     }
   }
 
-  /// Makes topics, and lets the broker make its internal ones.
+  /// Creates topics, and makes the broker create its internal ones.
   void create(SimulatedHost host, String groupId, String... topics) {
     simulation.run(
         host,

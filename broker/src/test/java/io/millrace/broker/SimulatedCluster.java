@@ -40,7 +40,8 @@ final class SimulatedCluster {
   private final Simulation simulation;
   private final SimulatedQuorum quorum;
 
-  /// The quorum that starting nodes find: another one while the controllers lack their disks.
+  /// The quorum that starting nodes find; a different one while the controllers have lost their
+  /// disks.
   private SimulatedQuorum found;
 
   private final Map<String, String> settings;
@@ -50,19 +51,19 @@ final class SimulatedCluster {
   /// The log directories of each node; the first keeps the metadata.
   private final List<Path> directories;
 
-  /// Where a test can put something between the parts of a node.
+  /// Hooks where a test can interpose between the parts of a node.
   interface Seams {
     Seams NONE = new Seams() {};
 
     /// Changes the settings that all nodes start with.
     default void adjust(Map<String, String> settings) {}
 
-    /// What a node takes for its host; `image` is the metadata that everybody will have.
+    /// Returns the host that a node sees; `image` is the metadata that all nodes will converge on.
     default Host host(Host host, Supplier<ClusterImage> image) {
       return host;
     }
 
-    /// What a node takes for its metadata log.
+    /// Returns the metadata log that a node sees.
     default MetadataLogFactory.Opened log(
         MetadataLogFactory.Opened opened, Supplier<ClusterImage> image) {
       return opened;
@@ -107,7 +108,7 @@ final class SimulatedCluster {
       return new Net.Endpoint(host.name(), PORT);
     }
 
-    /// Whether clients are served. A node that is paused or cut off serves, as far as it knows.
+    /// Whether the node serves clients. A paused or isolated node still believes that it does.
     boolean isServing() {
       return isServing && host.isUp() && !isStopping;
     }
@@ -145,7 +146,7 @@ final class SimulatedCluster {
               });
     }
 
-    /// Stops in order, which takes a while, and ends the process.
+    /// Shuts down cleanly, which takes a while, and ends the process.
     void stop() {
       BrokerServer running = server;
       if (running == null || !isServing()) {
@@ -235,14 +236,14 @@ final class SimulatedCluster {
                 .map(voter -> voter.nodeId() + "@" + voter.host() + ":" + voter.port())
                 .toList()));
     all.put("log.dirs", String.join(",", directories.stream().map(Path::toString).toList()));
-    // An observer would have to ask the others, who may not be there yet.
+    // An observer would have to ask the others, which may not be up yet.
     all.put("cluster.id", "c2ltdWxhdGVkY2x1c3Rlcg");
     ServerProperties.Builder properties = ServerProperties.builder();
     all.forEach((key, value) -> properties.put(key, value, "simulation"));
     return BrokerConfig.of(properties.build(), new Machine(() -> name, _ -> false, BUFFER_BYTES));
   }
 
-  /// Has nodes that start from now on find an empty metadata log, under the same cluster id.
+  /// Makes nodes that start from now on find an empty metadata log, under the same cluster id.
   void loseMetadata() {
     found = new SimulatedQuorum(simulation, quorum.voters());
   }
@@ -277,13 +278,13 @@ final class SimulatedCluster {
     return nodes.stream().map(Node::address).toList();
   }
 
-  /// What all will agree on.
+  /// The metadata that all nodes will converge on.
   ClusterImage image() {
     return quorum.image();
   }
 
-  /// Whether the broker at an address leads a partition, as all will agree. One that was replaced
-  /// and does not know yet answers as well as it can.
+  /// Whether the broker at an address really leads a partition. A deposed leader that does not know
+  /// it yet still responds as best it can.
   boolean leads(Net.Endpoint broker, TopicPartition partition) {
     Topic topic = image().topics().byName().get(partition.topic());
     io.millrace.metadata.Partition found =

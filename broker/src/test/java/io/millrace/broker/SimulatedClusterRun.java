@@ -20,15 +20,16 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster under everything that can go wrong, and clients that write down what they saw.
+/// A cluster under every kind of fault, with clients that record what they see.
 ///
-/// First the safety phase: anything may be down, cut off, slow or broken, and what clients were
-/// told stays true. Then the liveness phase: all is healed, and the cluster becomes whole again
-/// within a bounded time and goes on serving. In the end everything is read once more, and the
-/// checker judges the history. Invariants are looked at all the time.
+/// In the safety phase anything may be down, isolated, slow or broken, and what clients were told
+/// must stay true. In the liveness phase all faults are healed, and the cluster must recover within
+/// a bounded time and keep serving. Finally everything is read again, and the checker verifies the
+/// history. Invariants are checked throughout.
 ///
-/// The clients are Millrace's own. Two of them are members of a group, and come and go. The seed
-/// decides on the group's protocol, and whether it works at least once or exactly once.
+/// The clients are Millrace's own. Two of them are members of a group, and keep joining and
+/// leaving. The seed selects the group's protocol, and whether it processes at least once or
+/// exactly once.
 final class SimulatedClusterRun {
   private static final List<String> TOPICS = List.of("a", "b");
   private static final int PARTITIONS = 2;
@@ -40,10 +41,10 @@ final class SimulatedClusterRun {
   /// The topic that the group writes, if it works exactly once.
   private static final String OUTPUT = "copies";
 
-  /// Within this time all is well again after the heal.
+  /// The cluster must recover within this time after the faults are healed.
   private static final Duration RECOVERY = Duration.ofSeconds(90);
 
-  /// How often invariants are looked at, in steps.
+  /// How often invariants are checked, in steps.
   private static final int CHECK_STEPS = 40;
 
   private static final long MAX_STEPS = 5_000_000;
@@ -131,7 +132,7 @@ final class SimulatedClusterRun {
     return run(seed, SimulatedCluster.Seams.NONE);
   }
 
-  /// Runs a seed with something between the parts of the nodes.
+  /// Runs a seed with hooks between the parts of the nodes.
   static SimulatedSeeds.Result run(long seed, SimulatedCluster.Seams seams) {
     return SimulatedSeeds.replayable(
         SimulatedClusterTest.class,
@@ -248,7 +249,8 @@ final class SimulatedClusterRun {
       throws InterruptedException {
     Tap protocol =
         simulation.seed() % 8 < 4 ? ProductClients.NEWEST : ProductClients.CLASSIC_GROUPS;
-    // The history lacks the pipeline's transactions, so its output alone judges its offsets.
+    // The history lacks the pipeline's transactions, so its offsets are checked by its output
+    // alone.
     Client client =
         isExactlyOnce ? product.connect(host, protocol) : product.connect(host, protocol, offsets);
     group.run(client, host, List.of(), stopped);
@@ -269,7 +271,7 @@ final class SimulatedClusterRun {
     await(what, () -> SimulatedProgram.haveEnded(programs), RECOVERY);
   }
 
-  /// Lets time pass, with an eye on the invariants.
+  /// Lets time pass while checking the invariants.
   private void pass(Duration duration) {
     long end = simulation.nanos() + duration.toNanos();
     long[] next = {simulation.steps()};
@@ -376,7 +378,7 @@ final class SimulatedClusterRun {
     await(what, simulation.host("auditor").tasks().start("audit", step)::isDone, RECOVERY);
   }
 
-  /// After damage, the replicas are the same again once it was found and repaired.
+  /// Replicas are identical again once corruption has been found and repaired.
   private void checkReplicasAgree() {
     for (int attempt = 1; nemesis.hasDamaged() && attempt < 10; attempt++) {
       try {

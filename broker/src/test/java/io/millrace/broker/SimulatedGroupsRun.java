@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/// Two groups, of the classic and of the consumer protocol, that read one topic while members come,
+/// Two groups, of the classic and of the consumer protocol, read one topic while members join,
 /// leave and die, coordinators move, and the broker stops and loses power.
 ///
-/// Holds the groups to what they promise: idempotent producers' order, committed offsets, states
-/// equal to their logs; moreover, every record is delivered and no partition owned twice at a time.
+/// Checks the guarantees: the order of idempotent producers, committed offsets, and states that
+/// equal their logs. Also, every record is delivered, and no partition has two owners at once.
 final class SimulatedGroupsRun {
   private static final String TOPIC = "events";
   private static final int PARTITIONS = 4;
@@ -36,7 +36,7 @@ final class SimulatedGroupsRun {
   private final List<SimulatedProgram> members = new ArrayList<>();
   private final List<Group> groups = new ArrayList<>();
 
-  /// A group, with the taps that judge it.
+  /// A group, with the taps that check it.
   private record Group(
       ProductGroup work, boolean isClassic, CommitLedger ledger, PartitionOwners owners) {}
 
@@ -141,7 +141,7 @@ final class SimulatedGroupsRun {
     }
   }
 
-  /// Has the ledgers judge the committed offsets.
+  /// Lets the ledgers check the committed offsets.
   private void fetchCommitted() {
     for (Group group : groups) {
       broker.audit(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Groups in the simulator: see [SimulatedGroupsRun], whose `main` runs as many seeds as one likes.
+/// Groups in the simulator: see [SimulatedGroupsRun], whose `main` runs any number of seeds.
 @Timeout(300)
 final class SimulatedGroupsTest {
   private static final int SEEDS = 20 * Integer.getInteger("millrace.rounds", 1);

@@ -13,10 +13,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// A program of the simulator in a JVM of its own, which logs nothing.
+/// A simulator program in its own JVM, with logging off.
 ///
-/// @param flags of the JVM, which have the last word
-/// @param classes are taken instead of those on the class path; null if there are none
+/// @param flags of the JVM; they override the defaults
+/// @param classes override those on the class path; null if there are none
 record SimulatedJvm(
     List<String> flags, @Nullable Path classes, Class<?> program, List<String> arguments)
     implements Callable<List<String>> {
@@ -38,7 +38,8 @@ record SimulatedJvm(
   /// The lines that it has printed when it ends.
   @Override
   public List<String> call() throws IOException, InterruptedException {
-    // A file can be waited for in a way that a test's limit interrupts, a pipe cannot.
+    // A test timeout can interrupt the wait when the output goes to a file, but not a read from a
+    // pipe.
     Path output = Files.createTempFile(program.getSimpleName(), ".txt");
     Process process =
         new ProcessBuilder(command())
@@ -61,7 +62,7 @@ record SimulatedJvm(
     command.addAll(List.of("--add-opens", "java.base/java.lang=ALL-UNNAMED"));
     command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-Djdk.trackAllThreads=false"));
     command.add("-Xmx1g");
-    // Where there is no logger, which SLF4J would say, and where there is one.
+    // Silences SLF4J's warning if there is no logger, and the logger if there is one.
     command.add("-Dslf4j.internal.verbosity=ERROR");
     command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
     command.addAll(

@@ -31,10 +31,10 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
   private @Nullable Follower follower;
   private Tasks.@Nullable Task delivery;
 
-  /// How many entries were handed over.
+  /// How many entries were delivered.
   private int position;
 
-  /// What this node takes for the truth about the leader.
+  /// The node that this one believes to be the leader.
   private int knownLeader = NOBODY;
 
   private int knownEpoch;
@@ -72,7 +72,7 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
     return host;
   }
 
-  /// Whether the process runs that has this log.
+  /// Whether the process that owns this log is running.
   boolean isAlive() {
     return follower != null
         && !isClosed
@@ -93,7 +93,7 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
     delivery = host.tasks().start("metadata log", this::deliver);
   }
 
-  /// The task that hands over what this node gets to know.
+  /// The task that delivers updates to this node.
   private void deliver() throws InterruptedException {
     while (!isClosed) {
       host.clock().sleep(micros(lagMicros()));
@@ -105,7 +105,7 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
     }
   }
 
-  /// How long this node knows nothing new.
+  /// How long this node's updates are delayed.
   private int lagMicros() {
     if (leadingEpoch >= 0 || quorum.isCalm() || random.nextInt(200) > 0) {
       return 1_000 + random.nextInt(leadingEpoch >= 0 ? 4_000 : 20_000);
@@ -158,7 +158,7 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
     }
   }
 
-  /// All nodes have the same after the same records.
+  /// All nodes have the same state after the same records.
   private void checkSnapshot(Snapshot snapshot) {
     ClusterImage image = quorum.imageAfter(position);
     if (snapshot.offset() != image.offset() || !snapshot.records().equals(image.toRecords())) {
@@ -187,7 +187,7 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
       throws InterruptedException, NotLeaderException {
     Entry entry = quorum.take(records);
     if (random.nextInt(4) == 0) {
-      return entry.lastOffset(); // nobody knows yet what becomes of it
+      return entry.lastOffset(); // its outcome is not known yet
     }
     while (!quorum.isCommitted(entry)) {
       if (!quorum.isLeader(this, epoch)) {
@@ -205,7 +205,7 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
     return entry.lastOffset();
   }
 
-  /// What another leader has replaced: nothing that is appended will be committed.
+  /// Appends as a deposed leader: nothing that it appends will be committed.
   private long appendAsZombie(int epoch) throws InterruptedException, NotLeaderException {
     long offset = quorum.endOffset() + 1;
     if (random.nextInt(3) == 0) {

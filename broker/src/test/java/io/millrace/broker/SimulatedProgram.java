@@ -14,7 +14,7 @@ final class SimulatedProgram {
   private boolean isRunning;
   private long stopNanos;
 
-  /// One life of the program.
+  /// One run of the program.
   interface Body {
     void run(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException;
   }
@@ -34,7 +34,7 @@ final class SimulatedProgram {
     return true;
   }
 
-  /// Afterwards the program runs and is not about to stop. A life that is ending is killed first.
+  /// Ensures that the program is running and not stopping. A run that is stopping is killed first.
   void start() {
     if (isRunning && stopNanos == Long.MAX_VALUE) {
       return;

@@ -14,18 +14,18 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A model of the nodes that keep the metadata log: it gives each a [MetadataLog], and is more
-/// hostile than a real quorum. It knows everything at once; what it lets a node know, and when, is
-/// what a quorum may do:
+/// A model of the nodes that keep the metadata log. It gives each a [MetadataLog], and is more
+/// hostile than a real quorum. It has a global view, but tells a node only what a real quorum
+/// might, and when:
 ///
-/// - Leaders change without a cause too, and epochs skip numbers. A node that lost the leadership
-///   goes on believing in it until it learns better, in particular while it is paused or cut off.
-/// - What a leader appended may be committed at once, later, by the next leader, or never, and
-///   neither what [MetadataLog#append] returns nor what it throws says which.
+/// - Leaders also change without a cause, and epochs skip numbers. A deposed leader believes that
+///   it leads until it learns otherwise, in particular while it is paused or isolated.
+/// - A leader's records may be committed at once, later, by the next leader, or never, and neither
+///   the result nor the exception of [MetadataLog#append] says which.
 /// - Each node learns late, sometimes by seconds, in pieces, and from a snapshot instead of
-///   records. After a restart it begins at some place that it had reached before.
-/// - A node leads and learns only while it reaches a majority of the voters and they it. What is
-///   committed is never lost.
+///   records. After a restart it begins at some position that it had reached before.
+/// - A node leads and learns only while it has two-way contact with a majority of the voters.
+///   Committed records are never lost.
 ///
 /// Nothing here waits for anything that a node holds, so that a node can go down at any point.
 final class SimulatedQuorum {
@@ -38,7 +38,7 @@ final class SimulatedQuorum {
   private final SplittableRandom random;
   private final TreeMap<Integer, SimulatedMetadataLog> logs = new TreeMap<>();
 
-  /// How far each node has got; what it knows after a restart.
+  /// Each node's position, which bounds what it knows after a restart.
   private final TreeMap<Integer, Integer> learnt = new TreeMap<>();
 
   private final List<Entry> committed = new ArrayList<>();
@@ -46,7 +46,7 @@ final class SimulatedQuorum {
   /// The image after each entry.
   private final List<ClusterImage> images = new ArrayList<>();
 
-  /// What the newest leader took and is not committed yet, in order.
+  /// The latest leader's uncommitted entries, in order.
   private final ArrayDeque<Entry> tail = new ArrayDeque<>();
 
   private @Nullable SimulatedMetadataLog leader;
@@ -59,7 +59,7 @@ final class SimulatedQuorum {
   private boolean isRestless = true;
   private int elections;
 
-  /// What was appended at once.
+  /// The records of one append.
   record Entry(long baseOffset, int epoch, List<MetadataRecord> records) {
     long lastOffset() {
       return baseOffset + records.size() - 1;
@@ -77,8 +77,8 @@ final class SimulatedQuorum {
     world.tasks().start("elections", this::changeLeaders);
   }
 
-  /// The log of a node from now on; the one before is that of a process that has ended. A node that
-  /// is no voter follows and never leads.
+  /// Creates a node's new log; its previous one belonged to a process that has ended. A non-voter
+  /// follows and never leads.
   MetadataLog logFor(SimulatedHost host, int nodeId) {
     int known = learnt.getOrDefault(nodeId, 0);
     int position = known == 0 || random.nextInt(3) > 0 ? known : random.nextInt(known + 1);
@@ -87,13 +87,12 @@ final class SimulatedQuorum {
     return log;
   }
 
-  /// Leaders are elected only when there is none from now on: for the time in which the cluster has
-  /// to come to rest.
+  /// From now on, elects a leader only when there is none, so that the cluster can settle.
   void calmDown() {
     isRestless = false;
   }
 
-  /// Ends the leadership of whoever has it.
+  /// Deposes the current leader.
   void deposeLeader() {
     leader = null;
   }
@@ -111,7 +110,7 @@ final class SimulatedQuorum {
     return elections;
   }
 
-  /// What everybody will agree on.
+  /// The metadata that all nodes will converge on.
   ClusterImage image() {
     return images.isEmpty() ? ClusterImage.EMPTY : images.getLast();
   }
@@ -153,7 +152,7 @@ final class SimulatedQuorum {
     return leader == log;
   }
 
-  /// Takes records from the leader, to be committed some time or never.
+  /// Accepts records from the leader, which may be committed later or never.
   Entry take(List<MetadataRecord> records) {
     Entry last = tail.isEmpty() ? null : tail.getLast();
     long base = last == null ? endOffset() : last.lastOffset() + 1;
@@ -166,7 +165,7 @@ final class SimulatedQuorum {
     return entry;
   }
 
-  /// Whether exactly this was committed, not what another leader appended at the same place.
+  /// Whether this very entry was committed, not another leader's at the same offset.
   @SuppressWarnings("ReferenceEquality")
   boolean isCommitted(Entry entry) {
     for (int i = committed.size() - 1; i >= 0; i--) {
@@ -182,7 +181,8 @@ final class SimulatedQuorum {
     return committed.isEmpty() ? 0 : committed.getLast().lastOffset() + 1;
   }
 
-  /// Whether a node reaches a majority of the voters, itself included if it is one, and they it.
+  /// Whether a node has two-way contact with a majority of the voters, counting itself if it is
+  /// one.
   boolean reachesMajority(SimulatedMetadataLog log) {
     int reached = 0;
     for (Quorum.Voter voter : voters) {
@@ -199,7 +199,7 @@ final class SimulatedQuorum {
         || (!network.isCut(one.name(), other.name()) && !network.isCut(other.name(), one.name()));
   }
 
-  /// The task that commits as long as there is something to be committed.
+  /// The task that commits while there are uncommitted entries.
   private void commits() throws InterruptedException {
     while (!tail.isEmpty()) {
       world.clock().sleep(SimulatedMetadataLog.micros(commitMicros()));
@@ -229,7 +229,7 @@ final class SimulatedQuorum {
     images.add(image);
   }
 
-  /// The task that makes and unmakes leaders.
+  /// The task that elects and deposes leaders.
   private void changeLeaders() throws InterruptedException {
     long lostSince = -1;
     while (true) {
@@ -266,7 +266,7 @@ final class SimulatedQuorum {
     leader = candidates.get(random.nextInt(candidates.size()));
     epoch += 1 + random.nextInt(MAX_EPOCH_STEP);
     elections++;
-    // What the voters who elected it have of the old leader's records is committed with it.
+    // The old leader's records that the electing voters have are committed under the new leader.
     for (int kept = random.nextInt(tail.size() + 1); kept > 0; kept--) {
       commit(tail.removeFirst());
     }

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The model keeps the promises of the port, and the runtime of the controller copes with it.
+/// The model honours the port's contract, and the controller's runtime copes with it.
 @Timeout(120)
 class SimulatedQuorumTest {
   private static final int SEEDS = 20 * Integer.getInteger("millrace.rounds", 1);
@@ -102,7 +102,7 @@ class SimulatedQuorumTest {
       }
     }
 
-    /// Something goes wrong, or right.
+    /// Injects or heals a fault.
     void disturb() {
       int id = 1 + random.nextInt(NODES);
       SimulatedHost host = host(id);

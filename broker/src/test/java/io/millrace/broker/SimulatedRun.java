@@ -47,7 +47,7 @@ final class SimulatedRun {
     }
   }
 
-  /// The trace hash of a run. Every other seed loses power instead of stopping in order.
+  /// The trace hash of a run. Every other seed loses power instead of stopping cleanly.
   static long hash(long seed) {
     try (Simulation simulation = new Simulation(seed)) {
       new SimulatedRun(simulation).run();
@@ -146,7 +146,7 @@ final class SimulatedRun {
     }
   }
 
-  /// The places and values of up to `most` records, sorted.
+  /// The positions and values of up to `most` records, sorted.
   private static List<String> take(Records<String, String> records, int most) {
     List<String> taken = new ArrayList<>();
     long[] offsets = new long[PARTITIONS];

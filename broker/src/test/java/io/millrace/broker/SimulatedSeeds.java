@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
 
 /// Runs seeds, and makes those that fail easy to run again.
 final class SimulatedSeeds {
-  /// For a night; who wants less runs fewer seeds.
+  /// Enough for a nightly run; for a shorter one, run fewer seeds.
   static final int LIMIT_SECONDS = 12 * 3600;
 
-  /// More than these are run by several JVMs beside each other.
+  /// More seeds than this are run by several JVMs in parallel.
   private static final int MOST_HERE = 100;
 
-  /// How many seeds of each of these JVMs another one runs too.
+  /// How many of each JVM's seeds are also run by another, for comparison.
   private static final int COMPARED = 20;
 
   /// JVMs that salt their hashes, compile and collect differently: nothing of that may change a
@@ -32,10 +32,10 @@ final class SimulatedSeeds {
 
   private SimulatedSeeds() {}
 
-  /// What became of a seed.
+  /// The outcome of a seed.
   record Result(long traceHash, String summary) {}
 
-  /// Seeds one after the other; `last` is one of them.
+  /// Consecutive seeds; `last` is inclusive.
   private record Range(long first, long last) {
     /// From text such as `7` or `100-200`.
     static Range of(String text) {
@@ -65,9 +65,9 @@ final class SimulatedSeeds {
     }
   }
 
-  /// Runs the seeds that the property `seeds` names, without it the first `count`, and fails if one
-  /// of them does. A few run here, and show their log lines; many run in JVMs of their own, some of
-  /// them in two, which have to do the same.
+  /// Runs the seeds in the property `seeds`, or else the first `count`, and fails if any seed does.
+  /// A few run in this JVM and show their log lines. Many run in separate JVMs, some of them in
+  /// two, which must behave identically.
   static void check(Class<?> program, int count, LongFunction<Result> run)
       throws InterruptedException {
     Range seeds = Range.of(System.getProperty("seeds", "0-" + (count - 1)));
@@ -148,7 +148,7 @@ final class SimulatedSeeds {
     return text.toString();
   }
 
-  /// Adds to a failure how to see it again.
+  /// Adds to a failure how to reproduce it.
   static <T> T replayable(Class<?> test, long seed, Supplier<T> run) {
     try {
       return run.get();

@@ -22,10 +22,9 @@ import java.util.function.BooleanSupplier;
 /// Applications that read, process and write exactly once, while they die and are replaced, their
 /// requests arrive late, coordinators move, and the broker stops and loses power.
 ///
-/// Holds the broker to what it promises: idempotent producers' order, committed offsets,
-/// transactions that end, exactly-once results; and no transaction is torn by a late request. What
-/// the applications had to do is in the log of their input; what they did is what a
-/// `read_committed` consumer gets.
+/// Checks the broker's guarantees: idempotent producers' order, committed offsets, transactions
+/// that end, exactly-once results; and no transaction is torn by a late request. The expected
+/// output follows from the input log; the actual output is what a `read_committed` consumer gets.
 final class SimulatedTransactionsRun {
   private static final String INPUT = "input";
   private static final String OUTPUT = "output";
@@ -33,7 +32,7 @@ final class SimulatedTransactionsRun {
   private static final String GROUP = "pipeline";
   private static final int PARTITIONS = 2;
 
-  /// How long a request is held back at most.
+  /// The maximum delay of a request.
   private static final int LATEST_MS = 6_000;
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -182,7 +181,7 @@ final class SimulatedTransactionsRun {
     }
   }
 
-  /// Starts a worker. The previous one goes on for a while, and competes with it.
+  /// Starts a worker. The previous one keeps running for a while, and competes with it.
   private void replaceWorker(List<SimulatedProgram> application) {
     application.getFirst().stopIn(Duration.ofMillis(random.nextInt(4_000)));
     Collections.reverse(application);
@@ -208,7 +207,7 @@ final class SimulatedTransactionsRun {
     }
   }
 
-  /// Has the ledger judge the committed offsets.
+  /// Lets the ledger check the committed offsets.
   private void fetchCommitted() {
     broker.audit(auditor, pipeline::committed, ProductOffsets.naming(history.partitions()), ledger);
   }
@@ -218,8 +217,8 @@ final class SimulatedTransactionsRun {
     simulation.runUntil(() -> SimulatedProgram.haveEnded(programs), PATIENCE);
   }
 
-  /// However the applications ended: after the longest timeout readers wait for no transaction. One
-  /// may begin as late as the last request comes.
+  /// However the applications ended, no transaction blocks readers after the longest timeout. A
+  /// transaction may begin as late as the last delayed request arrives.
   private void checkEverythingEnds() {
     simulation.runFor(GRACE.plusMillis(LATEST_MS).plusMillis(maxTimeoutMs));
     for (String topic : List.of(OUTPUT, AUDIT, StateTopics.OFFSETS)) {

@@ -25,7 +25,7 @@ final class SimulatedTransactionsTest {
     assertThat(SimulatedTransactionsRun.run(7)).isEqualTo(SimulatedTransactionsRun.run(7));
   }
 
-  /// A check that finds no bug is none.
+  /// Shows that the check can find bugs.
   @ParameterizedTest
   @EnumSource(value = Flaw.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void theBugsOfApplicationsAreFound(Flaw flaw) {
@@ -34,7 +34,8 @@ final class SimulatedTransactionsTest {
       try {
         SimulatedTransactionsRun.run(seed, flaw);
       } catch (AssertionError e) {
-        // Some bugs have the run wait in vain for the end of the input; this is not what is meant.
+        // Some bugs make the run wait in vain for the end of the input; that does not count as
+        // found.
         isFound = String.valueOf(e.getMessage()).contains(ProductPipeline.NOT_EXACTLY_ONCE);
       }
     }

@@ -143,7 +143,7 @@ final class StalledClientTest {
                 () -> {
                   try (BrokerClient client = new BrokerClient(host, ADDRESS)) {
                     assertThat(client.fetch(18, fetch).responses()).hasSize(1);
-                    // The time until the next request begins with the answer.
+                    // The idle time starts with the response.
                     host.clock().sleep(MAX_IDLE.minus(SLACK));
                     assertThat(client.metadata("stalled").topics()).hasSize(1);
                   }
@@ -174,7 +174,7 @@ final class StalledClientTest {
           WireClient wire = new WireClient(host, ADDRESS);
           long start = host.clock().nanos();
           try {
-            // No client sends so much that nobody reads, but for the broker's limits.
+            // Only the broker's limits stop a client that keeps sending without reading.
             for (int i = 0; i < 100_000; i++) {
               wire.send(api, version, request);
             }
@@ -220,7 +220,7 @@ final class StalledClientTest {
     void with(WireClient wire) throws IOException, InterruptedException;
   }
 
-  /// Does something and then nothing more, until the broker has closed the connection.
+  /// Runs the behaviour, then stays idle until the broker closes the connection.
   private void client(Behaviour behaviour) {
     host.tasks()
         .start(

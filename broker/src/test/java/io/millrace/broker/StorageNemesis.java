@@ -24,12 +24,12 @@ final class StorageNemesis {
   private final Consumer<SimulatedCluster.Node> restart;
   private final List<ClusterNemesis.Fault> faults = new ArrayList<>();
 
-  /// Of the first node, which is also the one whose data are damaged: others have what it loses.
+  /// A backup of the first node, the same one whose data is corrupted: others have what it loses.
   private @Nullable Backup backup;
 
   private boolean isMetadataLost;
 
-  /// @param offset the end of the metadata log when it was made
+  /// @param offset the end of the metadata log when it was taken
   private record Backup(Path directory, DiskBackup files, long offset) {}
 
   StorageNemesis(
@@ -76,7 +76,7 @@ final class StorageNemesis {
     return cluster.directories().get(random.nextInt(cluster.directories().size()));
   }
 
-  /// Makes a backup, or restores the last one. A backup is noticed once the cluster has recorded a
+  /// Takes a backup, or restores the last one. A backup is noticed once the cluster has recorded a
   /// later stamp, which takes about a second of writing.
   private void goBack(SimulatedCluster.Node node) {
     SimulatedDisk disk = node.host().disk();

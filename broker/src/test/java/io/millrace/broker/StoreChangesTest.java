@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Stores that are set while nodes run: what is refused, and what a restart begins with.
+/// Key stores and trust stores that are changed while nodes run: which changes are rejected, and
+/// which stores a restart uses.
 @Timeout(180)
 final class StoreChangesTest {
   private static final String FILE = "listener-stores.properties";

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Logins with tokens, whose issuer is played by the test.
+/// OAuth authentication, with the test as the token issuer.
 @Timeout(120)
 final class TokenTest {
   @TempDir static Path directory;
@@ -85,7 +85,7 @@ final class TokenTest {
     issuer.stop(0);
   }
 
-  /// @param seconds until it ends, by the clock of the broker
+  /// @param seconds until it expires, by the clock of the broker
   private static String token(RsaJsonWebKey by, String audience, int seconds) {
     JwtClaims claims = new JwtClaims();
     claims.setIssuer("https://issuer");
@@ -169,7 +169,7 @@ final class TokenTest {
         ClientSettings.of(broker.endpoint().toString()).login(Credentials.token(() -> token)));
   }
 
-  /// The clock of who issues tokens may be half a minute behind, not a whole one.
+  /// The issuer's clock may be half a minute behind, but not a whole minute.
   @Test
   void onlyGoodTokensAreTaken() {
     try (Client client = client(token(key, "millrace", -10))) {

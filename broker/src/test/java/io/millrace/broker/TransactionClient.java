@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// What a transactional producer sends, one request at a time and not always as it should.
+/// Sends a transactional producer's requests one at a time, including invalid ones.
 final class TransactionClient {
   static final int TIMEOUT_MS = 60_000;
 
@@ -58,7 +58,7 @@ final class TransactionClient {
     return response;
   }
 
-  /// The coordinator may still be reading its log, or a transaction be ending.
+  /// The coordinator may still be loading, or a transaction may be ending.
   private static boolean isToBeTriedAgain(short error) {
     return error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()
         || error == ErrorCode.NOT_COORDINATOR.code()
@@ -116,14 +116,14 @@ final class TransactionClient {
             .build());
   }
 
-  /// Ends a transaction of version 2; who the producer is from then on.
+  /// Ends a transaction of version 2; returns the producer's id and epoch from then on.
   Producer end(Producer producer, boolean commit) throws IOException {
     EndTxnResponse response = end(5, producer, commit);
     BrokerClient.check(response.errorCode());
     return new Producer(response.producerId(), response.producerEpoch());
   }
 
-  /// Adds partitions as clients before transaction version 2 do; the errors, by partition.
+  /// Adds partitions as clients before transaction version 2 do; returns the errors, by partition.
   List<ErrorCode> add(Producer producer, String topic, Integer... partitions) throws IOException {
     return client
         .call(
@@ -160,15 +160,14 @@ final class TransactionClient {
         .getFirst();
   }
 
-  /// Asks until the transaction is in a state.
+  /// Polls until the transaction is in this state.
   void awaitState(String state) throws IOException {
     while (!describe().transactionState().equals(state)) {
       Thread.onSpinWait();
     }
   }
 
-  /// What a consumer of committed records gets of a partition, before it leaves out what was
-  /// aborted.
+  /// What a `read_committed` consumer fetches from a partition, before it drops aborted records.
   FetchResponse.PartitionData fetchCommitted(String topic, int partition) throws IOException {
     return BrokerClient.onlyPartition(
         client.fetch(

@@ -11,7 +11,7 @@ import io.millrace.protocol.message.WriteTxnMarkersRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Valid requests about transactions, of producers that nobody knows.
+/// Valid requests about transactions, from unknown producers.
 final class TransactionSamples {
   private static final String ID = "sample";
 

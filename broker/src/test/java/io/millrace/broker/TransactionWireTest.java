@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// belong to no open transaction are refused, and late requests never tear a transaction.
 @Timeout(60)
 final class TransactionWireTest {
-  /// Of Produce: 9 has to have added its partitions, 12 need not.
+  /// Produce versions: with 9 the client must add its partitions first, with 12 it need not.
   private static final int OLD = 9;
 
   private static final int NEW = 12;
@@ -111,7 +111,7 @@ final class TransactionWireTest {
     transactions.awaitState("CompleteCommit");
     long end = client.logEndOffset(topic, 0);
 
-    // Held up on its way, and of a partition that had no part in the transaction.
+    // Delayed in transit, and for a partition that was not in the transaction.
     assertThat(transactions.produce(NEW, first, 1, topic, 0, "late"))
         .isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
     assertThat(transactions.produce(NEW, first, 0, topic, 1, "late"))
@@ -163,7 +163,7 @@ final class TransactionWireTest {
     assertThat(transactions.describe().transactionState()).isEqualTo("Empty");
   }
 
-  /// Only the coordinator writes to its own topic: not even the end of a transaction does.
+  /// Only the coordinator writes to its own topic; not even a transaction marker gets there.
   @Test
   void nobodysTransactionReachesTheCoordinatorsOwnTopic() throws Exception {
     Producer producer = transactions.init();

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A valid request of every API in every version that the broker announces.
+/// A valid request of every API in every version that the broker advertises.
 final class ValidRequests {
   record Sample(ApiKey api, int version, ApiMessage request) {}
 
@@ -43,7 +43,7 @@ final class ValidRequests {
     return samples;
   }
 
-  /// The samples of what the broker announces. Fails for an API of which there is no sample here.
+  /// The samples for the APIs that the broker advertises. Fails for an API without a sample.
   static List<Sample> announced(ApiVersionsResponse announcement, String topic, Uuid id) {
     List<Sample> announced = new ArrayList<>();
     for (ApiVersionsResponse.ApiVersion range : announcement.apiKeys()) {

@@ -34,7 +34,7 @@ final class WireClient implements Closeable {
     return receive(type, api, version);
   }
 
-  /// Authenticates by PLAIN. The broker closes the connection if it refuses.
+  /// Authenticates by PLAIN. The broker closes the connection if authentication fails.
   void authenticate(String user, String password) throws IOException {
     call(
         ApiMessage.class,
@@ -88,12 +88,11 @@ final class WireClient implements Closeable {
     return response;
   }
 
-  /// Whether the broker closes the connection before it sends anything more. Waits until the broker
-  /// closes the connection, whatever it says before that.
+  /// Waits until the broker closes the connection, ignoring anything that it sends first.
   void awaitClosedByBroker() {
     try {
       while (connection.read(ByteBuffer.allocate(1000)) >= 0) {
-        // It says goodbye.
+        // Discard the broker's last bytes.
       }
     } catch (IOException e) {
       // It did not read all that was sent.

@@ -221,7 +221,7 @@ class AdminApiTest {
     assertThat(segment.type()).isEqualTo(ConfigEntry.ConfigType.INT);
     assertThat(segment.documentation()).isNotEmpty();
     assertThat(segment.isReadOnly()).isFalse();
-    // Tools that copy topics pass over what is read-only, and Kafka does not know this one.
+    // Tools that copy topics skip read-only settings, and Kafka does not know this one.
     get(alter(topic("t"), OpType.SET, "durability", "replicated"));
     assertThat(entry(describe(topic("t")), "durability").value()).isEqualTo("replicated");
     assertThat(entry(describe(topic("t")), "durability").isReadOnly()).isTrue();
@@ -323,7 +323,7 @@ class AdminApiTest {
         InvalidRequestException.class);
   }
 
-  /// Kafka's answers to the same.
+  /// Kafka responds the same way.
   @Test
   void settingsThatSomebodyCannotUseAreRefused() {
     for (String setting :
@@ -382,7 +382,7 @@ class AdminApiTest {
     awaitLetIn(true);
   }
 
-  /// A busy broker answers before it has acted upon a change.
+  /// A busy broker responds before it has applied a change.
   private void awaitLetIn(boolean expected) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (isLetIn() != expected) {
@@ -390,7 +390,7 @@ class AdminApiTest {
     }
   }
 
-  /// Whether a new connection is answered: with the versions of the APIs.
+  /// Whether a new connection gets an ApiVersions response.
   private boolean isLetIn() throws Exception {
     Net.Endpoint address = server.endpoint();
     try (Socket socket = new Socket(address.host(), address.port())) {

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Leaders, reassignments, features and the quorum through Kafka's own admin client, on a node that
-/// is alone.
+/// Leaders, reassignments, features and the quorum through Kafka's own admin client, on a
+/// standalone node.
 @Timeout(60)
 class ClusterAdminApiTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);

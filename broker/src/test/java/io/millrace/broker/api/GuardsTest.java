@@ -43,7 +43,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What guards let through, in front of handlers that only note what they are asked.
+/// What guards let through to handlers that only record their requests.
 final class GuardsTest {
   private static final byte ANY_HOST_LITERAL = 3;
   private static final byte ALLOW = 3;
@@ -166,7 +166,7 @@ final class GuardsTest {
     assertThat(refused.responses()).isEmpty();
   }
 
-  /// The server would never mention the partition again, not even when the right is given.
+  /// The server would never mention the partition again, not even after permission is granted.
   @Test
   void whatIsRefusedGetsIntoNoSession() throws Exception {
     allow(1, Operation.READ, "a");
@@ -222,7 +222,7 @@ final class GuardsTest {
     assertThat(last.nextCursor()).isNull();
   }
 
-  /// Returns the name and the error in the answer, or "passed".
+  /// Returns the name and the error in the response, or "passed".
   private String delete(@Nullable String name, Uuid id) throws Exception {
     Stub<DeleteTopicsRequest> handler =
         new Stub<>(ApiKey.DELETE_TOPICS, new ArrayList<>(), DeleteTopicsResponse.builder().build());

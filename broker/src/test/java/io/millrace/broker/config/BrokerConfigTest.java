@@ -76,7 +76,7 @@ final class BrokerConfigTest {
     assertThat(config.network().listeners().getFirst().isLoopback()).isFalse();
   }
 
-  /// As with Kafka (KIP-684).
+  /// As in Kafka (KIP-684).
   @Test
   void clientsThatLogInNeedACertificateOnlyIfTheirListenerSaysSo() {
     String[] both = {
@@ -206,7 +206,7 @@ final class BrokerConfigTest {
         .isEqualTo(new Endpoint("kafka-1", 9093));
   }
 
-  /// Its brokers may use any listener among themselves, whatever the others are called.
+  /// The cluster's brokers may use any listener among themselves, whatever the others are called.
   @Test
   void aMereControllerKnowsNoListenerOfBrokersByItself() {
     String[] controller = {
@@ -268,7 +268,7 @@ final class BrokerConfigTest {
         .hasMessageEndingWith("(--set)");
   }
 
-  /// Otherwise a follower that lags behind would never get anything.
+  /// Otherwise a lagging follower would never get anything.
   @Test
   void followersTakeWhatTheyAskForHoweverSmallTheRequestsOfClientsHaveToBe() {
     assertThat(maxResponseBytes("socket.request.max.bytes=1000000")).isGreaterThan(10 << 20);

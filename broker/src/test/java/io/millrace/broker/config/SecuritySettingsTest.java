@@ -42,7 +42,7 @@ class SecuritySettingsTest {
 
   private static final String MODULES = "org.apache.kafka.common.security.";
 
-  /// Two listeners that have everything.
+  /// Two listeners with every feature enabled.
   private static final Map<String, String> BASE =
       Map.ofEntries(
           Map.entry("listeners", "A://127.0.0.1:1,B://127.0.0.1:2"),
@@ -54,17 +54,17 @@ class SecuritySettingsTest {
           Map.entry("ssl.keystore.key", "key"),
           Map.entry("ssl.truststore.certificates", "authority"));
 
-  /// How to see a setting at work.
+  /// How to observe a setting's effect.
   ///
-  /// @param with other settings that it needs; an empty value takes one out of [#BASE]
-  /// @param reader what the setting decides at a listener, for one of its mechanisms
+  /// @param with other settings that it needs; an empty value removes one from [#BASE]
+  /// @param reader reads the setting's effect on a listener, for one of its mechanisms
   private record Probe(String value, Map<String, String> with, Reader reader) {}
 
   private interface Reader {
     Object read(ListenerSecurity listener, String mechanism);
   }
 
-  /// Prefixes of a listener and a mechanism, and what they say.
+  /// A prefix, and the listeners and mechanisms that it selects.
   private record Prefix(String text, List<String> listeners, List<String> mechanisms) {}
 
   private static final Map<String, Probe> OF_LISTENERS = new TreeMap<>();
@@ -167,7 +167,7 @@ class SecuritySettingsTest {
         (at, _) -> at.logins().flatMap(LoginSettings::tokens).map(field));
   }
 
-  /// Those without listeners name nothing that exists.
+  /// Prefixes with an empty list of listeners name nothing that exists.
   private static List<Prefix> prefixes() {
     List<Prefix> all = new ArrayList<>();
     all.add(new Prefix("", List.of("A", "B"), MECHANISMS));

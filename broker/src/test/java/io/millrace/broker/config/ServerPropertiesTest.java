@@ -95,7 +95,7 @@ final class ServerPropertiesTest {
     assertThat(BrokerConfigs.table().unknown(name)).hasMessageEndingWith(hint);
   }
 
-  /// Names of older versions of Kafka, its clients, its images, and of what people add to it.
+  /// Names from older versions of Kafka, its clients, its container images, and common add-ons.
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -92,7 +92,7 @@ final class ValueProvidersTest {
     assertThatThrownBy(() -> rack("", "${env:STORE}")).hasMessageContaining("config.providers=env");
   }
 
-  /// As distributions write them for plug-ins that nobody here loads.
+  /// As distributions write them for plug-ins that Millrace does not load.
   @ParameterizedTest
   @ValueSource(
       strings = {"confluent.license=${securepass:/s:license}", "rsm.config.secret=${vault:a:b}"})

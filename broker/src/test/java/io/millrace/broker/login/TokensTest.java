@@ -78,7 +78,7 @@ class TokensTest {
     }
   }
 
-  /// The issuer does not answer any more when its keys are to be read again.
+  /// The issuer has stopped responding when its keys are due for a refresh.
   @Test
   void nobodyWaitsForKeysThatAreKnown() throws Exception {
     RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
@@ -115,7 +115,7 @@ class TokensTest {
         });
   }
 
-  /// No client authenticates in between, and the issuer fails when it is asked first.
+  /// No client authenticates in between, and the issuer fails on the first request.
   @Test
   void aWithdrawnKeyEnds() throws Exception {
     RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);

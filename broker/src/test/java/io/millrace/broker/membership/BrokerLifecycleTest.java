@@ -39,7 +39,7 @@ final class BrokerLifecycleTest {
   private static final Path DIRECTORY = Path.of("/data");
   private static final long EPOCH = 7;
 
-  /// What does not pass before somebody changes something.
+  /// Errors that persist until an operator changes something.
   private static final Set<ErrorCode> LASTING =
       EnumSet.of(
           ErrorCode.INCONSISTENT_CLUSTER_ID,

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A broker listens for others at port 9092. The address for clients means nobody here, like the
-/// `localhost` of a container.
+/// A broker listens for other brokers on port 9092. Its address for clients reaches nothing from
+/// here, like the `localhost` of a container.
 final class ConnectionProbeTest {
   private static final Broker.Endpoint FOR_CLIENTS = at("EXTERNAL", 29092);
   private static final Broker.Endpoint FOR_BROKERS = at("INTERNAL", 9092);

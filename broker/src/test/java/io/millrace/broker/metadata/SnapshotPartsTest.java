@@ -28,7 +28,7 @@ final class SnapshotPartsTest {
   private static final Net.Endpoint OTHER = new Net.Endpoint("other", 9093);
   private static final int EPOCH = 3;
 
-  /// The most records in an answer, whatever the size of the cluster.
+  /// The maximum number of records in a response, whatever the size of the cluster.
   private static final int BOUND = 100_000;
 
   private final Simulation simulation = new Simulation(1);
@@ -38,7 +38,7 @@ final class SnapshotPartsTest {
   private ClusterImage image = ClusterImage.EMPTY;
   private MetadataFeed feed = feed();
 
-  /// What the follower was told.
+  /// What the follower has received.
   private static final class Received implements MetadataLog.Follower {
     int snapshotCount;
     ClusterImage image = ClusterImage.EMPTY;
@@ -199,7 +199,7 @@ final class SnapshotPartsTest {
   }
 
   /// Each part takes longer than the first request may take. Each controller has a snapshot of its
-  /// own, so a node that changes to another one begins anew.
+  /// own, so a node that switches to another one starts over.
   @Test
   void aSlowLinkOnlyTakesLonger() {
     beginWith(50);

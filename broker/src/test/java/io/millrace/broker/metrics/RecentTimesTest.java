@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class RecentTimesTest {
   private static final double[] SHARES = {0.01, 0.5, 0.75, 0.99, 0.999, 1};
 
-  /// Beside a sorted list of all times.
+  /// Compared with a sorted list of all times.
   @Test
   void quantilesAreExactToASixteenth() {
     Random random = new Random(18);

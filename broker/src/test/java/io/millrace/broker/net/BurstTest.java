@@ -47,8 +47,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A connection on which the test decides what arrives with one read, and sees what leaves with one
-/// write.
+/// A connection on which the test decides what arrives with one read, and sees what is sent with
+/// one write.
 final class BurstTest {
   private static final short VERSION = 4;
   private static final Duration WHILE = Duration.ofSeconds(5);
@@ -60,7 +60,8 @@ final class BurstTest {
   private PartitionLog log;
   private int lastCorrelationId;
 
-  /// What the handler does with a produce request after the append. It comes in the timeout.
+  /// What the handler does with a produce request after the append. It is encoded in the request's
+  /// timeout field.
   private enum Then {
     ACKNOWLEDGES,
     NEVER_ANSWERS,

@@ -19,7 +19,7 @@ final class ConnectionLimitsTest {
     return new ConnectionLimits(maxRequestBytes, admission, Duration.ZERO, Duration.ZERO);
   }
 
-  /// Otherwise a voter that lags behind would never get the metadata that it lacks.
+  /// Otherwise a lagging voter would never get the metadata that it lacks.
   @Test
   void otherNodesMaySendMetadataHoweverSmallTheRequestsOfClientsHaveToBe() {
     assertThat(limits(1_000_000).maxRequestBytes("PLAINTEXT")).isEqualTo(1_000_000);

@@ -30,7 +30,7 @@ final class FrameReaderTest {
 
   private @Nullable ReadBuffers readBuffers = new ReadBuffers();
 
-  /// How the bytes are cut into reads makes no difference.
+  /// How the bytes are split into reads makes no difference.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void framesAreTheSameHoweverTheirBytesArrive(boolean mayGrow) throws Exception {

@@ -19,7 +19,7 @@ final class LargeRequestsTest {
           () -> {
             LargeRequests large = new LargeRequests(host.clock(), 0);
             LargeRequests.Turn slow = large.begin().orElseThrow();
-            // While it is handled there is no turn for others.
+            // While it is handled, no other request gets a turn.
             assertThat(large.begin()).isEmpty();
             large.handled(slow);
             long start = host.clock().nanos();

@@ -47,8 +47,8 @@ final class PausedClientTest {
     }
   }
 
-  /// Some clients go on sending whatever they are told. Their requests wait in the network, not in
-  /// the memory that all clients share.
+  /// Some clients ignore the throttle time and keep sending. Their requests wait in the network,
+  /// not in the memory that all clients share.
   @Test
   void requestsThatWaitTakeNoMemory() throws Exception {
     try (Simulation simulation = new Simulation(1)) {

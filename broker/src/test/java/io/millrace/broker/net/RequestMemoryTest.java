@@ -110,11 +110,11 @@ final class RequestMemoryTest {
     memory.release(held);
     waiter.join();
     assertThat(memory.heldBytes()).isZero();
-    // Nobody will give any back.
+    // No request will release any.
     assertThatThrownBy(() -> memory.acquire(16 * KIB * KIB)).isInstanceOf(OutOfMemoryError.class);
   }
 
-  /// Each of two requests has a part of its bytes, and neither will give it back without the rest.
+  /// Two requests each hold part of their bytes, and neither releases them before it has the rest.
   @Test
   @Timeout(60)
   void oneOfThoseWhoWaitForEachOtherGivesUp() throws Exception {
@@ -139,7 +139,7 @@ final class RequestMemoryTest {
     assertThatThrownBy(() -> memory.grow(second, 8 * KIB * KIB))
         .isInstanceOf(OutOfMemoryError.class);
     left.set(1);
-    memory.release(second); // as the end of its connection does
+    memory.release(second); // as closing its connection does
     waiter.join();
     assertThat(grown.get()).isNotNull();
     assertThat(memory.heldBytes()).isEqualTo(8 * KIB * KIB);

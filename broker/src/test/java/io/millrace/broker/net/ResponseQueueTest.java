@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Every response is closed once, whatever becomes of it: the records that it carries may hold
+/// Every response is closed once, whatever happens to it: the records that it carries may hold
 /// files open.
 @Timeout(60)
 final class ResponseQueueTest {
@@ -98,7 +98,7 @@ final class ResponseQueueTest {
         .build();
   }
 
-  /// An answer that is there when the test says so.
+  /// A response that is ready when the test says so.
   private static final class Awaited implements Reply.Answer {
     final CountDownLatch isAwaited = new CountDownLatch(1);
     final CountDownLatch isThere = new CountDownLatch(1);

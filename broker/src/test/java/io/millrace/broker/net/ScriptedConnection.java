@@ -5,7 +5,7 @@ import io.millrace.host.Net;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// A connection on which given pieces of bytes arrive, one per read, and then the end.
+/// A connection that delivers scripted chunks of bytes, one per read, and then end of stream.
 final class ScriptedConnection implements Net.Connection {
   private final List<byte[]> pieces;
   private int next;

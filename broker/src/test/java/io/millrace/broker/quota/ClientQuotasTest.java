@@ -158,7 +158,7 @@ class ClientQuotasTest {
     assertThat(workedMs[0]).isBetween(4_800L, 7_200L);
   }
 
-  /// A quota for all users is also one for the user as which brokers log in.
+  /// A quota for all users also covers the user that brokers authenticate as.
   @Test
   void requestsOfBrokersHaveNoQuota() throws Exception {
     limit("user", null, QuotaKey.REQUEST_PERCENTAGE, 1);

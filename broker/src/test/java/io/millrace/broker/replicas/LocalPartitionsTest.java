@@ -49,7 +49,7 @@ class LocalPartitionsTest {
   private final SimulatedHost host = simulation.host("node");
   private final Partitions partitions = new Partitions();
 
-  /// The directories that the controller was told.
+  /// The directories reported to the controller.
   private final List<Uuid> reported = new ArrayList<>();
 
   private final LogDirectories directories;
@@ -165,8 +165,8 @@ class LocalPartitionsTest {
     assertThat(partitions.findFollowed(NAME)).isPresent();
   }
 
-  /// The controller has taken the other replica out of the in-sync ones before it hears that this
-  /// one cannot be read. So it leaves this one as the leader.
+  /// The controller has removed the other replica from the ISR before it learns that this one is
+  /// unreadable, so it leaves this one as the leader.
   @Test
   void theOnlyCompleteReplicaIsTriedAgain() throws IOException {
     host.disk().createDirectories(DATA.resolve(NAME.toString()));

@@ -15,8 +15,8 @@ final class TopicLogsTest {
 
   private static final Config STARTED = BrokerConfigs.read(new TreeMap<>());
 
-  /// An older version, or a hand, may have put anything into the metadata. A log can be opened all
-  /// the same.
+  /// An older version or a manual edit may have put anything into the metadata. A log can still be
+  /// opened.
   @Test
   void anyValueOfAnySettingCanBeRead() {
     for (ConfigDefinition key : BrokerConfigs.table().keys()) {

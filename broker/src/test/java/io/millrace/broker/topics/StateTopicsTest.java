@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// How many replicas the topics of groups and transactions get when a client is there before all
-/// brokers are.
+/// The replication factor of the group and transaction topics when a client arrives before all
+/// brokers are up.
 final class StateTopicsTest {
   private static final ClusterImage ONE_BROKER =
       ClusterImage.EMPTY.apply(0, 1, RegisterBrokerRecord.builder().brokerId(1).build());
