@@ -20,9 +20,9 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 
-/// Has Apache Kafka's authorizer decide. Reads words separated by blanks, with numbers as in the
-/// protocol: `new OPEN`, `rule TYPE NAME PATTERN PRINCIPAL HOST OPERATION PERMISSION`, and `ask
-/// PRINCIPAL HOST OPERATION TYPE NAME`, which it answers with `true` or `false`.
+/// Runs Apache Kafka's authorizer. Reads space-separated words, with numbers as in the protocol:
+/// `new OPEN`, `rule TYPE NAME PATTERN PRINCIPAL HOST OPERATION PERMISSION`, and `ask PRINCIPAL
+/// HOST OPERATION TYPE NAME`, for which it prints `true` or `false`.
 public class KafkaDecisions {
   private record Sender(KafkaPrincipal principal, InetAddress clientAddress)
       implements AuthorizableRequestContext {

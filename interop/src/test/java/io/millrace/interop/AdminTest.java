@@ -223,7 +223,7 @@ final class AdminTest {
     assertThat(clients.readAll("trimmed")).hasSize(60);
     assertThatThrownBy(() -> deleteBefore(partition, 101).get())
         .hasCauseInstanceOf(OffsetOutOfRangeException.class);
-    // -1 is all there is.
+    // -1 means all records.
     assertThat(deleteBefore(partition, -1).get()).isEqualTo(100);
     assertThat(clients.readAll("trimmed")).isEmpty();
     produce("trimmed", 1);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Decisions by random access rules, beside those of Apache Kafka's authorizer.
+/// Compares decisions under random ACLs with those of Apache Kafka's authorizer.
 @Timeout(120)
 final class AuthorizerTest {
   private static final List<String> NAMES = List.of("*", "a", "ab", "abc", "b");

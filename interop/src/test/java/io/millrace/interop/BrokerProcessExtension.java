@@ -41,7 +41,7 @@ final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallbac
     this.settings = settings;
   }
 
-  /// Apache Kafka's broker, whatever the others are.
+  /// Apache Kafka's broker, whichever broker the other tests use.
   static BrokerProcessExtension kafka() {
     return new BrokerProcessExtension(Repository.find(), BrokerKind.KAFKA, Map.of());
   }

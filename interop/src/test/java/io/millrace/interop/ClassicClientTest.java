@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Millrace's own client in a cluster like those of Kafka 3: without the newer protocol of groups,
-/// and without that of transactions (KIP-890).
+/// Millrace's own client in a cluster like those of Kafka 3: without the newer group protocol and
+/// the newer transaction protocol (KIP-890).
 @Timeout(120)
 final class ClassicClientTest {
   @RegisterExtension

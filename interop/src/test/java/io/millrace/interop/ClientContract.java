@@ -184,7 +184,7 @@ abstract class ClientContract {
       assertThat(values).isEqualTo(expected);
       assertThat(broker.clients().committed("billers", "invoices")).isEqualTo(1);
 
-      // Somebody else takes over.
+      // Another producer takes over.
       try (Transactions other = client.transactions("billing-1")) {
         other.run(transaction -> transaction.send(ledger, "a", "new"));
         assertThatExceptionOfType(ClientException.Fenced.class)
@@ -194,7 +194,8 @@ abstract class ClientContract {
     }
   }
 
-  /// A handler's records and the offset of what it was given count together, also across a failure.
+  /// A handler's output records and its input offset are committed atomically, even across a
+  /// failure.
   @Test
   void recordsAreHandledExactlyOnce() throws Exception {
     int records = 2_000;
@@ -233,8 +234,8 @@ abstract class ClientContract {
     }
   }
 
-  /// At most once means that nothing is repeated, not that an orderly end loses what was never
-  /// begun.
+  /// At most once means that nothing is repeated, not that a clean shutdown may lose records that
+  /// were never started.
   @Test
   void workIsHandedOverWholeEvenAtMostOnce() throws Exception {
     int records = 5_000;

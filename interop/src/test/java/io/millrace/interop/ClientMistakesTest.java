@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What programs do wrong with Millrace's client, and what becomes of it: a quick and clear
-/// refusal, and nothing that stays broken.
+/// Common mistakes with Millrace's client: each gets a quick, clear error, and nothing stays
+/// broken.
 @Timeout(120)
 final class ClientMistakesTest {
   @RegisterExtension
@@ -160,7 +160,7 @@ final class ClientMistakesTest {
     }
   }
 
-  /// What cannot be stored counts as the failure of the record whose handler has sent it.
+  /// A record that cannot be stored counts as a failure of the input record whose handler sent it.
   @Test
   void whatAHandlerCannotSendIsPutAside() throws Exception {
     BROKER.clients().createTopic("requests", 1);
@@ -197,7 +197,7 @@ final class ClientMistakesTest {
     }
   }
 
-  /// Errors and interrupts of the program's own count as failures, and stop nothing.
+  /// The program's own errors and interrupts count as failures, and stop nothing.
   @Test
   void handlersMayFailInAnyWay() throws Exception {
     BROKER.clients().createTopic("traps", 1);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kafka Streams with `exactly_once_v2` on three nodes, of which one after another is killed.
+/// Kafka Streams with `exactly_once_v2` on three nodes, which are killed one after another.
 @Tag("nightly")
 final class ClusterStreamsTest {
   private static final long TEXT_BYTES = 300_000;
@@ -31,7 +31,7 @@ final class ClusterStreamsTest {
     Path text = folder.resolve("text");
     SourceLines.write(text, TEXT_BYTES);
 
-    // Each stays away until the next is killed, so that the others have to do its work.
+    // Each stays down until the next is killed, so that the others have to do its work.
     WordCountRun.Fault killNext =
         round -> {
           if (round > 0) {

@@ -61,7 +61,7 @@ final class ClusterToolsTest {
         .singleElement()
         .satisfies(words -> assertThat(words).startsWith(quorum.leaderId() + ""));
     assertThat(replicas).filteredOn(words -> words.getLast().equals("Follower")).hasSize(2);
-    // A controller tells the same as a broker.
+    // A controller reports the same as a broker.
     assertThat(
             CLUSTER.tool(
                 QUORUM, "--bootstrap-controller", CLUSTER.controllers(), "describe", "--status"))
@@ -100,7 +100,7 @@ final class ClusterToolsTest {
         .toList();
   }
 
-  /// The tool takes what it says about a controller from the files of that node.
+  /// The tool reads a controller's details from that node's files.
   private static Path controllerConfig(QuorumInfo.ReplicaState voter) throws Exception {
     Path config = folder.resolve("controller.properties");
     Files.writeString(
@@ -124,7 +124,7 @@ final class ClusterToolsTest {
   @Test
   void preferredLeaderIsElected() throws Exception {
     CLUSTER.createTopic("preferred", List.of(List.of(1, 2, 3), List.of(1, 3, 2)), Map.of());
-    // The preferred replica becomes another one; the leader stays.
+    // The preferred replica changes; the leader stays.
     reassign("preferred", 0, List.of(2, 1, 3));
     reassign("preferred", 1, List.of(3, 2, 1));
     assertThat(CLUSTER.view().leader("preferred", 0)).isEqualTo(1);
@@ -143,7 +143,7 @@ final class ClusterToolsTest {
     assertThat(CLUSTER.view().leader("preferred", 1)).isEqualTo(1);
     CLUSTER.kafkaTool(ELECTION, "--election-type", "preferred", "--all-topic-partitions");
     KafkaClients.await(() -> CLUSTER.view().leader("preferred", 1) == 3);
-    // Once more, there is nothing to do.
+    // The second time there is nothing to do.
     assertThat(
             CLUSTER.kafkaTool(
                 ELECTION,
@@ -256,7 +256,7 @@ final class ClusterToolsTest {
     return plan;
   }
 
-  /// Everything that is seen and done while a node is away, with one stop of it.
+  /// All checks that need a stopped node, so that it is stopped only once.
   @Test
   void nodeThatIsAwayIsSeenAndTakenOut() throws Exception {
     CLUSTER.createTopic("whole", List.of(List.of(1, 2)), Map.of());
@@ -300,7 +300,7 @@ final class ClusterToolsTest {
     return CLUSTER.kafkaTool(TOPICS, "--describe", filter);
   }
 
-  /// A move to a node that is away cannot end.
+  /// A reassignment to a node that is down cannot complete.
   private static void reassignmentIsCancelled() throws Exception {
     var target = Optional.of(new NewPartitionReassignment(List.of(1, 3)));
     CLUSTER

@@ -33,7 +33,7 @@ final class CommandsTest {
     return new Shell(folder, BROKER.bootstrap()).run(line);
   }
 
-  /// Lines of JSON hold all of a record, so they copy a topic.
+  /// JSON lines hold the whole record, so they can copy a topic.
   @Test
   void linesOfJsonCopyATopic() throws Exception {
     sh("millrace topic create full copy -p 3").good();
@@ -51,7 +51,7 @@ final class CommandsTest {
     assertThat(copied.lines()).hasSize(4);
   }
 
-  /// An address where nobody answers is given up after 3 s, a busy machine is not.
+  /// The command gives up on an unreachable address after 3 s, but waits for a busy broker.
   @Test
   void aBusyBrokerIsWaitedFor() throws Exception {
     BROKER.process().pause();
@@ -93,7 +93,7 @@ final class CommandsTest {
     assertThat(sh("millrace topic list > /dev/full").exitCode()).isEqualTo(1);
   }
 
-  /// Each is one line that says what is wrong, and changes nothing.
+  /// Each prints one line that says what is wrong, and changes nothing.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -120,7 +120,7 @@ final class CommandsTest {
     assertThat(BROKER.clients().topics()).contains("src");
   }
 
-  /// The variable that names it is that of all commands.
+  /// All commands share the variable that names the cluster.
   @Test
   void theClusterHasToBeNamedOnce() throws Exception {
     assertThat(sh("millrace cluster status").good()).contains(BROKER.bootstrap());

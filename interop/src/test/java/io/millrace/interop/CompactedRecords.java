@@ -33,8 +33,8 @@ final class CompactedRecords {
   private final int[] values;
   private int written;
 
-  /// @param keys how many there are; most records have one of the first fortieth of them
-  /// @param valueBytes the size of a value, at least
+  /// @param keys the number of keys; most records use the first fortieth of them
+  /// @param valueBytes the minimum size of a value
   CompactedRecords(KafkaClients clients, String topic, int segmentBytes, int keys, int valueBytes) {
     this.clients = clients;
     this.topic = topic;
@@ -77,7 +77,7 @@ final class CompactedRecords {
         }
       }
     }
-    // The newest segment may stay as it is, so others come after all that counts.
+    // The active segment may stay uncompacted, so filler records follow those that count.
     try (var producer = clients.producer()) {
       String value = "x".repeat(500);
       for (int i = 0; i < 5 * (segmentBytes / 1000); i++) {

@@ -4,7 +4,7 @@ import io.millrace.nodes.NodeProcess;
 import java.time.Duration;
 import java.util.Map;
 
-/// Compares what compaction leaves of many records with what it should leave, one by one. The
+/// Compacts many records and compares the result with the expected records, one by one. The
 /// expected records do not depend on the broker, so two brokers that pass leave the same.
 ///
 /// Usage: `interop/compaction [MILLIONS-OF-RECORDS [KEYS]]`.

@@ -53,7 +53,7 @@ final class CompactionTest {
     assertThat(records).isSortedAccordingTo((a, b) -> Long.compare(a.offset(), b.offset()));
   }
 
-  /// `interop/compaction` does the same with as many records as one likes.
+  /// `interop/compaction` does the same with any number of records.
   @Test
   void nothingElseIsLeft() throws Exception {
     var records = new CompactedRecords(clients, "exact", SEGMENT_BYTES, 2_000, 500);

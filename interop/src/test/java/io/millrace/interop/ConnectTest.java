@@ -112,8 +112,8 @@ final class ConnectTest {
         "org.apache.kafka.connect.cli.ConnectDistributed", List.of(properties.toString()), _ -> {});
   }
 
-  /// Sets the connector anew until the worker takes it, which it does not while it starts or moves
-  /// its work.
+  /// Retries configuring the connector until the worker accepts it, which it does not while it
+  /// starts or rebalances.
   private void configure(int until) throws Exception {
     String config =
         """

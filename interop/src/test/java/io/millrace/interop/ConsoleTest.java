@@ -74,8 +74,8 @@ final class ConsoleTest {
         .orFail();
   }
 
-  /// Another site that is open in the same browser can name the console, but not send the header
-  /// that a change needs. One whose name was turned to this machine sends its own name.
+  /// Another site in the same browser can address the console, but cannot send the header that a
+  /// change needs. A site that uses DNS rebinding sends its own host name.
   @Test
   void otherSitesAreRefused() throws Exception {
     String create = "POST /api/create-topic?topic=stolen HTTP/1.0\r\n";

@@ -124,7 +124,7 @@ final class ConsumerTest {
 
       // Far below the time that the fetch may wait for.
       assertThat(poll.get(30, TimeUnit.SECONDS).count()).isEqualTo(1);
-      // The next fetch is on its way already: closing is not to wait for it.
+      // The next fetch is already in flight; closing must not wait for it.
       consumer.close(CloseOptions.timeout(Duration.ZERO));
     }
   }

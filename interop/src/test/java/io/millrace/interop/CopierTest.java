@@ -15,9 +15,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Kafka's transactional message copier, the program by which Kafka's own system tests try
-/// transactions: it copies a topic in small transactions, aborts some of them at random, and is
-/// killed, as is the broker.
+/// Kafka's transactional message copier, which Kafka's own system tests use to test transactions:
+/// it copies a topic in small transactions, aborts some of them at random, and is killed, as is the
+/// broker.
 final class CopierTest {
   private static final String COPIER = "org.apache.kafka.tools.TransactionalMessageCopier";
   private static final int PARTITIONS = 2;
@@ -36,7 +36,7 @@ final class CopierTest {
 
   private final KafkaClients clients = BROKER.clients();
 
-  /// A copier that gives up while the broker is away is started again, as whoever runs it would.
+  /// A copier that gives up while the broker is down is restarted, as an operator would do.
   ///
   /// @param groupMode whether the copiers share the input as a group, or have a partition each
   @Tag("nightly")

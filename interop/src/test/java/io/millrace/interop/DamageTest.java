@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What consumers see when somebody damages the files of a node, at rest and while it runs.
+/// What consumers see when a node's files are corrupted, while it is stopped and while it runs.
 @Timeout(300)
 final class DamageTest {
   /// Some 5 MB, in segments of 1 MB.

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The metrics of a cluster of three processes, as dashboards ask for them.
+/// The metrics of a cluster of three processes, as dashboards query them.
 @Timeout(120)
 final class DashboardTest {
   /// What the dashboards and alerts of Strimzi and Grafana's dashboard 7589 query, with the labels

@@ -16,13 +16,13 @@ import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
 
-/// Requests that have the form which Kafka's own description gives them, and are extreme in size,
-/// number or nesting of what they hold.
+/// Requests that are valid by Kafka's own schemas, but extreme in the size, number or nesting of
+/// their contents.
 ///
-/// A message gets a number of bytes to fill. Each struct gives nearly all of them to one of its
-/// fields, and each array shares them out among few, many or as many elements as there can be.
+/// A message gets a byte budget. Each struct gives nearly all of it to one field, and each array
+/// divides it among few, many or the maximum number of elements.
 final class ExtremeMessages {
-  /// Of topics, groups and resources; made anew for each run, and none that others use.
+  /// Names of topics, groups and resources; recreated for each run, and not used by other clients.
   private static final List<String> NAMES = List.of("extreme-a", "extreme-b", "extreme-c", "1", "");
 
   private static final int LONGEST_STRING = Short.MAX_VALUE;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Requests of every API and version, valid in form and extreme in size, number and nesting, to a
-/// broker with little memory, while other clients work on it as ever.
+/// broker with little memory, while other clients use it as usual.
 ///
 /// `-Dmillrace.extreme.seconds=3600` makes it longer, `-Dmillrace.extreme.seed=n` different.
 @Timeout(value = 2, unit = TimeUnit.HOURS)
@@ -44,12 +44,12 @@ final class ExtremeRequestsTest {
   private static final long SECONDS = Long.getLong("millrace.extreme.seconds", 25);
   private static final int CLIENTS = 6;
 
-  /// Long polls and joins may take as long as they say; nobody waits for them here.
+  /// Long polls and joins may take as long as they request; the test does not wait for them.
   private static final int PATIENCE_MS = 2_000;
 
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
-  /// What other clients may have to wait, on a machine that has much else to do.
+  /// The maximum wait for other clients, on a busy machine.
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(15);
 
   private static final Pattern READY = Pattern.compile("millrace is ready: bootstrap [^:]+:(\\d+)");
@@ -169,7 +169,7 @@ final class ExtremeRequestsTest {
         try {
           exchange(ExtremeMessages.request(random, api, version, 1, bytes));
         } catch (IOException e) {
-          // The broker may close the connection. Whether it lives is seen by the others.
+          // The broker may close the connection. The other clients show whether it is alive.
         }
       }
     }

@@ -34,7 +34,7 @@ final class FailoverTest {
 
   private static final int RECORDS_BETWEEN = 1_000;
 
-  /// In every partition, those of a node that is away too.
+  /// In every partition, including those of a node that is down.
   private static final int PROGRESS = 100;
 
   @RegisterExtension
@@ -93,7 +93,7 @@ final class FailoverTest {
     assertThat(report.violations()).as("seed %d, %s", seed, CLUSTER.outputTails()).isEmpty();
   }
 
-  /// Nor does it make records come twice to a group that reads them meanwhile.
+  /// Nor does a group that reads meanwhile get duplicates.
   @Tag("nightly")
   @Test
   void rollingRestartFailsNoAcknowledgement() throws Exception {
@@ -196,7 +196,7 @@ final class FailoverTest {
     output.assertIsImage();
   }
 
-  /// Kills a node, and starts it again when its work has gone on without it.
+  /// Kills a node, and restarts it once the pipeline has made progress without it.
   private static void outlive(int node, PipelineOutput output) throws Exception {
     CLUSTER.node(node).kill();
     output.awaitMore(500);
@@ -238,7 +238,7 @@ final class FailoverTest {
     send("after");
 
     CLUSTER.awaitWhole("min");
-    // A record that was refused after it had been appended may be there.
+    // A record that failed after it was appended may be in the log.
     assertThat(clients.readAll("min"))
         .extracting(ConsumerRecord::value)
         .startsWith("before")

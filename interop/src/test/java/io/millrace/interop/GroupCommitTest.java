@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Where a group goes on after its consumers, or the broker, were gone.
+/// Where a group resumes after its consumers, or the broker, were down.
 final class GroupCommitTest {
   private static final int RECORDS = 100;
 
@@ -66,7 +66,7 @@ final class GroupCommitTest {
     }
   }
 
-  /// At least once: what was processed and not yet committed comes again.
+  /// At least once: records that were processed but not committed are redelivered.
   @ParameterizedTest
   @EnumSource
   void processedButNotCommittedComesAgainAfterACrash(Protocol protocol) throws Exception {
@@ -83,7 +83,7 @@ final class GroupCommitTest {
     }
   }
 
-  /// At most once: what was committed and not yet processed does not come again.
+  /// At most once: records that were committed but not processed are not redelivered.
   @ParameterizedTest
   @EnumSource
   void committedButNotProcessedDoesNotComeAgainAfterACrash(Protocol protocol) throws Exception {
@@ -171,7 +171,7 @@ final class GroupCommitTest {
     return consumer;
   }
 
-  /// Gone without a word.
+  /// Stops without leaving the group.
   private static void crash(KafkaConsumer<String, String> consumer) {
     consumer.close(
         CloseOptions.timeout(Duration.ZERO)

@@ -17,16 +17,16 @@ import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/// A member of a group: Kafka's Java consumer on a thread of its own, which tells a [GroupRecorder]
-/// what it owns and gets.
+/// A member of a group: Kafka's Java consumer on a thread of its own, which reports its partitions
+/// and records to a [GroupRecorder].
 final class GroupMember implements AutoCloseable {
   /// When a member commits what it polled.
   enum Commits {
-    /// The client does, from time to time and when it gives partitions up.
+    /// Auto-commit: periodically, and when partitions are revoked.
     AUTO,
-    /// After the records were taken: they come at least once.
+    /// After processing: at least once.
     AFTER,
-    /// Before the records are taken, which are dropped if that fails: they come at most once.
+    /// Before processing, and the records are dropped if the commit fails: at most once.
     BEFORE;
 
     Object autoCommit() {
@@ -112,7 +112,7 @@ final class GroupMember implements AutoCloseable {
     }
   }
 
-  /// Returns whether the group took it.
+  /// Returns whether the commit succeeded.
   private boolean commit() {
     try {
       consumer.commitSync(Duration.ofSeconds(20));
@@ -141,7 +141,7 @@ final class GroupMember implements AutoCloseable {
     end(Ending.LEAVE);
   }
 
-  /// Is gone without a word to the group, which learns it from the session's time-out.
+  /// Stops without leaving the group, which notices by the session timeout.
   void crash() throws InterruptedException {
     end(Ending.CRASH);
   }
@@ -151,7 +151,7 @@ final class GroupMember implements AutoCloseable {
     thread.join();
   }
 
-  /// What ended the member against its will.
+  /// Waits for the member to fail, and returns the exception.
   Exception awaitFailure() throws InterruptedException {
     thread.join();
     Exception e = failure.get();

@@ -12,17 +12,18 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicPartition;
 
-/// What the members of a group owned, and when, and what was delivered to them; tells afterwards
-/// whether a partition had two owners at a time and whether a record was left out or came twice.
+/// Records which partitions the members of a group owned when, and which records they received.
+/// Afterwards it reports partitions that had two owners at once, and missing or duplicate records.
 ///
-/// Times are those of the monotonic clock, which the processes of a Linux machine share: a program
-/// beside the test may tell its own. Safe for use by many threads.
+/// Times come from the monotonic clock, which all processes of a Linux machine share, so an
+/// external program may report its own. Thread-safe.
 final class GroupRecorder {
   /// How an ownership ended.
   enum End {
-    /// The member gave the partition up; nobody may have owned it before that.
+    /// The member revoked the partition; no other member may have owned it before that.
     REVOKED,
-    /// The group had thrown the member out before it knew: others may have owned it already.
+    /// The group had removed the member before it noticed: others may have owned the partition
+    /// already.
     LOST,
     /// The member is gone.
     DIED
@@ -61,8 +62,8 @@ final class GroupRecorder {
     this(Duration.ZERO);
   }
 
-  /// @param slack by how much a told end of an ownership may be late, where it is known only from
-  ///   when a line was read
+  /// @param slack how late the reported end of an ownership may be, when it is known only from the
+  ///   time a line was read
   GroupRecorder(Duration slack) {
     this.slackNs = slack.toNanos();
   }
@@ -146,7 +147,7 @@ final class GroupRecorder {
     }
   }
 
-  /// How many records came to this member.
+  /// How many records this member received.
   long deliveredTo(String member) {
     lock.lock();
     try {
@@ -165,7 +166,7 @@ final class GroupRecorder {
     }
   }
 
-  /// Acknowledged records that came to nobody.
+  /// Acknowledged records that no member received.
   List<String> missing() {
     lock.lock();
     try {
@@ -181,7 +182,7 @@ final class GroupRecorder {
     }
   }
 
-  /// Records that came more than once.
+  /// Records that were delivered more than once.
   List<String> doubled() {
     lock.lock();
     try {
@@ -200,7 +201,7 @@ final class GroupRecorder {
     }
   }
 
-  /// Partitions that two members owned at a time, and what members found themselves.
+  /// Partitions that two members owned at once, and violations that members reported.
   List<String> violations() {
     lock.lock();
     try {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class GroupTest {
   private static final int PARTITIONS = 6;
 
-  /// Sessions are as short as they can be without being lost to a machine that is slow.
+  /// Sessions are as short as possible without expiring on a slow machine.
   @RegisterExtension
   static final BrokerProcessExtension BROKER =
       BrokerProcessExtension.with(
@@ -57,7 +57,7 @@ final class GroupTest {
       this.assignor = assignor;
     }
 
-    /// A consumer that knows of new topics and lost members soon.
+    /// A consumer that notices new topics and lost members quickly.
     KafkaConsumer<String, String> consumer(
         KafkaClients clients, String group, Object... namesAndValues) {
       var settings = new TreeMap<String, Object>();
@@ -169,8 +169,8 @@ final class GroupTest {
     }
   }
 
-  /// A static member that is away for less than its session finds its partitions as they were, and
-  /// nobody else noticed.
+  /// A static member that is down for less than its session timeout gets its partitions back, and
+  /// the other members notice nothing.
   @ParameterizedTest
   @EnumSource
   void staticMemberComesBackToItsPartitions(Protocol protocol) throws Exception {
@@ -200,8 +200,8 @@ final class GroupTest {
     assertThat(recorder.violations()).isEmpty();
   }
 
-  /// The classic protocol throws the older of two namesakes out, the consumer protocol refuses the
-  /// newer one.
+  /// With a duplicate instance id, the classic protocol fences the older member and the consumer
+  /// protocol rejects the newer one.
   @ParameterizedTest
   @EnumSource
   void twoStaticMembersOfOneNameAreNotBothInTheGroup(Protocol protocol) throws Exception {
@@ -245,7 +245,7 @@ final class GroupTest {
         topic);
   }
 
-  /// The broker finds the topics of a regular expression, and those that are made later.
+  /// The broker resolves a regular expression, including topics that are created later.
   @Test
   void patternOfTheConsumerProtocolIsResolvedByTheBroker() throws Exception {
     clients.createTopic("pattern-1", 2);

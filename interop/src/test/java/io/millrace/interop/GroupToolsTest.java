@@ -40,7 +40,7 @@ final class GroupToolsTest {
   static void fill() throws Exception {
     KafkaClients clients = BROKER.clients();
     for (String topic : List.of("tools", "live")) {
-      // The records are older than what is kept otherwise.
+      // The records are older than the default retention.
       clients.createTopic(topic, 2, "retention.ms", "-1");
       try (var producer = clients.producer()) {
         for (int i = 0; i < RECORDS; i++) {
@@ -107,7 +107,7 @@ final class GroupToolsTest {
     Files.writeString(file, "tools,0,2\ntools,1,8\n");
     groups("--reset-offsets", "--group", group, "--from-file", file.toString(), "--execute");
     assertThat(committed(group, "tools")).containsExactly(2L, 8L);
-    // A plan changes nothing.
+    // A dry run changes nothing.
     assertThat(
             groups(
                 "--reset-offsets",
@@ -219,7 +219,8 @@ final class GroupToolsTest {
 
     String partition = "\"group\":\"readable\",\"topic\":\"tools\",\"partition\":1";
     String printed = "";
-    // The tool ends when nothing has come for a while, which on a busy machine may be too early.
+    // The tool exits when no record has arrived for a while, which on a busy machine may be too
+    // early.
     for (int patience = 3_000; !printed.contains(partition) && patience < 60_000; patience *= 2) {
       printed = readOffsetsTopic(patience);
     }
@@ -255,7 +256,7 @@ final class GroupToolsTest {
     }
   }
 
-  /// What is committed for partitions 0 and 1; -1 for nothing.
+  /// The committed offsets of partitions 0 and 1; -1 for none.
   private static List<Long> committed(String group, String topic) throws Exception {
     try (var admin = BROKER.clients().admin()) {
       Map<TopicPartition, OffsetAndMetadata> offsets =

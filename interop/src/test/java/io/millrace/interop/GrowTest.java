@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Clusters whose nodes come and go, as the README says. Of Millrace only: how the metadata get
-/// from one node to others is each broker's own way.
+/// Clusters whose nodes are added and removed as the README describes. Millrace only: each broker
+/// has its own way to replicate the metadata.
 @Timeout(120)
 final class GrowTest {
   private static final TopicPartition KEPT = new TopicPartition("kept", 0);
@@ -43,7 +43,7 @@ final class GrowTest {
   private final Path folder = repository.root().resolve("interop/target/brokers/GrowTest");
   private final List<NodeAddress> nodes = NodeAddress.free(3);
 
-  /// Begun as Kafka's sample files have it: one controller that knows of no other, and a broker
+  /// Starts like Kafka's sample configuration: one controller that knows of no other, and a broker
   /// that knows of this one.
   @Tag("nightly")
   @Test
@@ -185,7 +185,8 @@ final class GrowTest {
     process.awaitReady();
   }
 
-  /// A voter whose disk is gone forgot its votes: it must not wait to be added as if it were new.
+  /// A voter that has lost its disk has forgotten its votes: it must not wait to be added as if it
+  /// were new.
   private void loseAndJoinAgain(NodeProcess process, int id) throws Exception {
     process.kill();
     BrokerProcessExtension.deleteRecursively(process.dataDirectory());

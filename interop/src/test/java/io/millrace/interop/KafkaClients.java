@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Makes clients of Kafka's Java library for a broker, with the library's defaults unless a test
+/// Creates clients of Kafka's Java library for a broker, with the library's defaults unless a test
 /// says otherwise.
 record KafkaClients(String bootstrap) {
   private static final Duration SETTLE_LIMIT = Duration.ofMinutes(1);
@@ -51,7 +51,7 @@ record KafkaClients(String bootstrap) {
     return settings;
   }
 
-  /// Creates a topic with as many replicas as the broker says; the names and values are its
+  /// Creates a topic with the broker's default replication factor; the names and values are its
   /// configs.
   void createTopic(String topic, int partitions, String... namesAndValues) throws Exception {
     var configs = new TreeMap<String, String>();
@@ -66,14 +66,14 @@ record KafkaClients(String bootstrap) {
           .all()
           .get();
     }
-    // Kafka's broker answers before every partition has its leader. Asking for the ends of all of
-    // them waits for that, so that no producer has to send anything again (and out of order).
+    // Kafka's broker responds before every partition has a leader. Listing all end offsets waits
+    // for that, so that no producer has to retry (and reorder).
     try (var consumer = consumer()) {
       consumer.endOffsets(partitions(topic, partitions));
     }
   }
 
-  /// Waits for what Kafka's broker lets become true some time after its answer.
+  /// Waits for a condition that Kafka's broker makes true some time after its response.
   static void await(Callable<Boolean> condition) throws Exception {
     long deadlineNs = System.nanoTime() + SETTLE_LIMIT.toNanos();
     while (!condition.call()) {
@@ -84,7 +84,7 @@ record KafkaClients(String bootstrap) {
     }
   }
 
-  /// Waits for what takes a group or a transaction some time, and says what did not come.
+  /// Waits for a slow change in a group or transaction, and names `what` if it times out.
   static void await(String what, Callable<Boolean> condition) throws Exception {
     long deadlineNs = System.nanoTime() + GROUP_LIMIT.toNanos();
     while (!condition.call()) {

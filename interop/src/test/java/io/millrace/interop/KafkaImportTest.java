@@ -38,8 +38,8 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// `millrace import`: what clients see of Apache Kafka's broker, they see of Millrace afterwards,
-/// and Kafka's own files are as they were.
+/// `millrace import`: clients see the same data in Millrace as they saw in Apache Kafka, and
+/// Kafka's own files are unchanged.
 @Timeout(600)
 final class KafkaImportTest {
   private static final ClientQuotaEntity ANN = new ClientQuotaEntity(Map.of("user", "ann"));
@@ -92,7 +92,7 @@ final class KafkaImportTest {
           .toList();
     }
 
-    /// Its id, its number of partitions and the settings that it was given.
+    /// Its id, its number of partitions and its configured settings.
     private static String describe(Admin admin, String topic) throws Exception {
       TopicDescription description =
           Objects.requireNonNull(
@@ -271,7 +271,7 @@ final class KafkaImportTest {
             return clients.readAll("compacted").size() < sent.get() - 40;
           });
     }
-    // Until it has nothing left to do: what is seen next must not change.
+    // Wait until compaction is idle: what is seen next must not change.
     List<Integer> sizes = new ArrayList<>();
     KafkaClients.await(
         () -> {
@@ -281,7 +281,7 @@ final class KafkaImportTest {
         });
   }
 
-  /// The transactional id, a group and the topics are of use as before.
+  /// The transactional id, a group and the topics work as before.
   private static void goOn(KafkaClients clients) throws Exception {
     int committed = clients.readAll(TRANSACTIONAL, "isolation.level", "read_committed").size();
     transactions(clients);

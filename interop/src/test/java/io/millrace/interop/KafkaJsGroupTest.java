@@ -45,7 +45,7 @@ final class KafkaJsGroupTest {
           recorder.delivered(name, topic, Integer.parseInt(words[2]), Long.parseLong(words[3]));
       case "revoked" -> recorder.endedAll(name, End.REVOKED, atNs);
       case "assigned" -> {
-        // A member that the group had forgotten joins anew without having been told to give up.
+        // A member that the group has removed rejoins without a revocation.
         recorder.endedAll(name, End.LOST, atNs);
         List<TopicPartition> partitions =
             Arrays.stream(words, 2, words.length)

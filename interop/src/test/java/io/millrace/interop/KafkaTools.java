@@ -14,8 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
-/// Runs Apache Kafka's tools in JVMs that stay. A JVM for each run takes ten times as much of the
-/// processor.
+/// Runs Apache Kafka's tools in long-lived JVMs. A JVM per run takes ten times as much CPU.
 final class KafkaTools {
   private static final List<String> FLAGS =
       List.of(
@@ -23,7 +22,7 @@ final class KafkaTools {
           "-XX:TieredStopAtLevel=1",
           "-XX:+UseSerialGC",
           "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-          // Some tools leave clients behind, which go on looking for brokers that have ended.
+          // Some tools leak clients, which keep looking for brokers that have stopped.
           "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients.NetworkClient=error");
 
   private static final Queue<KafkaTools> IDLE = new ConcurrentLinkedQueue<>();

@@ -29,7 +29,8 @@ final class KcatGroupTest {
     KcatRoundTrip.checkInstalled();
     new ProgramGroup(
             BROKER.process(), new GroupRecorder(READ_SLACK), KcatGroupTest::start, "kcat-group")
-        // kcat ends when its broker is gone; told to end, it drops a record that it has just taken.
+        // kcat exits when its broker is gone; when told to exit, it drops a record that it has just
+        // fetched.
         .run(false, 1);
   }
 

@@ -15,25 +15,24 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /// Faults under load: one idempotent producer with several requests in flight writes numbers to a
-/// few partitions while the broker is killed and started again on the same directory, over and
-/// over, or something happens to a cluster. In the end every record that was acknowledged must be
-/// there exactly once, at the offset that the acknowledgement named, and each partition in the
-/// order in which it was sent to.
+/// few partitions while the broker is repeatedly killed and restarted on the same directory, or a
+/// cluster suffers a fault. In the end every acknowledged record must be there exactly once, at its
+/// acknowledged offset, and each partition must be in send order.
 final class KillRun {
   static final int PARTITIONS = 3;
   private static final int VALUE_BYTES = 500;
   private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(2);
 
-  /// What a run showed; no violations is what is wanted.
+  /// The result of a run; it passed if there are no violations.
   record Report(long acknowledged, List<Duration> restarts, List<String> violations) {}
 
   private record Acknowledged(int partition, long number, long offset) {}
 
   /// What happens once per round.
   interface Fault {
-    /// Makes it happen and be over, except for what the next round may find.
+    /// Injects the fault and recovers from it, except for effects that the next round may find.
     ///
-    /// @return how long it took to start again what was ended
+    /// @return how long the restart took
     Duration strike(KillRun run, int round) throws Exception;
   }
 
@@ -71,7 +70,7 @@ final class KillRun {
   }
 
   /// @param rounds how often the fault strikes
-  /// @param recordsBetween the most records that every partition gets before it does
+  /// @param recordsBetween the maximum number of records that every partition gets before it does
   Report run(int rounds, int recordsBetween) throws Exception {
     clients.createTopic(topic, PARTITIONS);
     var restarts = new ArrayList<Duration>();
@@ -124,7 +123,7 @@ final class KillRun {
     }
   }
 
-  /// Waits until so many more records are acknowledged in every partition; that they are not is a
+  /// Waits until `count` more records are acknowledged in every partition; a timeout is a
   /// violation.
   void awaitMore(int count) throws InterruptedException {
     long deadlineNs = System.nanoTime() + PROGRESS_LIMIT.toNanos();

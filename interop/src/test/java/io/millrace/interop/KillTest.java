@@ -9,7 +9,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 
-/// What a broker keeps over its end. [KillRounds] does more rounds.
+/// What survives a broker's stop or kill. [KillRounds] does more rounds.
 final class KillTest {
   private static final int ROUNDS = 3;
 

@@ -35,7 +35,7 @@ final class LagTest {
   static final BrokerProcessExtension BROKER =
       BrokerProcessExtension.with("http.listeners", "http://127.0.0.1:" + HTTP_PORT);
 
-  /// Records of the last minute, for a group to be behind.
+  /// Records from the last minute, so that a group lags.
   private static final int OLD_RECORDS = 3_000;
 
   private static final int ATTEMPTS = 10;
@@ -80,7 +80,7 @@ final class LagTest {
     return BROKER.clients().producer(settings);
   }
 
-  /// Creates a topic with records of a minute ago, to which others come.
+  /// Creates a topic with minute-old records, and keeps adding new ones.
   ///
   /// @param pauseMs between two records
   private void fill(String topic, int partitions, int pauseMs, String... keys) throws Exception {
@@ -94,7 +94,7 @@ final class LagTest {
     send(topic, partitions, pauseMs, keys);
   }
 
-  /// Goes on sending records: with these keys in turn, or to all partitions in turn.
+  /// Keeps sending records: with these keys in turn, or to all partitions in turn.
   private void send(String topic, int partitions, int pauseMs, String... keys) {
     KafkaProducer<String, String> producer = producer();
     int[] sent = {0};
@@ -117,7 +117,7 @@ final class LagTest {
     return BROKER.clients().consumer(all.toArray());
   }
 
-  /// Starts a member that takes so long for each record.
+  /// Starts a member that takes `handlerMs` for each record.
   private void consume(String group, String topic, int handlerMs, Object... settings) {
     KafkaConsumer<String, String> consumer = member(group, settings);
     consumer.subscribe(List.of(topic));
@@ -153,7 +153,7 @@ final class LagTest {
     }
   }
 
-  /// Asks until the answer is this one: groups need time to form, and speeds to be told.
+  /// Polls until this cause is reported: groups need time to form, and rates to be measured.
   private void assertLag(String group, String cause, String... said) throws Exception {
     KafkaClients.await(group + " for " + cause, () -> cause(group).equals(cause));
     List<String> answers = new ArrayList<>();
@@ -167,7 +167,7 @@ final class LagTest {
     return !answers.isEmpty() && List.of(said).stream().allMatch(answers.getLast()::contains);
   }
 
-  /// Members commit what they have done by themselves, every half second.
+  /// Members auto-commit every half second.
   private void consumeSlowly(String group, Object... settings) {
     List<Object> all =
         new ArrayList<>(List.of("max.poll.records", "10", "auto.commit.interval.ms", "500"));
@@ -254,7 +254,7 @@ final class LagTest {
     }
   }
 
-  /// Ten ways to work that are all right.
+  /// Ten healthy ways to consume.
   @Tag("nightly")
   @Test
   void groupsThatKeepUpHaveNoCause() throws Exception {
@@ -329,7 +329,7 @@ final class LagTest {
     for (String group : groups) {
       KafkaClients.await(group + " has offsets", () -> BROKER.clients().hasCommitted(group));
     }
-    // On a busy machine a group can fall behind for a moment.
+    // On a busy machine a group can lag for a moment.
     for (int i = 0; i < 5; i++) {
       for (String group : groups) {
         KafkaClients.await(group + " to keep up", () -> cause(group).isEmpty());

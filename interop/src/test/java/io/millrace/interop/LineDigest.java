@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// What a stream of `KEY<tab>LINE` says, without keeping it: for every key how many lines it has
-/// and a 64-bit hash of them in their order. Two streams with equal digests hold the same multiset
-/// of lines, with the order per key kept, but for the chance of a collision.
+/// A digest of a stream of `KEY<tab>LINE`: for every key, the number of its lines and a 64-bit hash
+/// of them in order. Barring a collision, two streams with equal digests hold the same lines in the
+/// same order per key.
 final class LineDigest {
   /// What is known of the lines of one key.
   record PerKey(long count, long hash) {}
@@ -65,7 +65,7 @@ final class LineDigest {
     return keys.size();
   }
 
-  /// Says what differs, or nothing if the digests are equal.
+  /// Describes the difference; empty if the digests are equal.
   String differenceTo(LineDigest other) {
     var difference = new StringBuilder();
     var all = new TreeMap<>(keys);

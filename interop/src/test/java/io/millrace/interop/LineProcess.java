@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// A program beside the test that is listened to line by line, and that can be killed as well as
-/// ended. All that it printed stays in a file under `target/programs`.
+/// An external program whose output the test reads line by line, and that can be killed or
+/// terminated. Its output stays in a file under `target/programs`.
 final class LineProcess implements AutoCloseable {
   private static final Duration END_LIMIT = Duration.ofMinutes(1);
   private static final int TAIL_LINES = 8;
@@ -131,14 +131,14 @@ final class LineProcess implements AutoCloseable {
     return String.join("\n", tail);
   }
 
-  /// SIGKILL; returns when the process is gone and all it printed has been listened to.
+  /// SIGKILL; returns when the process is gone and all its output has been read.
   void kill() throws InterruptedException {
     // Not the process's own method, which closes the pipes with what is still in them.
     process.toHandle().destroyForcibly();
     awaitEnd(END_LIMIT);
   }
 
-  /// SIGTERM, and waits for the end.
+  /// SIGTERM, and waits for the process to exit.
   ///
   /// @return the exit code
   int terminate() throws InterruptedException {

@@ -7,7 +7,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /// A producer that keeps writing numbers to all partitions of a topic, some thousand a second, and
-/// tells a [GroupRecorder] what was acknowledged. It waits for a broker that is away.
+/// tells a [GroupRecorder] what was acknowledged. It waits for a broker that is down.
 final class NumberStream implements AutoCloseable {
   private static final int RECORDS_PER_PAUSE = 4;
 
@@ -24,7 +24,7 @@ final class NumberStream implements AutoCloseable {
     this(clients, topic, partitions, recorder, RECORDS_PER_PAUSE);
   }
 
-  /// @param recordsPerPause how many records are sent per millisecond, at most
+  /// @param recordsPerPause the maximum number of records sent per millisecond
   NumberStream(
       KafkaClients clients,
       String topic,

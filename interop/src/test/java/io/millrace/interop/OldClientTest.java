@@ -58,7 +58,7 @@ final class OldClientTest {
       assertThat(app.awaitEnd(Duration.ofMinutes(1))).as(app.tail()).isZero();
     }
 
-    // Whatever is there of a transaction is there once per partition.
+    // Each visible transaction appears once per partition.
     List<String> committed = committed("old-killed");
     assertThat(committed.stream().filter(value -> value.equals("99")).count())
         .isEqualTo(PARTITIONS);

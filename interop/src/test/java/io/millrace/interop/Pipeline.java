@@ -52,8 +52,8 @@ final class Pipeline {
 
   private void run() {
     try {
-      // What the client calls fatal for the producer is answered as a program should: with a new
-      // producer and consumer, which go on from what is committed.
+      // A fatal producer error is handled as a program should: with a new producer and consumer,
+      // which resume from the committed offsets.
       while (!stopped.get() && !crashed.get()) {
         runUntilFenced();
       }
@@ -93,13 +93,13 @@ final class Pipeline {
         }
       }
     } catch (ApplicationRecoverableException _) {
-      // Begin anew.
+      // Start over.
     } finally {
       close(producer, consumer);
     }
   }
 
-  /// Returns whether the same clients can go on.
+  /// Returns whether the same clients can continue.
   private boolean processed(
       KafkaProducer<String, String> producer,
       KafkaConsumer<String, String> consumer,
@@ -157,8 +157,8 @@ final class Pipeline {
     }
   }
 
-  /// Ends with a transaction open and without a word to the group, as soon as there are records to
-  /// do that with.
+  /// Stops with an open transaction and without leaving the group, as soon as it has records to
+  /// open one with.
   void crash() throws InterruptedException {
     crashed.set(true);
     thread.join();
@@ -169,7 +169,7 @@ final class Pipeline {
     thread.join();
   }
 
-  /// What ended the worker against its will.
+  /// The exception that the worker failed with.
   @Nullable Exception failure() {
     return failure.get();
   }

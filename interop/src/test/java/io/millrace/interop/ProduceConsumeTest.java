@@ -71,7 +71,8 @@ final class ProduceConsumeTest {
 
     produce(numbered(topic, 0, 500), "acks", acks, "enable.idempotence", acks.equals("all"));
 
-    // With acks=0 a produce that is acknowledged has only been sent, so read by count, not by end.
+    // With acks=0 an acknowledged record has only been sent, so read by count, not up to the end
+    // offset.
     assertThat(TestReads.values(clients, topic, 500)).isEqualTo(values(0, 500));
   }
 

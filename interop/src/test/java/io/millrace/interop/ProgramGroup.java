@@ -6,14 +6,14 @@ import io.millrace.nodes.NodeProcess;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A group of programs beside the test: members come, leave and are killed while records are
-/// written, and so is the broker if the program can bear that. Every record must come, and no
+/// A group of external programs: members join, leave and are killed while records are written, and
+/// the broker is killed too if the program tolerates that. Every record must be delivered, and no
 /// partition may have two owners.
 final class ProgramGroup {
   static final int PARTITIONS = 6;
 
-  /// Starts a member that subscribes to the topic in the group of the same name, and tells the
-  /// recorder what it owns and gets.
+  /// Starts a member that subscribes to the topic in the group of the same name, and reports its
+  /// partitions and records to the recorder.
   interface Program {
     LineProcess start(String name, String topic, GroupRecorder recorder) throws Exception;
   }
@@ -34,7 +34,7 @@ final class ProgramGroup {
   }
 
   /// @param killBroker whether the broker is killed too
-  /// @param droppedByLeaving how many records a member may commit without taking them when it
+  /// @param droppedByLeaving how many records a member may commit without processing them when it
   ///   leaves
   void run(boolean killBroker, int droppedByLeaving) throws Exception {
     var clients = new KafkaClients(broker.bootstrap());

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The two clients of Python, as Debian has them. The programs are in `interop/python`, and log in
-/// by every mechanism with a password.
+/// The two Python clients that Debian packages. The programs are in `interop/python`, and
+/// authenticate with every password mechanism.
 final class PythonTest {
   /// Another one that comes first in the path would not have Debian's packages.
   private static final String PYTHON = "/usr/bin/python3";
@@ -19,7 +19,7 @@ final class PythonTest {
   @RegisterExtension
   static final BrokerProcessExtension BROKER =
       BrokerProcessExtension.with(
-          // Only the name of the listener says that it is plain.
+          // Only the listener's name says that it is plaintext.
           "listener.security.protocol.map",
           "PLAINTEXT:SASL_PLAINTEXT",
           "sasl.enabled.mechanisms",

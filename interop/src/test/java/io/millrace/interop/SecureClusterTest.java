@@ -28,8 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Three nodes whose connections are all encrypted and logged in, also those among themselves, with
-/// unmodified tools and clients.
+/// Three nodes whose connections, including those between nodes, are all encrypted and
+/// authenticated, with unmodified tools and clients.
 @Timeout(240)
 final class SecureClusterTest {
   private static final String MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule";
@@ -50,7 +50,7 @@ final class SecureClusterTest {
                 repository,
                 folder,
                 Map.of(
-                    // Only the names of the listeners say that they are plain.
+                    // Only the listeners' names say that they are plaintext.
                     "listener.security.protocol.map",
                     "PLAINTEXT:SASL_SSL,CONTROLLER:SASL_SSL",
                     "ssl.keystore.location",
@@ -184,7 +184,7 @@ final class SecureClusterTest {
             "-q"));
   }
 
-  /// No password is in what the nodes print or store as text, nor among their arguments.
+  /// No password appears in the nodes' output, text files or arguments.
   @Test
   void secretsAreNotWrittenAnywhere() throws Exception {
     for (int node = 1; node <= 3; node++) {

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Runs lines of a shell in which `millrace` is the command.
+/// Runs shell lines with the `millrace` command available.
 ///
-/// @param folder where they run, and what they print is kept
+/// @param folder the working directory, where their output is kept
 record Shell(Path folder, String bootstrap) {
   record Result(int exitCode, String out, String err) {
     String good() {

@@ -31,7 +31,7 @@ final class SoakClient {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /// When no record comes for so long, all that was written has been read.
+  /// If no record arrives for this long, everything written has been read.
   private static final long LAST_READS_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final KafkaClients clients;
@@ -126,7 +126,7 @@ final class SoakClient {
           Thread.sleep(1_000);
         }
       } catch (KafkaException e) {
-        complain("transaction", e); // and goes on with a new producer, as the documentation says
+        complain("transaction", e); // and continues with a new producer, as the documentation says
       }
     }
     return null;
@@ -142,7 +142,7 @@ final class SoakClient {
     }
     String words = values.stream().map(String::valueOf).collect(Collectors.joining(" "));
     if (aborts) {
-      say("aborted " + words); // said first: it must never be read, whatever becomes of the call
+      say("aborted " + words); // printed first: it must never be read, even if the call fails
       producer.flush();
       producer.abortTransaction();
     } else {

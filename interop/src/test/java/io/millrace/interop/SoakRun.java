@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// - `did CALL`: another call succeeded
 /// - `error CALL TEXT`: something reached the application as an error
 ///
-/// In the end every acknowledged value has been read from exactly one place, and no aborted one
+/// In the end every acknowledged value has been read at exactly one position, and no aborted one
 /// has. Errors are counted and printed: the same run with `INTEROP_BROKER=kafka` shows which of
 /// them Apache Kafka gives, too.
 final class SoakRun {
@@ -116,7 +116,7 @@ final class SoakRun {
     for (Map.Entry<String, LineProcess> client : running.entrySet()) {
       try {
         client.getValue().awaitEnd(END_LIMIT);
-      } catch (AssertionError e) { // what it wrote and read is judged all the same
+      } catch (AssertionError e) { // what it wrote and read is still checked
         System.out.println(client.getKey() + " " + e.getMessage());
         isFine = false;
       }

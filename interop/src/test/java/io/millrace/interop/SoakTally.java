@@ -22,13 +22,13 @@ final class SoakTally {
   /// Partition and offset of each value, plus 1.
   private long[] places = new long[1024];
 
-  /// Numbers and texts of errors, without what differs from case to case.
+  /// Error counts by message, without the parts that vary from case to case.
   private final Map<String, Integer> errors = new TreeMap<>();
 
   private final Map<String, Integer> calls = new TreeMap<>();
   private final List<String> violations = new ArrayList<>();
 
-  /// Takes in a line that a client printed; see [SoakRun].
+  /// Processes a line that a client printed; see [SoakRun].
   void line(String line) {
     String[] words = line.split(" ", -1);
     lock.lock();
@@ -70,7 +70,7 @@ final class SoakTally {
     return ((place - 1) >> 48) + "/" + ((place - 1) & 0xffffffffffffL);
   }
 
-  /// How many acknowledged values the group has not got yet.
+  /// How many acknowledged values the group has not received yet.
   int missing() {
     lock.lock();
     try {
@@ -86,7 +86,7 @@ final class SoakTally {
     return lacking;
   }
 
-  /// What is wrong, as sentences: values that are lost, doubled, or read although aborted.
+  /// Describes the values that were lost, duplicated, or read although aborted.
   List<String> violations() {
     lock.lock();
     try {
@@ -113,7 +113,7 @@ final class SoakTally {
     return values.stream().limit(EXAMPLES).boxed().toList().toString();
   }
 
-  /// Numbers, calls that succeeded, and errors with how often each came.
+  /// The totals, the successful calls, and the errors with their counts.
   String report() {
     lock.lock();
     try {

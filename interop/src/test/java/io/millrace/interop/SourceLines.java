@@ -11,9 +11,9 @@ import java.util.Enumeration;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/// A file of real lines, each `KEY<tab>LINE`: the lines of the JDK's sources that hold something,
-/// with their first word as the key. A JDK without sources gives its own files, in their order, as
-/// lines of hexadecimal digits.
+/// A file of real lines, each `KEY<tab>LINE`: the non-blank lines of the JDK's sources, with their
+/// first word as the key. For a JDK without sources, its own files are used, in order, as lines of
+/// hexadecimal digits.
 final class SourceLines {
   static final char SEPARATOR = '\t';
   private static final int BYTES_PER_HEX_LINE = 40;
@@ -70,7 +70,7 @@ final class SourceLines {
 
   private static void writeLine(String line, OutputStream out, long[] written) throws IOException {
     String stripped = line.strip();
-    // kcat passes over empty lines; a tab in the key would end it early.
+    // kcat skips empty lines; a tab in the key would end it early.
     if (stripped.isEmpty()) {
       return;
     }

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Three node processes for all tests of a class, as [BrokerProcessExtension] is one: each broker
-/// and controller, with the ids 1 to 3, in racks `rack-1` to `rack-3`. A test leaves all of them
-/// running.
+/// Three node processes for all tests of a class, like [BrokerProcessExtension]'s one. Each is both
+/// broker and controller, with the ids 1 to 3, in racks `rack-1` to `rack-3`. A test must leave all
+/// of them running.
 final class TestCluster implements BeforeAllCallback, AfterAllCallback {
-  /// Kafka's broker is given up after 9 s otherwise.
+  /// Otherwise a Kafka broker is declared dead after 9 s.
   private static final Map<String, String> KAFKA_SETTINGS =
       Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500");
 
@@ -43,7 +43,7 @@ final class TestCluster implements BeforeAllCallback, AfterAllCallback {
       settings.putAll(KAFKA_SETTINGS);
     }
     settings.put("broker.rack", "rack-{id}");
-    // Groups and transactions may move with every kill: a few partitions are enough of that.
+    // Groups and transactions may move with every kill: a few partitions are enough to test that.
     settings.put("offsets.topic.num.partitions", "6");
     settings.put("transaction.state.log.num.partitions", "6");
     for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -119,7 +119,7 @@ final class TestCluster implements BeforeAllCallback, AfterAllCallback {
 
   /// Starts a node that has ended and waits until it serves.
   void start(int id) throws Exception {
-    // Formats if its disk was wiped, as is a step of its own with Kafka.
+    // Formats the disk if it was wiped, which is a separate step with Kafka.
     node(id).start();
   }
 

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/// Reads by count, for records whose arrival nobody has confirmed.
+/// Reads by count, for records that were not acknowledged.
 final class TestReads {
   private TestReads() {}
 

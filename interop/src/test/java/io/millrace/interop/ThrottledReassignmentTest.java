@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's `ReassignPartitionsCommand` with `--throttle`: the move keeps to the rate, and
-/// `--verify` takes the throttle away.
+/// `--verify` removes the throttle.
 @Timeout(180)
 final class ThrottledReassignmentTest {
   private static final String TOOL = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";
@@ -27,7 +27,8 @@ final class ThrottledReassignmentTest {
   private static final int RECORDS = 40;
   private static final int RECORD_BYTES = 100_000;
 
-  /// For 4 MB, of which the first and the last fetch, of 1 MB each, need not be paid off before.
+  /// For 4 MB, of which the first and the last fetch, 1 MB each, do not have to wait for the
+  /// throttle.
   private static final Duration LEAST = Duration.ofSeconds(4);
 
   @RegisterExtension static final TestCluster CLUSTER = TestCluster.with();
@@ -70,7 +71,7 @@ final class ThrottledReassignmentTest {
     assertThat(CLUSTER.clients().readAll("moved")).hasSize(RECORDS);
   }
 
-  /// What is set for the topic and for the broker that it moves to.
+  /// The throttles set on the topic and on the destination broker.
   private static Set<String> throttles() throws Exception {
     var topic = new ConfigResource(ConfigResource.Type.TOPIC, "moved");
     var broker = new ConfigResource(ConfigResource.Type.BROKER, "2");

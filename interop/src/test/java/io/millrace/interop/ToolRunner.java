@@ -19,12 +19,12 @@ import java.nio.file.Path;
 import org.apache.kafka.common.utils.internals.Exit;
 
 /// The program behind [KafkaTools]: runs one main class after the other, as standard input names
-/// them, and answers with exit code, output and errors of each.
+/// them, and returns the exit code, output and errors of each.
 ///
 /// The argument is the jar of the tools. Each run loads it again, because some tools count in
-/// static fields. What the tools stand on stays loaded.
+/// static fields. Their dependencies stay loaded.
 final class ToolRunner {
-  /// Ends a tool that wants to end its JVM.
+  /// Stops a tool that tries to exit its JVM.
   private static final class Ended extends Error {
     private static final long serialVersionUID = 1;
   }
@@ -80,7 +80,7 @@ final class ToolRunner {
     }
   }
 
-  /// A tool may take the error for a failure of its own, and report it: only its first end counts.
+  /// A tool may mistake the error for its own failure and report it, so only its first exit counts.
   private void end(int code) {
     if (!hasEnded) {
       hasEnded = true;

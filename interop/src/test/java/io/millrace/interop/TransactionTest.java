@@ -41,7 +41,7 @@ final class TransactionTest {
         producer.beginTransaction();
         send(producer, "seen", 0, i + "-a");
         send(producer, "seen", 1, i + "-b");
-        // What was not sent yet is dropped by an abort.
+        // An abort drops unsent records.
         producer.flush();
         if (i % 3 == 0) {
           producer.abortTransaction();
@@ -298,8 +298,8 @@ final class TransactionTest {
     return clients.producer(settings.toArray());
   }
 
-  /// To be flushed before a commit that follows at once: Kafka's producer looks for unsent records
-  /// and then for an end of the transaction, and may see only the end if both come in between.
+  /// Flush before an immediate commit: Kafka's producer checks for unsent records and then for the
+  /// end of the transaction, and may see only the end if both arrive in between.
   private static void send(
       KafkaProducer<String, String> producer, String topic, int partition, String value) {
     var _ = producer.send(new ProducerRecord<>(topic, partition, null, value));

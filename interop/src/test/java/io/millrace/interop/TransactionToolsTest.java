@@ -50,7 +50,7 @@ final class TransactionToolsTest {
     clients.createTopic("hanging", 1);
     try (var hanging = open("hanging-id", "hanging")) {
       assertThat(hanging.partitionsFor("hanging")).hasSize(1);
-      // Nothing hangs as long as its coordinator knows of it.
+      // A transaction is not hanging as long as its coordinator knows of it.
       assertThat(
               BROKER.kafkaTool(
                   TRANSACTIONS,

@@ -64,7 +64,7 @@ public final class WordCountApp {
     settings.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 500);
     settings.put(StreamsConfig.consumerPrefix("auto.offset.reset"), "earliest");
     settings.put(StreamsConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 100);
-    // A killed instance leaves its transactions open; those wait who read what it wrote.
+    // A killed instance leaves its transactions open, which blocks the readers of its output.
     settings.put(StreamsConfig.producerPrefix("transaction.timeout.ms"), 10_000);
     return settings;
   }

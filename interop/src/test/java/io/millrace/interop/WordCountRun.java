@@ -21,17 +21,16 @@ import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/// Publishes a text and has it counted by [WordCountApp], while brokers are killed and started
-/// again, and in [#run] also the application, and a second instance comes and is killed. The counts
-/// of a committed reader must be the right ones in the end, and must never have gone down or stood
-/// still.
+/// Publishes a text for [WordCountApp] to count while brokers are killed and restarted. In [#run]
+/// the application is killed too, and a second instance starts and is killed. The counts that a
+/// `read_committed` consumer sees must be correct in the end, and must never decrease or repeat.
 final class WordCountRun {
   private static final String INPUT = "text";
   private static final String OUTPUT = "counts";
   private static final int PARTITIONS = 4;
   private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(150);
 
-  /// What a run showed; no violations is what is wanted.
+  /// The result of a run; it passed if there are no violations.
   record Report(long lines, long words, int kills, List<String> violations) {}
 
   /// Kills a broker.
@@ -168,7 +167,7 @@ final class WordCountRun {
     }
   }
 
-  /// A folder per broker that is tested: tests run beside each other.
+  /// A folder per tested broker, because tests run in parallel.
   private Path states() {
     return Repository.find()
         .root()
