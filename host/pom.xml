@@ -8,7 +8,7 @@
   </parent>
   <artifactId>millrace-host</artifactId>
   <name>Millrace host</name>
-  <description>The five doors through which a node touches the world, and the real ones</description>
+  <description>The interfaces through which a node reaches the outside world, and their JDK implementations</description>
 
   <properties>
     <!-- A part of the client library, which programs on Java 21 can use. -->

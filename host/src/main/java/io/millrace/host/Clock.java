@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-/// Time, and all waits that have a limit.
+/// The time source, and all waits with a timeout.
 public interface Clock {
-  /// Milliseconds since the Unix epoch. This clock may jump, so nothing about safety depends on it.
+  /// Milliseconds since the Unix epoch. This clock may jump, so safety must not depend on it.
   long wallMs();
 
   /// Nanoseconds on a monotonic clock with an arbitrary origin. Only differences have a meaning.

@@ -2,7 +2,7 @@ package io.millrace.host;
 
 import java.time.Duration;
 
-/// A time limit: a point on the monotonic clock of one host ([Clock#nanos()]).
+/// A point on the monotonic clock of one host ([Clock#nanos()]).
 public record Deadline(long atNanos, boolean isNever) {
   /// The deadline that never passes.
   public static final Deadline NEVER = new Deadline(0, true);
@@ -24,7 +24,7 @@ public record Deadline(long atNanos, boolean isNever) {
     return isNever ? Long.MAX_VALUE : Math.max(0, atNanos - nowNanos);
   }
 
-  /// The deadline of the two that passes first.
+  /// Returns the earlier of the two deadlines.
   public Deadline earlier(Deadline other) {
     if (isNever) {
       return other;

@@ -7,14 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Files. Paths are absolute or relative to the process; the simulator treats them as names.
+/// File system access. Paths are absolute or relative to the working directory; the simulator
+/// treats them as names.
 ///
-/// Two barriers are separate, as on a real file system: [File#force] makes the bytes of a file
-/// durable, [#forceDirectory] the names in a directory.
+/// As on a real file system, there are two kinds of fsync: [File#force] makes the content of a file
+/// durable, and [#forceDirectory] the entries of a directory.
 ///
-/// Whatever needs space throws a [DiskFullException] if there is none: writes, and the operations
-/// that make a name. A barrier that fails throws another exception, whatever the reason. Whatever
-/// needs a file descriptor throws a [ShortageException] if there is none.
+/// Writes and operations that create a directory entry throw a [DiskFullException] if there is no
+/// space. A failed fsync throws a different exception, whatever the cause. Operations that need a
+/// file descriptor throw a [ShortageException] if none is available.
 public interface Disk {
   /// Opens a file for reading and writing.
   ///
@@ -25,8 +26,8 @@ public interface Disk {
   /// Opens a file for reading only.
   File openReadOnly(Path path) throws IOException;
 
-  /// Opens a file for reading only, past the page cache where the file system can do that. So the
-  /// bytes are those that the disk has by now, and reading them drives nothing out of the cache.
+  /// Opens a file read-only, bypassing the page cache where the file system supports it. Reads
+  /// return what is really on disk, and evict nothing from the cache.
   default File openUncached(Path path) throws IOException {
     return openReadOnly(path);
   }
@@ -38,8 +39,8 @@ public interface Disk {
   /// The size of a file in bytes.
   long size(Path path) throws IOException;
 
-  /// The file names (without directory) in a directory, sorted. Some may be missing that are no
-  /// names of ours.
+  /// Returns the sorted file names (without the directory). Names that Millrace cannot have created
+  /// may be omitted.
   List<String> list(Path directory) throws IOException;
 
   /// Creates a directory and its missing parents.
@@ -48,8 +49,7 @@ public interface Disk {
   /// Renames a file or directory, atomically, replacing a file that has the new name.
   void rename(Path from, Path to) throws IOException;
 
-  /// Gives a file a second name, so that both names stand for the same bytes from then on. Returns
-  /// false if that is not possible between these two directories.
+  /// Creates a hard link. Returns false if that is not possible between these two directories.
   default boolean link(Path existing, Path second) throws IOException {
     return false;
   }
@@ -60,11 +60,11 @@ public interface Disk {
   /// Makes creations, renames and deletions in a directory durable.
   void forceDirectory(Path directory) throws IOException;
 
-  /// Bytes that can still be written to the file system that holds `path`, and its size.
+  /// Returns the usable and total size of the file system that holds `path`.
   Space space(Path path) throws IOException;
 
-  /// Takes the lock file `path` for this process, creating it if need be. Empty if another process
-  /// (or another node of this one) holds it.
+  /// Locks the file `path` for this process, creating it if needed. Returns empty if another
+  /// process (or another node in this one) holds the lock.
   Optional<Lock> tryLock(Path path) throws IOException;
 
   /// Whether [#open] expects the file to exist.
@@ -89,15 +89,15 @@ public interface Disk {
 
     long size() throws IOException;
 
-    /// Cuts the file off at `size` bytes.
+    /// Truncates the file to `size` bytes.
     void truncate(long size) throws IOException;
 
-    /// Makes all written bytes durable. If this throws, the content of the disk is unknown. The
-    /// owner must not try again, but give up the log directory.
+    /// Makes all written bytes durable. If this throws, the content on disk is unknown: the owner
+    /// must not retry, but take the log directory offline.
     void force() throws IOException;
 
-    /// Runs `use` with the file of the host that stands behind this one, which stays open
-    /// meanwhile. A wrapper passes this on, so that sockets can send the file without a copy.
+    /// Runs `use` with the underlying file of the host, which stays open during the call. Wrappers
+    /// delegate this, so that sockets can send the file without copying it.
     default void lend(Borrower use) throws IOException {
       use.accept(this);
     }
@@ -112,7 +112,7 @@ public interface Disk {
     void accept(File file) throws IOException;
   }
 
-  /// A lock file that is held.
+  /// A held file lock.
   interface Lock extends Closeable {
     @Override
     void close() throws IOException;

@@ -2,9 +2,8 @@ package io.millrace.host;
 
 import java.io.IOException;
 
-/// There was no room for a write or a new name: the disk is full, or the quota of the user is used
-/// up. A write may have written a part. Everything else is as before, so the operation can be tried
-/// again.
+/// There was no space for a write or a new directory entry: the disk is full, or the user's quota
+/// is exhausted. A write may be partial. Nothing else has changed, so the operation can be retried.
 public class DiskFullException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,5 @@
 package io.millrace.host;
 
-/// A host put together from its doors, some of which may be those of another one.
+/// A host assembled from individual doors, some of which may come from another host.
 record Doors(Clock clock, Entropy entropy, Tasks tasks, Disk disk, Net net, Http http)
     implements Host {}

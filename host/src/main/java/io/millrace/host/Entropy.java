@@ -1,11 +1,11 @@
 package io.millrace.host;
 
-/// Random numbers, from which ids are made as well.
+/// Random numbers, also used to generate ids.
 public interface Entropy {
   long nextLong();
 
   /// A number from 0 up to, not including, `bound`; `bound` is positive. It may be predictable, so
-  /// it is for choices and pauses, not for ids.
+  /// use it for choices and jitter, not for ids.
   int nextInt(int bound);
 
   /// Whether to take the rare path at the named site on purpose. Always false in production. The

@@ -5,7 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// A disk that passes every call on to another one. Subclasses override what they add to.
+/// A disk that delegates every call to another disk. Subclasses override the calls that they
+/// extend.
 public class ForwardingDisk implements Disk {
   private final Disk target;
 

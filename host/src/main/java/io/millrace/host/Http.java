@@ -15,7 +15,7 @@ import javax.net.ssl.SSLParameters;
 /// registry.
 @FunctionalInterface
 public interface Http {
-  /// The door of a host that reaches no such servers.
+  /// For a host that has no access to external servers.
   Http NONE =
       request -> {
         throw new ConnectException("this host cannot reach " + request.uri().getHost());

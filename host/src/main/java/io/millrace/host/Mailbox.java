@@ -7,8 +7,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A queue between tasks: any task puts items in without waiting, and mostly one task takes them
-/// out in the same order. Several may if they use [#take] only.
+/// A FIFO queue between tasks. Any task adds items without blocking, and usually one task takes
+/// them. Multiple consumers are allowed if they only use [#take].
 public final class Mailbox<T> {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition filled = lock.newCondition();
@@ -20,7 +20,7 @@ public final class Mailbox<T> {
   @GuardedBy("lock")
   private boolean isClosed;
 
-  /// Puts an item behind the others. A mailbox that is closed drops it.
+  /// Appends an item. A closed mailbox drops it.
   public void put(T item) {
     lock.lock();
     try {
@@ -33,7 +33,7 @@ public final class Mailbox<T> {
     }
   }
 
-  /// Puts items before the others, in their order. A mailbox that is closed drops them.
+  /// Inserts items at the head, keeping their order. A closed mailbox drops them.
   public void putFirst(List<T> first) {
     lock.lock();
     try {
@@ -46,8 +46,8 @@ public final class Mailbox<T> {
     }
   }
 
-  /// Waits until there are fewer than `limit` items, or the mailbox is closed. For a task that puts
-  /// in more than can be dealt with.
+  /// Waits until there are fewer than `limit` items, or the mailbox is closed. Applies backpressure
+  /// to a task that adds items faster than they are processed.
   public void awaitRoom(int limit) throws InterruptedException {
     lock.lock();
     try {
@@ -84,8 +84,8 @@ public final class Mailbox<T> {
     }
   }
 
-  /// Waits for an item and takes all that are there. Returns none once the mailbox is closed and
-  /// empty.
+  /// Waits for an item and takes all queued items. Returns an empty list once the mailbox is closed
+  /// and empty.
   public List<T> takeAll() throws InterruptedException {
     lock.lock();
     try {
@@ -99,7 +99,7 @@ public final class Mailbox<T> {
     }
   }
 
-  /// Lets no more items in; those that are there can still be taken.
+  /// Stops accepting items; queued items can still be taken.
   public void finish() {
     lock.lock();
     try {
@@ -111,7 +111,7 @@ public final class Mailbox<T> {
     }
   }
 
-  /// Lets no more items in, and drops those that are there.
+  /// Stops accepting items, and drops the queued ones.
   public void close() {
     lock.lock();
     try {

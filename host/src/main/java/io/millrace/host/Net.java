@@ -13,17 +13,18 @@ import java.util.Optional;
 public interface Net {
   /// Listens on an address; port 0 picks a free one.
   ///
-  /// Throws `BindException` if the address is taken or not of this machine, `UnknownHostException`
-  /// if the host name does not resolve.
+  /// Throws `BindException` if the address is in use or not local, `UnknownHostException` if the
+  /// host name does not resolve.
   Listener listen(Endpoint endpoint) throws IOException;
 
   /// Connects to an address.
   ///
-  /// Throws `SocketTimeoutException` if `deadline` passes first, or the error of the network.
+  /// Throws `SocketTimeoutException` if `deadline` passes first, and other `IOException`s for
+  /// network errors.
   Connection connect(Endpoint endpoint, Deadline deadline) throws IOException;
 
-  /// The addresses of a host, as [Connection#remote] names them. Looks a name up, which may take a
-  /// while; an address is taken as it is. Throws `UnknownHostException` if there is none.
+  /// Resolves a host name to addresses in the format of [Connection#remote], which may be slow. A
+  /// literal address is returned as is. Throws `UnknownHostException` if the name does not resolve.
   default List<String> addresses(String host) throws UnknownHostException {
     return List.of(host);
   }
@@ -32,7 +33,7 @@ public interface Net {
   record Endpoint(String host, int port) {
     private static final int MAX_PORT = 65_535;
 
-    /// Reads `HOST:PORT`.
+    /// Parses `HOST:PORT`.
     public static Endpoint parse(String text) {
       int colon = text.lastIndexOf(':');
       try {
@@ -43,17 +44,17 @@ public interface Net {
           return read;
         }
       } catch (NumberFormatException e) {
-        // The same as with a number that is no port.
+        // Reported like a port that is out of range.
       }
       throw new IllegalArgumentException("'" + text + "' is not an address such as 127.0.0.1:9092");
     }
 
-    /// Whether the port is one. Another node may have told a number that is not.
+    /// Whether the port is in range. Another node may have advertised an invalid one.
     public boolean hasValidPort() {
       return port >= 0 && port <= MAX_PORT;
     }
 
-    /// Reads addresses with commas in between; one at the end is no mistake.
+    /// Parses comma-separated addresses. A trailing comma is allowed.
     public static List<Endpoint> parseAll(String text) {
       List<Endpoint> all =
           Arrays.stream(text.split(",", -1))
@@ -85,12 +86,12 @@ public interface Net {
     void close() throws IOException;
   }
 
-  /// A connection. One task reads and one task writes at a time; anybody may close.
+  /// A connection. One task reads and one task writes at a time; any task may close it.
   interface Connection extends Closeable {
     Endpoint remote();
 
-    /// Who the other side has proven to be with a certificate, if it has. Waits until that is
-    /// known.
+    /// Returns the principal in the peer's certificate, if the peer authenticated with one. Waits
+    /// for the handshake.
     default Optional<Principal> certifiedName() throws IOException {
       return Optional.empty();
     }
@@ -98,19 +99,20 @@ public interface Net {
     /// Waits for bytes and reads at least one into `target`; -1 at the end of the stream.
     int read(ByteBuffer target) throws IOException;
 
-    /// Writes all that is left in `sources`, in order.
+    /// Writes the remaining bytes of `sources`, in order.
     void write(ByteBuffer... sources) throws IOException;
 
-    /// Sends `count` bytes of a file from `position`, without bringing them into user space where
-    /// the platform can. Throws `EOFException` if the file ends before.
+    /// Sends `count` bytes of a file from `position`, with zero copy where the platform supports
+    /// it. Throws `EOFException` if the file is too short.
     void send(Disk.File file, long position, long count) throws IOException;
 
-    /// Whether [#send] takes memory while the other side reads nothing.
+    /// Whether [#send] copies the file, and so holds memory while the peer is not reading.
     default boolean copiesFiles() {
       return false;
     }
 
-    /// Tells the other side that nothing follows, where there is a way to. May wait until it reads.
+    /// Signals the end of the stream to the peer, if the transport supports that. May block until
+    /// the peer reads.
     default void finish() throws IOException {}
 
     /// Closes the connection; a task that waits in [#read] or [#write] gets an `IOException`.

@@ -3,7 +3,7 @@ package io.millrace.host;
 import java.io.IOException;
 
 /// The process or the system is out of file descriptors or kernel memory for now. Nothing was
-/// changed, so the operation can be tried again. It says nothing about the state of the disk.
+/// changed, so the operation can be retried. It says nothing about the state of the disk.
 public final class ShortageException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Tells a background task to end. The task waits for it between two rounds of its work, so that it
-/// ends at once and is not interrupted in the middle of a round:
+/// Signals a background task to stop. The task waits on the signal between rounds of work, so it
+/// stops promptly without being interrupted mid-round:
 ///
 /// ```java
 /// while (!stop.await(interval)) {
@@ -25,7 +25,7 @@ public final class StopSignal {
     this.clock = clock;
   }
 
-  /// Gives the signal, for good.
+  /// Raises the signal permanently.
   public void give() {
     lock.lock();
     try {
@@ -45,12 +45,12 @@ public final class StopSignal {
     }
   }
 
-  /// Waits for the signal for as long as `limit`. Returns whether it was given.
+  /// Waits up to `limit` for the signal. Returns whether it was raised.
   public boolean await(Duration limit) throws InterruptedException {
     return await(clock.deadlineIn(limit));
   }
 
-  /// Waits for the signal until `deadline`. Returns whether it was given.
+  /// Waits for the signal until `deadline`. Returns whether it was raised.
   public boolean await(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {

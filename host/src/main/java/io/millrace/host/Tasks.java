@@ -5,8 +5,8 @@ import java.io.InterruptedIOException;
 
 /// Starts the threads of a node. A task is plain blocking code that ends when its body returns.
 ///
-/// An exception that leaves a body is a bug, or an unhandled failure of the environment. It goes to
-/// the failure handler of the host, which logs it and stops the process in production.
+/// An exception that escapes a body is a bug, or an unhandled failure of the environment. It goes
+/// to the failure handler of the host, which logs it and stops the process in production.
 public interface Tasks {
   /// Starts `body` on a cheap (virtual) thread. The name appears in thread dumps, logs and traces.
   Task start(String name, Body body);
@@ -15,9 +15,9 @@ public interface Tasks {
   /// long, such as a flusher, and for busy connections.
   Task startDedicated(String name, Body body);
 
-  /// Says how many tasks are stuck in calls of a hanging disk. A virtual thread keeps its carrier
-  /// thread during such a call, so a few of them would stop all others. The host adds carriers for
-  /// as long as `count` is above zero.
+  /// Reports how many tasks are blocked on a hung disk. A virtual thread pins its carrier thread
+  /// during such a call, so a few of them would stall all others. The host adds carriers while
+  /// `count` is above zero.
   default void compensateForBlocked(int count) {}
 
   /// The code of a task.
@@ -37,8 +37,8 @@ public interface Tasks {
     /// Waits for the task to end.
     void join() throws InterruptedException;
 
-    /// Like [#join], for a `close` that throws only `IOException`. An interrupt becomes one, and
-    /// the thread stays interrupted.
+    /// Like [#join], for a `close` that throws only `IOException`. An interrupt is converted to
+    /// one, and the interrupt flag stays set.
     default void joinOnClose() throws IOException {
       try {
         join();

@@ -1,6 +1,6 @@
-/// The five doors through which a node touches the world: [Clock], [Entropy], [Tasks], [Disk] and
-/// [Net], gathered in a [Host]. Production opens them to the JDK (`io.millrace.host.jdk`), the
-/// simulator to a model in which one seed replays everything.
+/// The interfaces ("doors") through which a node reaches the outside world: [Clock], [Entropy],
+/// [Tasks], [Disk], [Net] and `Http`, bundled in a [Host]. Production implements them with the JDK
+/// (`io.millrace.host.jdk`), and the simulator with a model in which one seed replays everything.
 @NullMarked
 package io.millrace.host;
 

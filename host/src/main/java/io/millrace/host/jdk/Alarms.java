@@ -7,30 +7,30 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-/// Ends the waits of virtual threads whose deadlines pass.
+/// Wakes virtual threads whose deadlines have passed.
 ///
-/// The JDK sets a timer for each wait and cancels it afterwards, and both wake its timer thread.
-/// Nearly all waits for a reply end long before their deadlines, so the timers took a tenth of the
-/// processor time of small requests. Here one task looks at all waits some ten times a second, as
-/// long as there are any.
+/// The JDK sets a timer for each wait and cancels it afterwards, and both steps wake its timer
+/// thread. Nearly all waits for a response end long before their deadlines, so the timers took a
+/// tenth of the CPU time of small requests. Instead, one task scans all waits about ten times a
+/// second, as long as there are any.
 final class Alarms {
-  /// Deadlines that are nearer are for the JDK's timers.
+  /// Deadlines closer than this use the JDK's timers.
   static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// The longest time between two looks.
+  /// The maximum interval between scans.
   private static final long PAUSE_NANOS = NEAR_NANOS / 2;
 
-  /// The shortest: deadlines pass unnoticed for as long as that. Ten thousand idle consumers would
-  /// otherwise have all waits looked at for each of them.
+  /// The minimum interval between scans, so a deadline may be noticed this late. Without it, each
+  /// of ten thousand idle consumers would trigger a scan of all waits.
   private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// How often nobody waits before the task ends.
+  /// The task exits after this many scans that find no waiters.
   private static final int IDLE_LOOKS = 100;
 
   private final Set<Alarm> alarms = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isWatched = new AtomicBoolean();
 
-  /// One wait. It is equal to no other one.
+  /// One wait, compared by identity.
   private static final class Alarm {
     private final Lock lock;
     private final Condition condition;
@@ -42,7 +42,7 @@ final class Alarms {
       this.atNanos = atNanos;
     }
 
-    /// Cheaper than that of the JDK, which is made up at random and kept in the object.
+    /// Cheaper than the identity hash, which is generated randomly and stored in the object.
     @Override
     public int hashCode() {
       return Long.hashCode(atNanos);
@@ -74,7 +74,7 @@ final class Alarms {
     orLeaveItToOthers(this::lookUntilIdle);
   }
 
-  /// If the heap is full, for example, the next one who waits begins a new task.
+  /// If the step fails, for example because the heap is full, the next waiter starts a new task.
   private void orLeaveItToOthers(Runnable step) {
     try {
       step.run();
@@ -90,19 +90,19 @@ final class Alarms {
       try {
         TimeUnit.NANOSECONDS.sleep(look());
       } catch (InterruptedException e) {
-        throw new IllegalStateException("nobody interrupts this task", e);
+        throw new IllegalStateException("unexpected interrupt", e);
       }
       idle = alarms.isEmpty() ? idle + 1 : 0;
     }
   }
 
-  /// Returns false if somebody has begun to wait meanwhile and relies on this task.
+  /// Returns false if a new waiter has arrived in the meantime and relies on this task.
   private boolean end() {
     isWatched.set(false);
     return alarms.isEmpty() || !isWatched.compareAndSet(false, true);
   }
 
-  /// Ends the waits that are over. Returns the time until the next look.
+  /// Wakes the expired waiters. Returns the time until the next scan.
   private long look() {
     long now = System.nanoTime();
     long pause = PAUSE_NANOS;
@@ -115,7 +115,7 @@ final class Alarms {
     return Math.max(pause, SHORTEST_PAUSE_NANOS);
   }
 
-  /// Returns false if the lock is taken. To wait for it would hold up the others.
+  /// Returns false if the lock is held, because waiting for it would delay the other alarms.
   private boolean ring(Alarm alarm) {
     if (!alarm.lock.tryLock()) {
       return false;

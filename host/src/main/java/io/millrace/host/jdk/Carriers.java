@@ -3,11 +3,11 @@ package io.millrace.host.jdk;
 import java.lang.management.ManagementFactory;
 import java.lang.management.PlatformManagedObject;
 
-/// The number of threads that carry the virtual threads of this process.
+/// Controls the number of carrier threads for the virtual threads of this process.
 final class Carriers {
   private static final String SCHEDULER = "jdk.management.VirtualThreadSchedulerMXBean";
 
-  /// The JDK allows 256 carriers unless it is told otherwise.
+  /// The JDK allows 256 carriers by default.
   private static final int MAX_EXTRA = 128;
 
   /// The parallelism before the first change; 0 until then.
@@ -15,8 +15,8 @@ final class Carriers {
 
   private Carriers() {}
 
-  /// Sets how many carriers there are beyond the usual number. Uses reflection, because this module
-  /// also runs on Java 21, where the scheduler cannot be changed and compensates by itself.
+  /// Sets the number of carriers beyond the default. Uses reflection, because this module also runs
+  /// on Java 21, where the scheduler cannot be changed and compensates by itself.
   static synchronized void setExtra(int count) {
     try {
       Class<? extends PlatformManagedObject> type =

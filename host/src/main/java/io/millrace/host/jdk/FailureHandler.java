@@ -1,6 +1,6 @@
 package io.millrace.host.jdk;
 
-/// Handles exceptions that leave the body of a task. In production it logs them and stops the
+/// Handles exceptions that escape the body of a task. In production it logs them and stops the
 /// process, because no other task takes over the work.
 @FunctionalInterface
 public interface FailureHandler {

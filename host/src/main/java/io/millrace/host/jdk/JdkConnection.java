@@ -13,13 +13,13 @@ final class JdkConnection implements Net.Connection {
   /// How much is copied when the socket's buffer is full while a file is sent.
   private static final int COPY_SIZE = 4096;
 
-  /// Room for the bytes of a file that is not one of this host.
+  /// The buffer size for sending a file that does not belong to this host.
   private static final int FOREIGN_COPY_SIZE = 64 * 1024;
 
   private final SocketChannel channel;
   private final Net.Endpoint remote;
 
-  /// Whether the JDK has put the socket into non-blocking mode underneath, as it does at the first
+  /// Whether the JDK has put the socket into non-blocking mode internally, as it does at the first
   /// blocking operation on a virtual thread. Used by the writing task only.
   private boolean prepared;
 
@@ -110,8 +110,8 @@ final class JdkConnection implements Net.Connection {
     }
   }
 
-  /// Writes some bytes the plain way. `transferTo` does not wait when the buffer of a socket that
-  /// virtual threads use is full; a blocking write does, and is the only way to do so.
+  /// Sends some bytes with a plain write. On a socket used by virtual threads, `transferTo` does
+  /// not block when the send buffer is full, so a blocking write is the only way to wait.
   private int copy(FileChannel source, long position, long end) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(COPY_SIZE, end - position));
     source.read(buffer, position);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class JdkDisk implements Disk {
   /// The lock files that this process holds. The table is per process because POSIX locks are:
   /// closing any descriptor of a file drops the process's lock on it, so a second attempt must be
-  /// turned down before it opens the file.
+  /// rejected before it opens the file.
   private static final Set<Path> HELD_LOCKS = ConcurrentHashMap.newKeySet();
 
   @Override
@@ -96,8 +96,8 @@ final class JdkDisk implements Disk {
     return found != null && found.isDirectory();
   }
 
-  /// Null if there is no such file. [Files#exists] says the same if the disk cannot be read, and
-  /// then an existing file would be created again.
+  /// Returns null if the file does not exist. [Files#exists] also returns false if the disk cannot
+  /// be read, and an existing file would then be recreated.
   private static @Nullable BasicFileAttributes attributes(Path path) throws IOException {
     try {
       return path.getFileSystem()
@@ -106,7 +106,7 @@ final class JdkDisk implements Disk {
     } catch (FileSystemException e) {
       Path parent = path.getParent();
       if (parent != null && Files.isRegularFile(parent)) {
-        return null; // nothing is below a file
+        return null; // a parent is a regular file
       }
       throw e;
     }
@@ -126,8 +126,8 @@ final class JdkDisk implements Disk {
     }
   }
 
-  /// Leaves out names that the character set of this process cannot express. They are not ours, and
-  /// no path can be made from their text.
+  /// Omits names that the charset of this process cannot represent. Millrace did not create them,
+  /// and they cannot be converted back to a path.
   static List<String> names(Path directory, Iterable<Path> entries) throws IOException {
     List<String> names = new ArrayList<>();
     try {
@@ -176,7 +176,7 @@ final class JdkDisk implements Disk {
       Files.createLink(second, existing);
       return true;
     } catch (UnsupportedOperationException | IOException e) {
-      return false; // another file system, one without links, or a file of somebody else
+      return false; // another file system, no hard link support, or another user's file
     }
   }
 

@@ -4,8 +4,8 @@ import io.millrace.host.Entropy;
 import java.security.SecureRandom;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Random numbers. Those of [#nextLong] are unpredictable, since ids and secrets are made from
-/// them.
+/// Random numbers. [#nextLong] is cryptographically secure, since ids and secrets are generated
+/// from it.
 final class JdkEntropy implements Entropy {
   @Override
   public long nextLong() {
@@ -22,8 +22,7 @@ final class JdkEntropy implements Entropy {
     return false;
   }
 
-  /// Created at the first use, because setting up the generator takes some 20 ms of the start of a
-  /// process.
+  /// Created lazily, because initializing the generator adds about 20 ms to startup.
   private static final class Source {
     static final SecureRandom RANDOM = new SecureRandom();
   }

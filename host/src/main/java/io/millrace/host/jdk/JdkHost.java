@@ -20,13 +20,13 @@ public final class JdkHost implements Host {
     this(failureHandler, JdkNet.BACKLOG);
   }
 
-  /// A host for a program that does little and ends soon. It has no virtual threads: once they have
-  /// waited for a socket, the JVM takes 0.3 s to end.
+  /// A host for short-lived programs. It uses no virtual threads: once they have waited on a
+  /// socket, the JVM takes 0.3 s to exit.
   public static JdkHost brief(FailureHandler failureHandler) {
     return new JdkHost(new JdkTasks(failureHandler, true), JdkNet.BACKLOG);
   }
 
-  /// A host with another limit of connections per listener that wait to be accepted.
+  /// A host with a custom accept backlog per listener.
   public JdkHost(FailureHandler failureHandler, int backlog) {
     this(new JdkTasks(failureHandler, false), backlog);
   }

@@ -22,8 +22,8 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// [Http] with the client of the JDK. Requests are rare, so each has a client of its own, and no
-/// thread or connection outlives it.
+/// [Http] with the client of the JDK. Requests are rare, so each gets its own client, and no thread
+/// or connection outlives it.
 final class JdkHttp implements Http {
   @Override
   public Response send(Request request) throws IOException, InterruptedException {

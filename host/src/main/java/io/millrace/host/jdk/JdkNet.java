@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /// TCP over IPv4 and IPv6.
 final class JdkNet implements Net {
-  /// Connections that the kernel completes before they are accepted; it may allow fewer.
+  /// The accept backlog. The kernel may cap it.
   static final int BACKLOG = 1024;
 
   private final int backlog;
@@ -59,8 +59,8 @@ final class JdkNet implements Net {
     return connect(endpoint, resolve(endpoint), deadline);
   }
 
-  /// Tries the addresses of a host one after the other. A name may stand for several machines, of
-  /// which one is down.
+  /// Tries the addresses of a host in turn. A name may resolve to several machines, one of which is
+  /// down.
   static Connection connect(Endpoint endpoint, List<InetSocketAddress> addresses, Deadline deadline)
       throws IOException {
     List<IOException> failures = new ArrayList<>();
@@ -84,8 +84,8 @@ final class JdkNet implements Net {
             Duration.ofNanos(deadline.remainingNanos(System.nanoTime()) / count));
   }
 
-  /// Which of several failures is thrown. A refusal tells that nobody listens at a host any more,
-  /// so it must not hide that another address gave no answer.
+  /// Ranks failures to choose which one is thrown. A refused connection means that nothing listens
+  /// on the host, so it must not hide that another address did not respond.
   private static int weight(IOException failure) {
     if (failure instanceof SocketTimeoutException || failure instanceof NoRouteToHostException) {
       return 2;
@@ -132,13 +132,13 @@ final class JdkNet implements Net {
       }
       channel.socket().connect(address, (int) Math.min(millis, Integer.MAX_VALUE));
     } catch (SocketTimeoutException e) {
-      throw named(new SocketTimeoutException("no answer from " + endpoint + " in time"), e);
+      throw named(new SocketTimeoutException("no response from " + endpoint + " in time"), e);
     }
   }
 
   private static List<InetSocketAddress> resolve(Endpoint endpoint) throws IOException {
     if (!endpoint.hasValidPort()) {
-      throw new SocketException(endpoint + " has no port that exists");
+      throw new SocketException(endpoint + " has an invalid port");
     }
     try {
       List<InetSocketAddress> addresses = new ArrayList<>();
@@ -175,7 +175,7 @@ final class JdkNet implements Net {
       SocketChannel accepted = channel.accept();
       try {
         accepted.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        // A client whose machine is gone is noticed, whatever the limit of idle connections.
+        // Detects clients whose machine is gone, regardless of the idle timeout.
         accepted.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
         InetSocketAddress remote = (InetSocketAddress) accepted.getRemoteAddress();
         Endpoint peer = new Endpoint(remote.getAddress().getHostAddress(), remote.getPort());

@@ -7,15 +7,15 @@ import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A thread with a shield for its file operations.
+/// A thread that shields its file operations from interrupts.
 ///
-/// If a thread is interrupted during an operation on a `FileChannel`, the JDK closes the channel,
-/// and with it the file for every task that uses it. So file operations raise a shield. While it is
-/// up, [#cancel] only leaves a note, and the task interrupts itself when it lowers the shield.
+/// If a thread is interrupted during a `FileChannel` operation, the JDK closes the channel for
+/// every task that uses it. So file operations raise a shield. While it is up, [#cancel] only
+/// records the request, and the task interrupts itself when it lowers the shield.
 ///
 /// The shield goes DOWN → UP → DOWN, or UP → UP_CANCELLED → DOWN. The task makes these transitions
 /// itself, except for UP → UP_CANCELLED. The canceller makes DOWN → INTERRUPTING → DOWN, and the
-/// task waits for the end of that before it raises the shield.
+/// task waits for that to finish before it raises the shield.
 final class JdkTask implements Tasks.Task {
   private static final ThreadLocal<@Nullable JdkTask> CURRENT = new ThreadLocal<>();
 
@@ -31,8 +31,8 @@ final class JdkTask implements Tasks.Task {
   private final AtomicInteger shield = new AtomicInteger(DOWN);
   private volatile boolean cancelled;
 
-  /// The socket to close if the task is cancelled behind its shield while it sends a file. Null if
-  /// there is none.
+  /// The socket to close if the task is cancelled while it sends a file with its shield up, or
+  /// null.
   private volatile @Nullable Channel blocking;
 
   /// Whether the thread was interrupted already when it raised the shield. Used by that thread
@@ -84,7 +84,7 @@ final class JdkTask implements Tasks.Task {
       if (shield.get() == UP_CANCELLED) {
         return;
       }
-      Thread.onSpinWait(); // another canceller is at it
+      Thread.onSpinWait(); // another thread is cancelling
     }
   }
 
@@ -99,7 +99,7 @@ final class JdkTask implements Tasks.Task {
   }
 
   /// Raises the shield of the calling thread until [#lower]. Returns the task to pass to that
-  /// method, or null for a thread that is no task: nobody cancels it.
+  /// method, or null if the thread is not a task and so is never cancelled.
   static @Nullable JdkTask raise() {
     JdkTask task = CURRENT.get();
     if (task != null) {

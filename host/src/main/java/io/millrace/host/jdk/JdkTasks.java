@@ -23,7 +23,7 @@ final class JdkTasks implements Tasks {
     try {
       return start(Thread.ofPlatform().daemon(), name, body);
     } catch (OutOfMemoryError noThreadLeft) {
-      // The limit of threads (ulimit -u, pids.max) is reached. A virtual thread does the same work.
+      // The thread limit (ulimit -u, pids.max) is reached, so fall back to a virtual thread.
       return start(Thread.ofVirtual(), name, body);
     }
   }

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Recognises a full disk and a lack of descriptors by the message of the system, because the JDK
-/// does not pass on its error number. `bin/millrace` asks for messages in English.
+/// Recognises a full disk and descriptor exhaustion by the OS error message, because the JDK does
+/// not expose errno. `bin/millrace` sets the locale so that the messages are in English.
 final class SystemErrors {
   private static final List<String> FULL =
       List.of("No space left on device", "Disk quota exceeded", "Disc quota exceeded");
@@ -21,7 +21,7 @@ final class SystemErrors {
 
   private SystemErrors() {}
 
-  /// The exception to throw for one that the JDK has thrown.
+  /// Maps an exception from the JDK to the one to throw.
   static IOException translate(IOException e, Path path) {
     String message = String.valueOf(e.getMessage());
     for (String known : FULL) {

@@ -14,16 +14,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A file that is read past the page cache. The kernel wants whole blocks for that, in memory that
-/// begins at a multiple of their size. So the bytes go through a buffer of this object.
+/// A file that is read with direct IO, bypassing the page cache. The kernel requires whole blocks
+/// and block-aligned memory for that, so reads go through an internal buffer.
 final class UncachedFile implements Disk.File {
   private static final int BUFFER_BYTES = 256 << 10;
 
-  /// The enumeration with the option is public, but the compiler warns of every use.
+  /// This enum is public, but the compiler warns about every direct use.
   private static final String OPTIONS = "com.sun.nio.file.ExtendedOpenOption";
 
-  /// The buffer of the file that was closed last. Files are read one after the other, and memory
-  /// outside the heap is only given back when the collector finds it.
+  /// The buffer of the most recently closed file, kept for reuse. Files are read one at a time, and
+  /// direct memory is only freed by garbage collection.
   private static final AtomicReference<@Nullable ByteBuffer> SPARE = new AtomicReference<>();
 
   private final Path path;
@@ -47,7 +47,7 @@ final class UncachedFile implements Disk.File {
                 .slice(0, BUFFER_BYTES);
   }
 
-  /// Null if the file cannot be read in this way, perhaps because it is not there.
+  /// Returns null if the file cannot be read with direct IO, possibly because it does not exist.
   static @Nullable UncachedFile open(Path path) throws IOException {
     UncachedFile file;
     try {
@@ -61,7 +61,7 @@ final class UncachedFile implements Disk.File {
       return null;
     }
     try {
-      // Some file systems refuse only the first read.
+      // Some file systems reject direct IO only at the first read.
       file.read(ByteBuffer.allocate(1), 0);
       return file;
     } catch (IOException e) {

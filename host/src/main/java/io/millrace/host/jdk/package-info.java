@@ -1,4 +1,5 @@
-/// The five doors opened to the JDK: virtual threads and `java.nio` channels. Start at [JdkHost].
+/// The JDK implementations of the doors, on virtual threads and `java.nio` channels. Start at
+/// [JdkHost].
 @NullMarked
 package io.millrace.host.jdk;
 

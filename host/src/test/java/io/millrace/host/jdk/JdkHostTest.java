@@ -38,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What only the real host does; what both hosts promise is tested by the simulator's module.
+/// Behaviour specific to the real host. The simulator module tests the contract that both hosts
+/// share.
 @Timeout(60)
 class JdkHostTest {
   private final LinkedBlockingQueue<String> failures = new LinkedBlockingQueue<>();
@@ -91,7 +92,7 @@ class JdkHostTest {
     assertThat(failures.take()).startsWith("confused: java.lang.InterruptedException");
   }
 
-  /// A name may stand for several machines, of which one is down.
+  /// A name may resolve to several machines, one of which is down.
   @Test
   void allAddressesOfAHostAreTried() throws Exception {
     Net.Endpoint name = new Net.Endpoint("several", 0);
@@ -99,7 +100,7 @@ class JdkHostTest {
     Deadline soon = host.clock().deadlineIn(Duration.ofSeconds(30));
     try (Net.Listener listener = net.listen(new Net.Endpoint(here.getHostAddress(), 0));
         SocketChannel deaf = SocketChannel.open()) {
-      deaf.bind(new InetSocketAddress(here, 0)); // and nobody listens there
+      deaf.bind(new InetSocketAddress(here, 0)); // bound, but not listening
       InetSocketAddress refusing = (InetSocketAddress) deaf.getLocalAddress();
       InetSocketAddress good = new InetSocketAddress(here, listener.endpoint().port());
       JdkNet.connect(name, List.of(refusing, good), soon).close();
@@ -108,7 +109,7 @@ class JdkHostTest {
     }
   }
 
-  /// Near deadlines are left to timers of the JDK, the others are looked after by [Alarms].
+  /// Near deadlines use the JDK's timers; [Alarms] handles the others.
   @Test
   void waitsEndWhenTheirDeadlinesHavePassed() throws Exception {
     Clock clock = host.clock();
@@ -173,7 +174,7 @@ class JdkHostTest {
     sleeper.join();
   }
 
-  /// The JDK closes a file channel under everybody when a thread that uses it is interrupted.
+  /// The JDK closes a file channel for all its users when one of them is interrupted.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void cancellingATaskLeavesItsFilesOpen(boolean dedicated) throws Exception {
@@ -296,7 +297,8 @@ class JdkHostTest {
     assertThatThrownBy(() -> JdkDisk.names(dir, broken)).isSameAs(error);
   }
 
-  /// A name in another character set, or any with accents where none is set, as in many containers.
+  /// A name in another charset, or any non-ASCII name when no charset is set, as in many
+  /// containers.
   @Test
   void namesThatCannotBeExpressedAreLeftOut() throws Exception {
     String touch = "touch \"$0/topic-0\" \"$0/$(printf 'caf\\351-1')\"";
