@@ -2,13 +2,13 @@ package io.millrace.protocol;
 
 import java.io.Closeable;
 
-/// A message made from one of the protocol's schemas.
+/// A message generated from one of the protocol's schemas.
 ///
-/// Messages are immutable. The lists given to a builder are copied. A message that was read has its
-/// own lists, but its buffers are slices of the bytes that it was read from. These bytes must not
-/// change while the message is in use. Every class has a `read(MessageReader, short version)`. It
-/// throws [MalformedMessageException] for bytes that are no such message, and
-/// [UnsupportedVersionException] for an unknown version.
+/// Messages are immutable. Lists passed to a builder are copied. A message that was read owns its
+/// lists, but its buffers are slices of the source bytes, which must not change while the message
+/// is in use. Every class has a `read(MessageReader, short version)`. It throws
+/// [MalformedMessageException] for invalid bytes, and [UnsupportedVersionException] for an unknown
+/// version.
 public interface ApiMessage extends Closeable {
   /// The key of the API, or of the kind of record, that this message belongs to; -1 if there is
   /// none.
@@ -18,8 +18,8 @@ public interface ApiMessage extends Closeable {
   /// unknown, or if it has no field for a value that must not be left out.
   void write(MessageWriter writer, short version);
 
-  /// Closes the record batches in this message, if its schema has any. The connection that is to
-  /// send a message owns it, and closes it whether it was sent or not.
+  /// Closes the record batches in this message, if its schema has any. The sending connection owns
+  /// a message, and closes it whether it was sent or not.
   @Override
   default void close() {}
 }

@@ -8,16 +8,15 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// Nests what a message says of partitions below their topics, in the order of their names: most
-/// messages have it that way.
+/// Groups per-partition entries by topic, sorted by topic name, as most messages require.
 public final class ByTopic {
   private ByTopic() {}
 
-  /// For messages that say more of each partition.
+  /// For messages that carry data per partition.
   ///
-  /// @param topicOf the topic that an element belongs to: its name, or what else tells it apart
-  /// @param part what the message says of an element
-  /// @param nest makes what the message says of a topic, from the topic and its parts
+  /// @param topicOf returns the topic of an element: its name, or another key
+  /// @param part builds the partition entry for an element
+  /// @param nest builds the topic entry from the topic and its partition entries
   public static <E, K extends Comparable<K>, P, T> List<T> list(
       Collection<E> elements,
       Function<E, K> topicOf,
@@ -34,7 +33,7 @@ public final class ByTopic {
     return nested;
   }
 
-  /// For messages that say of partitions only which they are.
+  /// For messages that only list partition indexes.
   public static <T> List<T> indexes(
       Collection<TopicPartition> partitions, BiFunction<String, List<Integer>, T> nest) {
     return list(partitions, TopicPartition::topic, TopicPartition::partition, nest);

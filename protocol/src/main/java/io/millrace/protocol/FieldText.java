@@ -3,7 +3,7 @@ package io.millrace.protocol;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Prints fields with long or confidential content by their size.
+/// Prints only the size of fields with long or confidential content.
 public final class FieldText {
   private FieldText() {}
 

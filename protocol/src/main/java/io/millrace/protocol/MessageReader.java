@@ -10,14 +10,14 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the primitive types of the protocol from the bytes of one message.
+/// Reads the protocol's primitive types from the bytes of one message.
 ///
-/// The bytes may come from anybody. A length is compared with the remaining bytes before anything
-/// is allocated for it, and the elements of all arrays together are limited. So the memory for a
-/// message is in proportion to its size. Anything wrong is a [MalformedMessageException].
+/// The bytes are untrusted. Each length is checked against the remaining bytes before anything is
+/// allocated, and the total number of array elements is limited, so memory use is proportional to
+/// the message size. Invalid input throws a [MalformedMessageException].
 ///
-/// A reader is for one thread and one message. The `ByteBuffer`s and [RecordData] that it returns
-/// are slices of the given buffer.
+/// A reader serves one thread and one message. The `ByteBuffer`s and [RecordData] that it returns
+/// are slices of the source buffer.
 public final class MessageReader {
   /// The default limit for the elements of all arrays in a message, including nested ones. No real
   /// request has nearly as many.
@@ -37,7 +37,7 @@ public final class MessageReader {
   private long heapBytes;
   private boolean replacesInvalidText;
 
-  /// Reads what is between position and limit of `buffer`, whose position does not move.
+  /// Reads the remaining bytes of `buffer` without moving its position.
   public MessageReader(ByteBuffer buffer) {
     this(buffer, DEFAULT_ELEMENT_LIMIT);
   }
@@ -106,8 +106,8 @@ public final class MessageReader {
     return (high | low) == 0 ? Uuid.ZERO : new Uuid(high, low);
   }
 
-  /// A number from 0 to 2^31-1 in groups of seven bits, the lowest first. More groups than the
-  /// number needs are malformed, so there is only one way to write a number.
+  /// Reads a number from 0 to 2^31-1, in groups of seven bits, lowest first. Redundant groups are
+  /// malformed, so each number has exactly one encoding.
   public int readUnsignedVarint() {
     int first = readInt8();
     if (first >= 0) {
@@ -154,7 +154,7 @@ public final class MessageReader {
 
   public @Nullable ByteBuffer readNullableBytes(boolean flexible) {
     ByteBuffer bytes = readNullableSlice(flexible);
-    countHeap(bytes == null ? 0 : bytes.remaining()); // whoever wants to keep them copies them
+    countHeap(bytes == null ? 0 : bytes.remaining()); // a caller that keeps them copies them
     return bytes;
   }
 
@@ -183,7 +183,7 @@ public final class MessageReader {
   public int readArrayLength(boolean flexible, int elementSize) {
     int count = readNullableArrayLength(flexible, elementSize);
     if (count < 0) {
-      throw malformed("a null array where the protocol wants one");
+      throw malformed("a null array in a non-nullable field");
     }
     return count;
   }
@@ -259,7 +259,7 @@ public final class MessageReader {
     return count;
   }
 
-  /// The next tag. `previous` is the one before, or -1.
+  /// Reads the next tag. `previous` is the preceding tag, or -1.
   public int readTag(int previous) {
     int tag = readUnsignedVarint();
     if (tag <= previous) {
@@ -295,13 +295,13 @@ public final class MessageReader {
     return fields;
   }
 
-  /// Whether bytes that are no UTF-8 are read as question marks, instead of being refused. So a
-  /// string never gets longer than it was.
+  /// Sets whether invalid UTF-8 is read as question marks instead of being rejected. The
+  /// replacement never makes a string longer.
   public void replaceInvalidText(boolean isReplaced) {
     replacesInvalidText = isReplaced;
   }
 
-  /// All tagged fields of a struct whose schema knows none.
+  /// Reads all tagged fields of a struct whose schema defines none.
   public List<RawTaggedField> readUnknownTaggedFields() {
     int count = readTaggedFieldCount();
     List<RawTaggedField> fields = List.of();
@@ -393,7 +393,7 @@ public final class MessageReader {
 
   private <T> T nonNull(@Nullable T value, String what) {
     if (value == null) {
-      throw malformed("a null " + what + " where the protocol wants one");
+      throw malformed("a null " + what + " in a non-nullable field");
     }
     return value;
   }

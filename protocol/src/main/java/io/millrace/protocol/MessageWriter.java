@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the primitive types of the protocol, in one pass, into buffers from an allocator.
 ///
-/// The result is a list of [#chunks]: runs of bytes and, between them, record batches that are not
-/// in memory and are sent from where they are. When a buffer is full, another one is allocated, and
-/// nothing is copied. A writer is for one thread.
+/// The result is a list of [#chunks]: runs of bytes, interleaved with record batches that are not
+/// in memory and are sent directly from their source. When a buffer is full, another one is
+/// allocated, and nothing is copied. A writer is for one thread.
 public final class MessageWriter {
   /// A part of what was written.
   public sealed interface Chunk {
@@ -25,12 +25,12 @@ public final class MessageWriter {
   private static final int FIRST_BUFFER = 512;
   private static final int LARGEST_BUFFER = 64 * 1024;
 
-  /// Record batches in memory are not copied from this size on, but become a chunk of their own.
+  /// In-memory record batches of at least this size become their own chunk instead of being copied.
   private static final int UNCOPIED_SIZE = 4096;
 
   private static final int LONGEST_STRING = Short.MAX_VALUE;
 
-  /// The number of characters that are left of a text for people if it is too long for the
+  /// The number of characters to which an error message is truncated if it is too long for the
   /// protocol.
   private static final int CUT_TEXT_LENGTH = 1000;
 
@@ -70,9 +70,9 @@ public final class MessageWriter {
     buffers.add(buffer);
   }
 
-  /// Shortens strings that are too long for the protocol. For responses: there, such a string can
-  /// only be a message for people that quotes what a client sent, since names of that length are
-  /// never stored.
+  /// Truncates strings that are too long for the protocol. Meant for responses, where such a string
+  /// can only be an error message that quotes client input, since names of that length are never
+  /// stored.
   public MessageWriter cutLongText() {
     cutsText = true;
     return this;
@@ -83,7 +83,7 @@ public final class MessageWriter {
     return chunkedSize + (buffer.position() - chunkStart);
   }
 
-  /// Leaves room for the four bytes with the length of a frame, until [#endFrame].
+  /// Reserves four bytes for the frame length, which [#endFrame] fills in.
   public void beginFrame() {
     ensure(4);
     frameBuffer = buffer;
@@ -160,7 +160,7 @@ public final class MessageWriter {
 
   public void writeUint16(int value) {
     if (value < 0 || value > 0xffff) {
-      throw new IllegalArgumentException(value + " does not fit into 16 bits without a sign");
+      throw new IllegalArgumentException(value + " is not an unsigned 16-bit integer");
     }
     ensure(2);
     buffer.putShort((short) value);
@@ -173,7 +173,7 @@ public final class MessageWriter {
 
   public void writeUint32(long value) {
     if (value < 0 || value > 0xffff_ffffL) {
-      throw new IllegalArgumentException(value + " does not fit into 32 bits without a sign");
+      throw new IllegalArgumentException(value + " is not an unsigned 32-bit integer");
     }
     ensure(4);
     buffer.putInt((int) value);
@@ -254,8 +254,8 @@ public final class MessageWriter {
     }
   }
 
-  /// Record batches. Small ones in memory are copied. Large ones become a chunk of their own, and
-  /// must not change until it is sent. Those that are not in memory become a foreign chunk.
+  /// Writes record batches. Small in-memory batches are copied. Large ones become their own chunk,
+  /// and must not change until it is sent. Batches that are not in memory become a foreign chunk.
   public void writeRecords(RecordData value, boolean flexible) {
     writeLength(value.sizeInBytes(), flexible);
     if (value instanceof RecordData.Buffer(ByteBuffer bytes)) {
@@ -326,8 +326,8 @@ public final class MessageWriter {
     writeInt8((byte) (present ? 1 : -1));
   }
 
-  /// Begins a tagged field. Its content has to be written to the returned writer, which then goes
-  /// to [#endTaggedField].
+  /// Begins a tagged field. Write its content to the returned writer, then pass that to
+  /// [#endTaggedField].
   public MessageWriter beginTaggedField(int tag) {
     writeUnsignedVarint(tag);
     if (scratch == null) {
@@ -345,7 +345,7 @@ public final class MessageWriter {
     put(bytes);
   }
 
-  /// The tagged fields of a struct that has only unknown ones.
+  /// Writes the tagged fields of a struct whose schema defines none.
   public void writeUnknownTaggedFields(List<RawTaggedField> fields) {
     writeUnsignedVarint(fields.size());
     writeUnknownTaggedFields(fields, 0, Integer.MAX_VALUE);
@@ -368,7 +368,7 @@ public final class MessageWriter {
       next++;
     }
     if (next < fields.size() && fields.get(next).tag() == knownTag) {
-      throw new IllegalArgumentException("tag " + knownTag + " is not an unknown one");
+      throw new IllegalArgumentException("tag " + knownTag + " is defined in the schema");
     }
     return next;
   }

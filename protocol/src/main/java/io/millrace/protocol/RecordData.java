@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 
 /// Record batches in a message: the content of a field of type `records`.
 ///
-/// Received batches are a [Buffer], a slice of their frame. The answer to a fetch comes from a log,
-/// which has an implementation of its own: a range of a file, whose bytes go to the socket without
+/// Received batches are a [Buffer], a slice of their frame. A fetch response comes from a log,
+/// which has its own implementation: a range of a file, whose bytes go to the socket without
 /// passing through user space.
 public interface RecordData extends Closeable {
   RecordData EMPTY = new Buffer(ByteBuffer.allocate(0));

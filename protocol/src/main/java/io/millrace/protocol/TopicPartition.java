@@ -16,8 +16,8 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     return topic + "-" + partition;
   }
 
-  /// With the hash of a record, `a1-31` and `a2-0` collide, and so do most partitions of topics
-  /// with numbered names.
+  /// With a record's default hash, `a1-31` and `a2-0` collide, as do most partitions of topics with
+  /// numbered names.
   @Override
   public int hashCode() {
     return topic.hashCode() * 0x9e3779b1 + partition;

@@ -24,7 +24,7 @@ public final class UnsupportedVersionException extends RuntimeException {
   public static UnsupportedVersionException noVersion(
       String message, short version, short lowest, short highest) {
     return new UnsupportedVersionException(
-        "version %d of %s is not known: versions %d to %d are"
+        "version %d of %s is not supported, only versions %d to %d"
             .formatted(version, message, lowest, highest));
   }
 }

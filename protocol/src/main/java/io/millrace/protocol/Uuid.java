@@ -10,11 +10,11 @@ public record Uuid(long mostSignificantBits, long leastSignificantBits)
   /// The protocol's value for "no id".
   public static final Uuid ZERO = new Uuid(0, 0);
 
-  /// In place of a log directory's id: the replica there has lost records (KIP-858).
+  /// A placeholder for a log directory id: the replica has lost records (KIP-858).
   public static final Uuid LOST_DIRECTORY = new Uuid(0, 1);
 
-  /// In place of a log directory's id: the replica is in this directory, but its log cannot be
-  /// opened for now. The id for such an id is that of the directory itself.
+  /// Returns a placeholder for this log directory id: the replica is in this directory, but its log
+  /// cannot be opened for now. Calling this on the placeholder returns the directory id.
   public Uuid asUnusable() {
     return new Uuid(~mostSignificantBits, leastSignificantBits);
   }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/// The tables of APIs and errors against Kafka's.
+/// Compares the API and error tables with Kafka's.
 class ApiKeyTest {
   @Test
   void keysAndVersionsAreKafkas() {
@@ -37,7 +37,7 @@ class ApiKeyTest {
     }
   }
 
-  /// Those of this project have ids from 1000 on.
+  /// Millrace's own APIs have ids from 1000 up.
   private static List<ApiKey> kafkasOwn() {
     return Arrays.stream(ApiKey.values()).filter(api -> api.id() < 1000).toList();
   }

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.types.Schema;
 
-/// Every message that Kafka's jar has a generated class for, with ours beside it.
+/// Pairs each generated message class in Kafka's jar with ours.
 final class KafkaMessages {
   /// One message: how Kafka and we read and write it.
   record Pair(Class<?> kafkaClass, Class<?> ourClass, short lowestVersion, short highestVersion) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/// Random messages, encoded by Kafka's own description of what they look like on the wire.
+/// Random messages, encoded with Kafka's own wire schemas.
 final class KafkaSamples {
   private static final String[] WORDS = {"", "a", "topic-1", "größe", "日本語", "𝄞", "\u0000x", "�"};
 
@@ -60,7 +60,7 @@ final class KafkaSamples {
   }
 
   private Object scalar(Type type) {
-    // Zero is what most fields are by default, which matters for tagged ones.
+    // Most fields default to zero, which matters for tagged fields.
     long number = random.nextInt(4) == 0 ? 0 : random.nextLong() >> random.nextInt(64);
     return switch (type.toString()) {
       case "BOOLEAN" -> random.nextBoolean();

@@ -104,7 +104,7 @@ class MessageCompatibilityTest {
       throws ReflectiveOperationException {
     if (ours == null || kafkas == null) {
       assertThat(ours).as(what).isNull();
-      // Records that may not be null are none instead, where Kafka's class has null.
+      // Where Kafka's class has null for non-nullable records, ours has empty records.
       assertThat(kafkas).as(what).isNull();
       return;
     }

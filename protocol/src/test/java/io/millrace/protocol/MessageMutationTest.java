@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Valid encodings with something broken: either they are still a message, which can then be
-/// written and read again, or they are malformed. Anything else that is thrown fails the test.
+/// Corrupts valid encodings. Each result must either be a message that survives a round trip, or be
+/// rejected as malformed. Any other exception fails the test.
 class MessageMutationTest {
   private static final int SAMPLES = 8;
   private static final int MUTATIONS = 40;

@@ -38,7 +38,7 @@ class MessageReaderTest {
     assertMalformed("0001 ff", r -> r.readString(false), "not UTF-8");
     assertMalformed("0003 eda080", r -> r.readString(false), "not UTF-8");
     assertMalformed("0002 c080", r -> r.readString(false), "not UTF-8");
-    // The character that stands for something broken is itself a valid one.
+    // The replacement character is itself valid.
     assertThat(reader("0003 efbfbd").readString(false)).isEqualTo("\ufffd");
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Messages close the records that they carry, wherever in them these are.
+/// Messages close the records that they carry, at any nesting depth.
 final class MessageRecordsTest {
   private final AtomicInteger closed = new AtomicInteger();
 

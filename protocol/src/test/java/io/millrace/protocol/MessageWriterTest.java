@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MessageWriterTest {
-  /// Records that are somewhere else.
+  /// Records that are not in memory.
   private record FileRange(int sizeInBytes) implements RecordData {
     @Override
     public void sendTo(Sink sink) {
@@ -167,7 +167,7 @@ class MessageWriterTest {
     return ((MessageWriter.Chunk.Bytes) chunk).buffer().remaining();
   }
 
-  /// Messages for people quote what clients sent.
+  /// Error messages quote client input.
   @Test
   void responsesCutTextThatIsTooLong() {
     for (boolean flexible : new boolean[] {false, true}) {

@@ -10,12 +10,12 @@ import java.util.zip.CRC32C;
 
 /// Iterates over the record batches in a buffer, and reads or changes their headers in place.
 ///
-/// A cursor starts before the first batch, and [#next] moves it on. One thread at a time may use
-/// it, for one buffer after another ([#wrap]). Wrapping reads the buffer's position and limit,
-/// which never change; nothing is copied.
+/// A cursor starts before the first batch, and [#next] advances it. It is not thread-safe, and can
+/// be reused for other buffers ([#wrap]). Wrapping copies nothing, and never changes the buffer's
+/// position or limit.
 ///
-/// Bytes that are not a batch, as at the torn end of a file, are no error: `next` is false, and
-/// [#status] says what is there. The fields of the header may be read only while the status is
+/// Bytes that are not a batch, such as the torn tail of a file, are not an error: `next` returns
+/// false, and [#status] gives the reason. Header fields may be read only while the status is
 /// [BatchStatus#COMPLETE].
 public final class BatchCursor {
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -33,7 +33,7 @@ public final class BatchCursor {
     this(Integer.MAX_VALUE);
   }
 
-  /// Creates a cursor that takes a batch of more than `maxBatchBytes` for corrupt.
+  /// Creates a cursor that treats batches larger than `maxBatchBytes` as corrupt.
   public BatchCursor(int maxBatchBytes) {
     if (maxBatchBytes < HEADER_SIZE) {
       throw new IllegalArgumentException(
@@ -65,7 +65,7 @@ public final class BatchCursor {
     return moveTo(position + size) == BatchStatus.COMPLETE;
   }
 
-  /// Moves to an absolute position of the buffer and says what is there.
+  /// Moves to an absolute position in the buffer and returns the status there.
   public BatchStatus moveTo(int newPosition) {
     if (newPosition < 0 || newPosition > end) {
       throw new IndexOutOfBoundsException("position " + newPosition + " is outside 0.." + end);
@@ -106,13 +106,13 @@ public final class BatchCursor {
     return size <= available ? BatchStatus.COMPLETE : BatchStatus.INCOMPLETE;
   }
 
-  /// What is at [#position].
+  /// The status of the bytes at [#position].
   public BatchStatus status() {
     return status;
   }
 
-  /// With status [BatchStatus#INCOMPLETE]: the number of bytes from [#position] on that are needed
-  /// to say more. That is the size of the batch if its length is known, otherwise that of a header.
+  /// With status [BatchStatus#INCOMPLETE]: the number of bytes needed from [#position] to make
+  /// progress. That is the batch size if its length is known, otherwise the header size.
   public int requiredBytes() {
     return Math.max(size, HEADER_SIZE);
   }
@@ -145,7 +145,7 @@ public final class BatchCursor {
     return baseOffset() + lastOffsetDelta();
   }
 
-  /// The offset after the last of this batch.
+  /// The last offset of this batch plus one.
   public long nextOffset() {
     return lastOffset() + 1;
   }
@@ -163,7 +163,7 @@ public final class BatchCursor {
     return Integer.toUnsignedLong(buffer.getInt(position + RecordBatches.CRC));
   }
 
-  /// Whether the CRC32C of the batch is that of its bytes.
+  /// Whether the stored CRC32C matches the bytes of the batch.
   public boolean isCrcValid() {
     return crc() == computeCrc();
   }
@@ -175,7 +175,7 @@ public final class BatchCursor {
     return checksum.getValue();
   }
 
-  /// All attribute bits. The methods below have their names.
+  /// All attribute bits. The methods below return them individually.
   public short attributes() {
     return buffer.getShort(position + RecordBatches.ATTRIBUTES);
   }
@@ -191,7 +191,7 @@ public final class BatchCursor {
     int id = compressionId();
     if (!Compression.isKnown(id)) {
       throw new InvalidBatchException(
-          ErrorCode.INVALID_RECORD, "the batch names compression " + id + "; known are 0 to 4");
+          ErrorCode.INVALID_RECORD, "the batch has compression " + id + "; valid ids are 0 to 4");
     }
     return Compression.forId(id);
   }
@@ -252,7 +252,7 @@ public final class BatchCursor {
     return buffer.getInt(position + RecordBatches.BASE_SEQUENCE);
   }
 
-  /// The sequence number of the last record. After the largest int comes 0.
+  /// The sequence number of the last record. It wraps to 0 after the largest int.
   public int lastSequence() {
     int base = baseSequence();
     return base == RecordBatches.NO_SEQUENCE
@@ -276,7 +276,7 @@ public final class BatchCursor {
     buffer.putInt(position + RecordBatches.PARTITION_LEADER_EPOCH, epoch);
   }
 
-  /// Sets by whom the batch is sent, and updates the checksum.
+  /// Sets the producer id, epoch and base sequence, and updates the checksum.
   public void setProducer(long id, short epoch, int sequence) {
     buffer.putLong(position + RecordBatches.PRODUCER_ID, id);
     buffer.putShort(position + RecordBatches.PRODUCER_EPOCH, epoch);
@@ -308,8 +308,8 @@ public final class BatchCursor {
     buffer.putInt(position + RecordBatches.CRC, (int) computeCrc());
   }
 
-  /// The records of this batch, which the caller closes. Compressed records are decompressed step
-  /// by step, within `limit`.
+  /// Returns a cursor over the records of this batch, which the caller closes. Compressed records
+  /// are decompressed incrementally, within `limit`.
   ///
   /// @throws InvalidBatchException if the compression is unknown. The cursor throws it for records
   ///   that cannot be read

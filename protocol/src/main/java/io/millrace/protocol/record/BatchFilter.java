@@ -11,12 +11,12 @@ import java.util.BitSet;
 /// readers and producers notice only that records are missing. A batch that keeps all of its
 /// records is not copied. Used by one thread.
 ///
-/// A batch with tombstones gets a delete horizon: the time from which on they may go (KIP-534). It
-/// takes the place of the base timestamp, so the records get other timestamp deltas.
+/// A batch with tombstones gets a delete horizon: the time after which they may be removed
+/// (KIP-534). It replaces the base timestamp, so the timestamp deltas of the records are rewritten.
 public final class BatchFilter {
   private static final int MAX_TIMED_BYTES = 16;
 
-  /// Says which records stay.
+  /// Decides which records are retained.
   public interface Choice {
     boolean keeps(RecordCursor record);
   }
@@ -54,7 +54,8 @@ public final class BatchFilter {
     return copy(batch, batch.recordCount(), horizonMs);
   }
 
-  /// Only the header of the batch. It takes the same offsets and sequence numbers.
+  /// Returns only the header of the batch, which still covers the same offsets and sequence
+  /// numbers.
   public static ByteBuffer withoutRecords(BatchCursor batch) {
     ByteBuffer copy = ByteBuffer.allocate(HEADER_SIZE).put(0, batch.slice(), 0, HEADER_SIZE);
     int unwanted = RecordBatches.COMPRESSION_MASK | RecordBatches.DELETE_HORIZON_FLAG;
@@ -103,7 +104,7 @@ public final class BatchFilter {
     int size = 1 + Varint.sizeOf(timestampDelta) + rest.remaining();
     timed.clear();
     Varint.put(size, timed);
-    timed.put((byte) 0); // record attributes: no bit of them has a meaning
+    timed.put((byte) 0); // record attributes: unused
     Varint.put(timestampDelta, timed);
     compressor.write(timed.flip());
     compressor.write(rest);

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// Decides whether a batch may be appended to a log.
 ///
 /// Bytes from a producer are not trusted until everything is checked, from the framing to the last
-/// header of the last record. A leader has checked its batches itself, so only the transport may
-/// have damaged them. Errors are those of Kafka's broker, except where Kafka's answer is an
-/// accident. Each exception is noted at its check.
+/// header of the last record. Batches from a leader are already validated, so they can only have
+/// been damaged in transit. Error codes match Kafka's broker, except where Kafka's is accidental.
+/// Each deviation is noted at its check.
 public final class BatchValidator {
   private static final int KNOWN_ATTRIBUTES = 0x7f;
 
@@ -22,7 +22,7 @@ public final class BatchValidator {
   /// @param afterMaxMs how far a timestamp may be in the future (`message.timestamp.after.max.ms`)
   /// @param keysRequired whether the log is compacted, so that every record needs a key
   /// @param decompressionLimit the limit for compressed batches
-  /// @param targetCompression the compression in the log; null for that of the producer
+  /// @param targetCompression the compression in the log; null to keep the producer's
   public record Rules(
       int maxMessageBytes,
       TimestampType timestampType,
@@ -65,7 +65,7 @@ public final class BatchValidator {
       case LEGACY_MAGIC, UNKNOWN_MAGIC ->
           new InvalidBatchException(
               ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
-              "the batch has magic " + batch.magic() + "; supported is " + RecordBatches.MAGIC);
+              "the batch has magic " + batch.magic() + "; the supported magic is " + RecordBatches.MAGIC);
       case COMPLETE, INCOMPLETE, CORRUPT_SIZE ->
           new InvalidBatchException(
               ErrorCode.CORRUPT_MESSAGE,
@@ -85,7 +85,7 @@ public final class BatchValidator {
     }
     // Kafka fails with an unknown server error for compression 5 to 7.
     if (!Compression.isKnown(batch.compressionId())) {
-      throw invalid("compression " + batch.compressionId() + "; known are 0 to 4");
+      throw invalid("compression " + batch.compressionId() + "; valid ids are 0 to 4");
     }
     long base = batch.baseOffset();
     int delta = batch.lastOffsetDelta();
@@ -98,9 +98,8 @@ public final class BatchValidator {
     }
   }
 
-  /// Checks a producer's batch completely, in memory that does not depend on the size of its
-  /// records. Corrects a wrong maximum timestamp in place, as Kafka does, because some clients send
-  /// one.
+  /// Fully validates a producer's batch, using constant memory regardless of record size. Corrects
+  /// a wrong maximum timestamp in place, as Kafka does, because some clients send one.
   ///
   /// @param nowMs wall clock, milliseconds since the epoch
   /// @throws InvalidBatchException if the batch must not be appended

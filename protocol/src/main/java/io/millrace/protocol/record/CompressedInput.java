@@ -2,15 +2,16 @@ package io.millrace.protocol.record;
 
 import java.nio.ByteBuffer;
 
-/// Compressed bytes that a codec decompresses step by step.
+/// Compressed bytes that a codec decompresses incrementally.
 sealed interface CompressedInput extends AutoCloseable
     permits CompressedInput.Stored, Gzip, Lz4Frame, XerialSnappy, Zstandard {
-  /// Writes at least one byte into `target`, which has room for one, or returns false at the end.
+  /// Writes at least one byte into `target`, which must have space for it, or returns false at the
+  /// end.
   ///
   /// @throws CorruptStreamException if the codec cannot decompress the bytes
   boolean read(ByteBuffer target) throws CorruptStreamException;
 
-  /// Frees the codec's memory outside the heap.
+  /// Frees the codec's off-heap memory.
   @Override
   default void close() {}
 

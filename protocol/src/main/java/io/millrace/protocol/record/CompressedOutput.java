@@ -13,7 +13,7 @@ final class CompressedOutput {
     this.maxBytes = maxBytes;
   }
 
-  /// The buffer, with room for at least `count` bytes after its position.
+  /// The buffer, with space for at least `count` bytes after its position.
   ///
   /// @throws InvalidBatchException `MESSAGE_TOO_LARGE` if the output is already above the limit
   ByteBuffer room(int count) {

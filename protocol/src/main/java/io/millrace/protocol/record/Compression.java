@@ -81,7 +81,7 @@ public enum Compression {
   Compressor compressor(CompressedOutput output, int level) {
     if ((level < minLevel || level > maxLevel) && level != defaultLevel) {
       throw new IllegalArgumentException(
-          configName + " has levels " + minLevel + " to " + maxLevel + "; " + level + " is none");
+          configName + " has levels " + minLevel + " to " + maxLevel + "; " + level + " is out of range");
     }
     return switch (this) {
       case NONE -> new Compressor.Storing(output);
@@ -98,7 +98,7 @@ public enum Compression {
     };
   }
 
-  /// Decompresses everything at once into a new buffer. [#decompressor] does it step by step.
+  /// Decompresses everything at once into a new buffer. [#decompressor] does it incrementally.
   ///
   /// @throws InvalidBatchException `UNSUPPORTED_COMPRESSION_TYPE` if the codec cannot be used on
   ///   this machine, `MESSAGE_TOO_LARGE` if the result exceeds `limit`, `INVALID_RECORD` if the

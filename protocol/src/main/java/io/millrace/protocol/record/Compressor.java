@@ -2,7 +2,7 @@ package io.millrace.protocol.record;
 
 import java.nio.ByteBuffer;
 
-/// Compresses bytes step by step, and holds at most one block of the codec.
+/// Compresses bytes incrementally, and holds at most one block of the codec.
 ///
 /// Used by one thread, and closed by the caller that opened it.
 sealed interface Compressor extends AutoCloseable
@@ -17,7 +17,7 @@ sealed interface Compressor extends AutoCloseable
   /// Writes the rest and the end of the stream. Nothing may follow.
   void end();
 
-  /// Frees the codec's memory outside the heap.
+  /// Frees the codec's off-heap memory.
   @Override
   default void close() {}
 

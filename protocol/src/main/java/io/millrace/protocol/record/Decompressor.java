@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 
 /// A stream of decompressed bytes, which throws an exception before it exceeds its limit.
 ///
-/// Whatever the compressed bytes claim, it needs only memory for the requested bytes and a block of
-/// the codec. Used by one thread, and closed by the caller that opened it.
+/// Whatever size the compressed bytes declare, it only needs memory for the requested bytes and one
+/// codec block. Used by one thread, and closed by the caller that opened it.
 public final class Decompressor implements AutoCloseable {
   private static final int FIRST_READ_BYTES = 4 << 10;
 
@@ -28,11 +28,11 @@ public final class Decompressor implements AutoCloseable {
     this.limit = limit;
   }
 
-  /// Reads bytes into `target`, which must have room. Returns their number, or -1 at the end.
+  /// Reads bytes into `target`, which must have space. Returns their number, or -1 at the end.
   ///
   /// @throws InvalidBatchException `MESSAGE_TOO_LARGE` beyond the limit, `INVALID_RECORD` if the
-  ///   bytes cannot be decompressed. That is not `CORRUPT_MESSAGE`, after which clients send the
-  ///   same bytes again
+  ///   bytes cannot be decompressed. That is not `CORRUPT_MESSAGE`, which clients would retry with
+  ///   the same bytes
   public int read(ByteBuffer target) {
     int start = target.position();
     int end = target.limit();
@@ -74,7 +74,7 @@ public final class Decompressor implements AutoCloseable {
     return all.flip();
   }
 
-  /// Frees the codec's memory outside the heap.
+  /// Frees the codec's off-heap memory.
   @Override
   public void close() {
     input.close();

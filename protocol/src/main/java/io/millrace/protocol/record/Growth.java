@@ -8,7 +8,7 @@ final class Growth {
 
   private Growth() {}
 
-  /// Returns `buffer` if it has room for `bytes` more, otherwise a copy with at least twice its
+  /// Returns `buffer` if it has space for `bytes` more, otherwise a copy with at least twice its
   /// capacity.
   static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
     if (buffer.remaining() >= bytes) {

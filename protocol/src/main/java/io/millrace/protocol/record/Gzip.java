@@ -151,7 +151,7 @@ final class Gzip implements CompressedInput {
       while (!deflater.needsInput()) {
         deflater.deflate(output.room(STEP_BYTES));
       }
-      deflater.setInput(NOTHING); // it would go on reading what the caller puts into the buffer
+      deflater.setInput(NOTHING); // or it would keep reading from the caller's buffer
     }
 
     @Override

@@ -3,28 +3,28 @@ package io.millrace.protocol.record;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 
-/// A record batch may not be appended, or cannot be read.
+/// A record batch must not be appended, or cannot be read.
 ///
-/// The message is for people, and has no record content. There is no stack trace, because a hostile
-/// client can cause any number of these.
+/// The message is human-readable and contains no record content. There is no stack trace, because a
+/// hostile client can cause any number of these.
 public final class InvalidBatchException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ErrorCode errorCode;
   private final transient List<BadRecord> badRecords;
 
-  /// A record that is the reason for refusing its whole batch.
+  /// A record that causes its whole batch to be rejected.
   ///
   /// @param index the index of the record in its batch, from 0
-  /// @param reason the reason for people
+  /// @param reason a human-readable reason
   public record BadRecord(int index, String reason) {}
 
-  /// For a batch that is refused as a whole.
+  /// For a batch that is rejected as a whole.
   public InvalidBatchException(ErrorCode errorCode, String message) {
     this(errorCode, message, List.of());
   }
 
-  /// For a batch in which only `badRecords` are wrong.
+  /// For a batch in which only `badRecords` are invalid.
   public InvalidBatchException(ErrorCode errorCode, String message, List<BadRecord> badRecords) {
     super(message, null, false, false);
     this.errorCode = errorCode;
@@ -35,8 +35,8 @@ public final class InvalidBatchException extends RuntimeException {
     return errorCode;
   }
 
-  /// The wrong records, if the batch would have been accepted without them (KIP-467). Empty if the
-  /// whole batch is wrong.
+  /// The invalid records, if the batch would have been accepted without them (KIP-467). Empty if
+  /// the batch itself is invalid.
   public List<BadRecord> badRecords() {
     return badRecords;
   }

@@ -31,7 +31,7 @@ final class Lz4Frame implements CompressedInput {
   private static final int CONTENT_SIZE_BYTES = 8;
   private static final int CHECKSUM_BYTES = 4;
 
-  /// The most bytes that a byte of a block can stand for.
+  /// The maximum compression ratio of a block.
   private static final int MAX_RATIO = 255;
 
   private static final int WRITTEN_BLOCK_CODE = 4;

@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.OSInfo;
 import org.xerial.snappy.Snappy;
 
-/// The native libraries of zstd and snappy, which have to be copied out of their jars to be loaded.
+/// Loads the native libraries of zstd and snappy, which must first be extracted from their jars.
 ///
-/// That takes a writable directory from which programs may run. On a hardened host the temporary
-/// directory often is not one, and a codec that once failed to load stays unusable until the
-/// process ends. So directories are tested before a codec is used. The copies are deleted as soon
+/// That needs a writable directory that allows execution. On a hardened host the temporary
+/// directory often does not, and a codec that has failed to load stays unusable until the process
+/// exits. So directories are tested before a codec is used. The extracted files are deleted as soon
 /// as they are loaded.
 ///
-/// Without its library, zstd is refused with `UNSUPPORTED_COMPRESSION_TYPE`. Snappy can be read in
+/// Without its library, zstd is rejected with `UNSUPPORTED_COMPRESSION_TYPE`. Snappy can be read in
 /// plain Java ([SnappyBlock]), but not written. LZ4 and gzip need no library.
 ///
-/// A JVM loads a library once, so this state belongs to the process.
+/// A JVM loads a library once, so this state is process-wide.
 public final class NativeCodecs {
   private static final ReentrantLock LOCK = new ReentrantLock();
 
@@ -51,8 +51,8 @@ public final class NativeCodecs {
     }
   }
 
-  /// Loads the libraries that are not loaded yet. Returns what cannot be used and the way out, for
-  /// people.
+  /// Loads the libraries that are not loaded yet. Returns a message for the operator if a codec is
+  /// unusable, including how to fix that.
   public static Optional<String> load() {
     return Optional.ofNullable(loaded().complaint());
   }
@@ -109,7 +109,7 @@ public final class NativeCodecs {
     boolean hasZstd = false;
     boolean hasSnappy = false;
     for (Path directory : candidates) {
-      // One may be missing where the other is there.
+      // One library may be missing while the other is available.
       String withoutZstd = hasZstd ? "" : failure(() -> loadZstd(directory.toFile()));
       String withoutSnappy = hasSnappy ? "" : failure(() -> loadSnappy(directory));
       hasZstd = withoutZstd.isEmpty();
@@ -132,7 +132,7 @@ public final class NativeCodecs {
             + candidates
             + " ("
             + reason
-            + "). Name a directory that allows programs with"
+            + "). Set a directory that allows execution with"
             + " MILLRACE_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY");
   }
 
@@ -140,7 +140,7 @@ public final class NativeCodecs {
     void run() throws IOException;
   }
 
-  /// Why a library does not load; empty if it does.
+  /// Returns why a library fails to load, or an empty string if it loads.
   private static String failure(Loading loading) {
     try {
       loading.run();

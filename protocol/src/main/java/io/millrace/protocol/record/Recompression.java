@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 
 /// Stores the records of a batch with another compression (topic setting `compression.type`).
 ///
-/// Records pass from one codec to the other step by step, so only the result takes memory, however
-/// large the records are.
+/// Records are streamed from one codec to the other, so only the result takes memory, however large
+/// the records are.
 public final class Recompression {
   private static final int PIECE_BYTES = 32 << 10;
 

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds record batches.
 ///
-/// Settings come first, and hold for all batches of the builder. Then come records, and then
-/// [#build], after which the next batch may begin. Offsets count up from the base offset. Used by
-/// one thread.
+/// Set the options first; they apply to all batches of the builder. Then append records and call
+/// [#build], after which the next batch may begin. Offsets count up from the base offset. Not
+/// thread-safe.
 public final class RecordBatchBuilder {
   private static final int INITIAL_BYTES = 1 << 10;
   private static final int NULL_SIZE = -1;
@@ -27,7 +27,7 @@ public final class RecordBatchBuilder {
   private int baseSequence = RecordBatches.NO_SEQUENCE;
   private long logAppendTime = RecordBatches.NO_TIMESTAMP;
 
-  /// The current batch: room for a header, then the uncompressed records.
+  /// The current batch: space for a header, then the uncompressed records.
   private ByteBuffer out;
 
   private int recordCount;
@@ -38,7 +38,7 @@ public final class RecordBatchBuilder {
     this(INITIAL_BYTES);
   }
 
-  /// A builder that has room for a first batch of this size.
+  /// Creates a builder that preallocates this many bytes for the first batch.
   public RecordBatchBuilder(int expectedBytes) {
     out = ByteBuffer.allocate(Math.max(INITIAL_BYTES, expectedBytes)).position(HEADER_SIZE);
   }
@@ -122,7 +122,7 @@ public final class RecordBatchBuilder {
     }
     out = Growth.withRoom(out, Varint.sizeOf(size) + (int) size);
     Varint.put(size, out);
-    out.put((byte) 0); // record attributes: no bit of them has a meaning
+    out.put((byte) 0); // record attributes: unused
     Varint.put(timestampDelta, out);
     Varint.put(recordCount, out);
     put(key);

@@ -50,12 +50,12 @@ public final class RecordBatches {
     return over(buffer, Integer.MAX_VALUE);
   }
 
-  /// The same, with a batch of more than `maxBatchBytes` as corrupt.
+  /// The same, treating batches larger than `maxBatchBytes` as corrupt.
   public static BatchCursor over(ByteBuffer buffer, int maxBatchBytes) {
     return new BatchCursor(maxBatchBytes).wrap(buffer);
   }
 
-  /// The sequence number `increment` after `sequence`. After the largest int comes 0.
+  /// Adds `increment` to a sequence number, wrapping to 0 after the largest int.
   public static int incrementSequence(int sequence, int increment) {
     return (int) (((long) sequence + increment) & Integer.MAX_VALUE);
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// size. So positions and slices from this cursor are valid only until the next call of [#next].
 ///
 /// The cursor checks each record completely when it moves to it: sizes, headers, and that its parts
-/// fill it exactly. After the last record it checks that no bytes follow. Anything wrong is an
+/// fill it exactly. After the last record it checks that no bytes follow. Invalid input throws an
 /// [InvalidBatchException] with code `INVALID_RECORD`. A [RecordScanner] does the same for records
 /// of any size, and keeps none of their content.
 public final class RecordCursor implements AutoCloseable {
@@ -45,7 +45,7 @@ public final class RecordCursor implements AutoCloseable {
   private int recordEnd;
   private long timestampDelta;
 
-  /// Where the record goes on after the timestamp delta.
+  /// The position just after the timestamp delta.
   private int untimedPosition;
 
   private int offsetDelta;
@@ -147,7 +147,7 @@ public final class RecordCursor implements AutoCloseable {
     if (read >= recordEnd) {
       throw invalid("size 0");
     }
-    read++; // record attributes: no bit of them has a meaning
+    read++; // record attributes: unused
     timestampDelta = readVarlong(recordEnd);
     untimedPosition = read;
     offsetDelta = readVarint(recordEnd);
@@ -166,7 +166,7 @@ public final class RecordCursor implements AutoCloseable {
     headersPosition = read;
     rewindHeaders();
     while (headersLeft > 0) {
-      nextHeader(); // which checks it
+      nextHeader(); // validates the header
     }
     if (headerRead != recordEnd) {
       throw invalid((recordEnd - headerRead) + " bytes after its headers");
@@ -249,7 +249,7 @@ public final class RecordCursor implements AutoCloseable {
         return value;
       }
     }
-    throw position - read == maxBytes ? malformedNumber() : invalid("an end within a number");
+    throw position - read == maxBytes ? malformedNumber() : invalid("a truncated number");
   }
 
   private InvalidBatchException malformedNumber() {

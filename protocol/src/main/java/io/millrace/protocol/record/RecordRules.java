@@ -6,12 +6,12 @@ import io.millrace.protocol.record.InvalidBatchException.BadRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Checks the records of a batch against the rules of a log, and notes which of them break one.
+/// Checks the records of a batch against the rules of a log, and collects the violations.
 ///
-/// The producer gets a list of these, so that it can drop them and send the others again (KIP-467).
+/// The producer gets the list, so that it can drop those records and resend the others (KIP-467).
 final class RecordRules {
-  /// A refusal names at most this many records, which limits its size. If the producer sends the
-  /// others again, it learns of more.
+  /// Bounds the size of an error response, which lists at most this many records. Further invalid
+  /// records are reported when the producer resends the rest.
   private static final int MAX_NAMED = 10_000;
 
   private final boolean keysRequired;
@@ -33,14 +33,14 @@ final class RecordRules {
   /// Checks one record. Returns false if no further record has to be checked.
   boolean check(RecordScanner record, long baseTimestamp) {
     if (keysRequired && !record.hasKey()) {
-      bad.add(new BadRecord(record.index(), "it has no key; a compacted topic takes none without"));
+      bad.add(new BadRecord(record.index(), "it has no key, which a compacted topic requires"));
     } else if (keepsTimestamps) {
       checkTimestamp(record, baseTimestamp);
     }
     return bad.size() < MAX_NAMED;
   }
 
-  /// Times before 1970 are negative and valid, except for -1, which means that there is none.
+  /// Timestamps before 1970 are negative and valid, except for -1, which means no timestamp.
   private void checkTimestamp(RecordScanner record, long baseTimestamp) {
     long timestamp = record.timestamp();
     boolean overflowed = ((baseTimestamp ^ timestamp) & (record.timestampDelta() ^ timestamp)) < 0;
@@ -51,7 +51,7 @@ final class RecordRules {
       bad.add(
           new BadRecord(
               record.index(),
-              "its timestamp is " + timestamp + "; allowed is " + earliest + " to " + latest));
+              "its timestamp is " + timestamp + "; the allowed range is " + earliest + " to " + latest));
     }
     maxTimestamp = Math.max(maxTimestamp, timestamp);
   }
@@ -61,7 +61,7 @@ final class RecordRules {
     return maxTimestamp;
   }
 
-  /// Refuses the batch if it has bad records.
+  /// Rejects the batch if it has invalid records.
   void end() {
     if (bad.isEmpty()) {
       return;
@@ -71,7 +71,7 @@ final class RecordRules {
         hasBadTimestamp ? ErrorCode.INVALID_TIMESTAMP : ErrorCode.INVALID_RECORD,
         bad.size()
             + (bad.size() == 1 ? " record" : " records")
-            + " of the batch cannot be taken, the first at index "
+            + " of the batch cannot be accepted, the first at index "
             + first.index()
             + ": "
             + first.reason(),

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keys, values and headers are skipped as they are decompressed. So a record needs a window of at
 /// most [#MAX_WINDOW_BYTES], whatever its size. Use a [RecordCursor] to read the content. It
-/// accepts and refuses the same batches.
+/// accepts and rejects the same batches.
 public final class RecordScanner implements AutoCloseable {
   private static final int MIN_WINDOW_BYTES = 4 << 10;
   private static final int MAX_WINDOW_BYTES = 64 << 10;
@@ -92,7 +92,7 @@ public final class RecordScanner implements AutoCloseable {
       throw invalid("size " + size + ", which is more than the " + (limit - read) + " bytes left");
     }
     recordEnd = position() + size;
-    skip(1); // record attributes: no bit of them has a meaning
+    skip(1); // record attributes: unused
     timestampDelta = readVarlong();
     offsetDelta = readVarint();
     hasKey = skipSized("key") >= 0;
@@ -227,7 +227,7 @@ public final class RecordScanner implements AutoCloseable {
         return value;
       }
     }
-    throw count == maxBytes ? malformedNumber() : invalid("an end within a number");
+    throw count == maxBytes ? malformedNumber() : invalid("a truncated number");
   }
 
   private InvalidBatchException malformedNumber() {

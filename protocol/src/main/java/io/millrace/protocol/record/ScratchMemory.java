@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Memory outside the heap for codecs, which need a little of it for a short time. Buffers are used
-/// again, because the collector gives such memory back late.
+/// A pool of small, short-lived off-heap buffers for codecs. They are reused because garbage
+/// collection frees such memory late.
 final class ScratchMemory {
   static final int BYTES = 64 << 10;
   private static final int MOST_KEPT = 64;
@@ -17,7 +17,7 @@ final class ScratchMemory {
 
   private ScratchMemory() {}
 
-  /// An empty buffer of [#BYTES], for the caller alone.
+  /// Returns an empty buffer of [#BYTES] for the caller's exclusive use.
   static ByteBuffer take() {
     LOCK.lock();
     try {
@@ -31,7 +31,7 @@ final class ScratchMemory {
     return ByteBuffer.allocateDirect(BYTES);
   }
 
-  /// Gives a buffer back, which must not be used any more.
+  /// Returns a buffer to the pool. The caller must not use it afterwards.
   static void giveBack(ByteBuffer buffer) {
     LOCK.lock();
     try {

@@ -3,7 +3,7 @@ package io.millrace.protocol.record;
 import io.millrace.protocol.record.CompressedInput.CorruptStreamException;
 import java.nio.ByteBuffer;
 
-/// Decompresses one raw snappy block step by step, in plain Java.
+/// Decompresses one raw snappy block incrementally, in plain Java.
 ///
 /// The native library needs a block and its result completely in memory. Clients other than Java's
 /// send all records of a batch as one block, which may become 22 times as large. This class only
@@ -20,8 +20,8 @@ final class SnappyBlock {
   /// The unread bytes of this block.
   private final ByteBuffer input;
 
-  /// The end of the decompressed bytes: those that the block may still refer to, then those that
-  /// were not taken yet.
+  /// The tail of the decompressed output: history that the block may still refer to, followed by
+  /// unread bytes.
   private final byte[] output;
 
   private int produced;
@@ -54,7 +54,7 @@ final class SnappyBlock {
     return true;
   }
 
-  /// Decompresses more. Called when everything so far was taken.
+  /// Decompresses more. Called when all output so far has been read.
   private void produce() throws CorruptStreamException {
     if (output.length - produced < LONGEST_COPY) {
       int kept = Math.min(produced, HISTORY_BYTES);

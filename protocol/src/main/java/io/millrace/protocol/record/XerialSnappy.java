@@ -24,7 +24,8 @@ final class XerialSnappy implements CompressedInput {
   /// The highest possible ratio: a copy of 64 bytes takes three.
   private static final int MAX_RATIO = 22;
 
-  /// The native library decompresses blocks up to this size. Larger blocks are read step by step.
+  /// The native library decompresses blocks up to this size. Larger blocks are decompressed
+  /// incrementally.
   private static final int LARGEST_WHOLE_BLOCK = 256 << 10;
 
   private final ByteBuffer input;

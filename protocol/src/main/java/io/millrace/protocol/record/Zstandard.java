@@ -9,19 +9,18 @@ import java.nio.ByteBuffer;
 
 /// A sequence of Zstandard frames.
 ///
-/// The library refuses windows above 128 MiB, which is the most that its highest level uses. It
-/// needs only as much of a window as there is output.
+/// The library rejects windows above 128 MiB, the maximum that its highest level uses. It only uses
+/// as much of a window as there is output.
 final class Zstandard implements CompressedInput {
   private final ZstdDecompressCtx codec = new ZstdDecompressCtx();
 
-  /// The input that the codec has not got yet.
+  /// The input that has not been passed to the codec yet.
   private final ByteBuffer input;
 
-  /// The part of the input that the codec reads from. It is the whole input if that is outside the
-  /// heap.
+  /// The part of the input that the codec reads from. It is the whole input if that is off-heap.
   private final ByteBuffer chunk;
 
-  /// The codec writes outside the heap, and reads there, too.
+  /// The codec reads and writes off-heap buffers only.
   private final ByteBuffer output = ScratchMemory.take().limit(0);
 
   private final boolean ownsChunk;

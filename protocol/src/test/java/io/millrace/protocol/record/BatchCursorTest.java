@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.junit.jupiter.api.Test;
 
-/// What a scan over a possibly torn file is told.
+/// The statuses that a scan of a possibly torn file sees.
 final class BatchCursorTest {
   private static final ByteBuffer BATCH =
       new RecordBatchBuilder().append(1, new byte[3], new byte[100]).build();

@@ -12,7 +12,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Test;
 
-/// Batches without some of their records, beside what Kafka's compaction makes of the same ones.
+/// Compares filtered batches with the result of Kafka's compaction.
 final class BatchFilterTest {
   private static final long NOW = 1_800_000_000_000L;
   private static final long RETENTION = 86_400_000;
@@ -26,7 +26,8 @@ final class BatchFilterTest {
     return cursor;
   }
 
-  /// What Kafka keeps. It drops the records whose offsets are not in `kept`, but not the batch.
+  /// Filters with Kafka, which drops the records whose offsets are not in `kept`, but keeps the
+  /// batch.
   private static ByteBuffer kafkas(ByteBuffer batch, List<Long> kept, boolean isOverMarker) {
     var rule =
         new MemoryRecords.RecordFilter(NOW, RETENTION) {
@@ -93,7 +94,7 @@ final class BatchFilterTest {
               .transactional(random.nextBoolean());
       ByteBuffer batch =
           TestRecord.batch(random.nextInt(5) == 0 ? builder.logAppendTime(NOW) : builder, records);
-      // Twice, because the result of the first run is what the next one meets.
+      // Twice, because each compaction run gets the output of the previous one.
       for (int round = 0; round < 2; round++) {
         List<Long> kept = new ArrayList<>(offsets(cursor(batch)));
         int odds = random.nextInt(1, 5);

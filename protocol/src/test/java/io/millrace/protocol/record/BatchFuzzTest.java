@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Damaged batches are refused as such, whatever the damage, and cost no more than the limit.
+/// Corrupt batches are rejected as invalid, whatever the damage, and cost no more than the limit.
 final class BatchFuzzTest {
   private static final int ROUNDS = 400 * Integer.getInteger("millrace.rounds", 1);
   private static final int LIMIT_BYTES = 1 << 20;
@@ -35,7 +35,7 @@ final class BatchFuzzTest {
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  /// Loading the native libraries allocates, which is not what is measured.
+  /// Loading the native libraries allocates, which must not be measured.
   @BeforeAll
   static void loadCodecs() {
     for (Compression compression : Compression.values()) {
@@ -61,7 +61,7 @@ final class BatchFuzzTest {
       }
       accepted += validate(damaged, compression + " seed " + seed) ? 1 : 0;
     }
-    // Most of the damage is met where it is noticed; what is not are changes of what records say.
+    // Most damage is detected; the rest only changes the content of records.
     assertThat(accepted).isLessThan(ROUNDS * 3 / 4);
   }
 
@@ -99,7 +99,7 @@ final class BatchFuzzTest {
     };
   }
 
-  /// Cut, with a length field that knows of it.
+  /// Truncates the batch and adjusts its length field.
   private static ByteBuffer truncated(ByteBuffer batch, int size) {
     if (size > RecordBatches.HEADER_SIZE) {
       batch.putInt(RecordBatches.LENGTH, size - RecordBatches.LOG_OVERHEAD);
@@ -116,7 +116,7 @@ final class BatchFuzzTest {
     return batch;
   }
 
-  /// Runs of the bytes in which sizes go wrong.
+  /// Overwrites a run with byte values that tend to break size fields.
   private static ByteBuffer extremes(SplittableRandom random, ByteBuffer batch, int start) {
     byte[] extremes = {0, 1, -1, Byte.MAX_VALUE, Byte.MIN_VALUE};
     int position = random.nextInt(start, batch.limit());
@@ -187,7 +187,7 @@ final class BatchFuzzTest {
     }
   }
 
-  /// The reverse does not hold: Kafka takes every negative size for null, we only -1.
+  /// The reverse does not hold: Kafka treats every negative size as null, and we only -1.
   @Test
   void whatWeAcceptKafkaReadsAlike() {
     for (long seed = 0; seed < 2L * ROUNDS; seed++) {

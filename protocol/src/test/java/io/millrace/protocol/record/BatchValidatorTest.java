@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Batches with wrong checksums, lengths, counts, attributes and timestamps are refused, and so are
-/// batches that break the rules of their log.
+/// Batches with wrong checksums, lengths, counts, attributes and timestamps are rejected, and so
+/// are batches that break the rules of their log.
 final class BatchValidatorTest {
   private static final long HOUR = 3_600_000;
   private static final long MOON_LANDING = -14_182_940_000L;
@@ -79,7 +79,7 @@ final class BatchValidatorTest {
     }
   }
 
-  /// Refused as a whole, compressed with each codec.
+  /// Asserts that the whole batch is rejected, with each codec.
   private static void assertRecordRefused(int count, byte[] records, ErrorCode code) {
     for (Compression compression : Compression.values()) {
       ByteBuffer stored =
@@ -280,7 +280,7 @@ final class BatchValidatorTest {
     assertRefused(timestamps(NOW - HOUR - 1), strict, code, 0);
     validate(timestamps(NOW - HOUR), strict);
     validate(timestamps(-1), strict);
-    // What the log replaces is not looked at.
+    // Fields that the log overwrites are not validated.
     validate(
         timestamps(Long.MAX_VALUE, 3), rules(1 << 20, TimestampType.LOG_APPEND_TIME, 0, false));
     assertRefused(

@@ -31,12 +31,12 @@ final class DecompressionTest {
   private static final int LIMIT_BYTES = 4 << 20;
   private static final int BOMB_BYTES = 64 << 20;
 
-  /// The largest block of a codec, and what is small.
+  /// The largest codec block, plus small allocations.
   private static final int SLACK_BYTES = 6 << 20;
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  /// Loading the native libraries allocates, which is not what is measured.
+  /// Loading the native libraries allocates, which must not be measured.
   @BeforeAll
   static void loadCodecs() {
     for (Compression compression : Compression.values()) {
@@ -176,13 +176,13 @@ final class DecompressionTest {
     }
   }
 
-  /// The library and the plain Java decoder take the same, and refuse the same.
+  /// The library and the plain Java decoder accept and reject the same blocks.
   private static void assertDecodedAlike(byte[] block, String what) {
     byte[] library = null;
     try {
       library = Snappy.uncompress(block);
     } catch (IOException e) {
-      // refused
+      // rejected
     }
     ByteBuffer ours = null;
     try {
@@ -232,7 +232,7 @@ final class DecompressionTest {
     assertRefused(Compression.SNAPPY, concat(header, new byte[4]), corrupt);
     assertRefused(Compression.SNAPPY, concat(header, new byte[3]), corrupt);
     assertRefused(Compression.SNAPPY, new byte[0], corrupt);
-    // A block that says it becomes 2 GiB, or 4 GiB, framed and not.
+    // A block that declares 2 GiB or 4 GiB of output, with and without framing.
     byte[] large = {-1, -1, -1, -1, 7, 0, 0, 0};
     byte[] larger = {-1, -1, -1, -1, 15, 0, 0, 0};
     for (byte[] block : List.of(large, larger)) {

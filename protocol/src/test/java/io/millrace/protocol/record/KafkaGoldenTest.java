@@ -45,7 +45,7 @@ final class KafkaGoldenTest {
           TestRecord.of(-1, "none", "at all"),
           TestRecord.of(Long.MAX_VALUE / 2, "later", "much"));
 
-  /// What a batch has beside its records.
+  /// The header fields of a batch.
   private record Header(
       long baseOffset,
       int leaderEpoch,
@@ -189,7 +189,7 @@ final class KafkaGoldenTest {
   @ParameterizedTest
   @EnumSource
   void weReadWhatKafkaWrites(Compression compression) {
-    // Kafka's builder refuses timestamp -1 unless it keeps none.
+    // Kafka's builder rejects timestamp -1 unless it keeps no timestamps.
     List<TestRecord> records = SPECIAL.stream().filter(r -> r.timestamp() >= 0).toList();
     for (Header header : HEADERS) {
       if (header.control) {

@@ -4,14 +4,14 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// Batches with something wrong in them.
+/// Builds invalid batches.
 final class TestBatch {
   static final long NOW = 1_700_000_000_000L;
   private static final int SIGNIFICANT_BITS = 7;
 
   private TestBatch() {}
 
-  /// A copy of `batch`, changed, with a checksum that fits the change.
+  /// Returns a modified copy of `batch` with a matching checksum.
   static ByteBuffer changed(ByteBuffer batch, Consumer<ByteBuffer> change) {
     ByteBuffer copy = copy(batch);
     change.accept(copy);
@@ -40,7 +40,7 @@ final class TestBatch {
     return batch;
   }
 
-  /// A batch with whatever follows its header, said to be `count` records.
+  /// Builds a batch of arbitrary bytes whose header declares `count` records.
   static ByteBuffer raw(Compression compression, int count, byte[] recordBytes) {
     ByteBuffer header = new RecordBatchBuilder().append(NOW, null, new byte[0]).build();
     ByteBuffer batch = ByteBuffer.allocate(RecordBatches.HEADER_SIZE + recordBytes.length);
@@ -85,7 +85,7 @@ final class TestBatch {
     return bytes;
   }
 
-  /// `value` in as many bytes as are asked for, more than it takes.
+  /// Encodes `value` as a varint padded to `size` bytes.
   static byte[] longVarint(long value, int size) {
     byte[] out = new byte[size];
     long left = (value << 1) ^ (value >> 63);
