@@ -12,17 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// How a client protects its connections.
+/// How a client secures its connections.
 ///
-/// @param tls how they are encrypted, if they are
-/// @param credentials who the client is, if it logs in
+/// @param tls the TLS settings, if connections are encrypted
+/// @param credentials the SASL credentials, if the client authenticates
 public record ClientSecurity(Optional<TlsSettings> tls, Optional<Credentials> credentials) {
   public static final ClientSecurity NONE = new ClientSecurity(Optional.empty(), Optional.empty());
 
-  /// Reads the settings that Kafka's clients have for this: `security.protocol`, `sasl.*` and
-  /// `ssl.*`. Others are ignored.
+  /// Parses the security settings of Kafka's clients: `security.protocol`, `sasl.*` and `ssl.*`.
+  /// Others are ignored.
   ///
-  /// @throws IllegalArgumentException with a line for people
+  /// @throws IllegalArgumentException with a message for the user
   public static ClientSecurity of(Map<String, String> settings) {
     String protocol =
         settings.getOrDefault("security.protocol", "PLAINTEXT").strip().toUpperCase(Locale.ROOT);
@@ -40,10 +40,10 @@ public record ClientSecurity(Optional<TlsSettings> tls, Optional<Credentials> cr
     };
   }
 
-  /// A host whose connections are encrypted, if that is asked for.
+  /// Returns a host whose connections use TLS, if TLS is configured.
   ///
-  /// @param warnings gets a line for people when a renewed certificate cannot be used
-  /// @throws IOException with a line for people if the keys or certificates cannot be used
+  /// @param warnings receives a message when a renewed certificate cannot be used
+  /// @throws IOException with a message for the user if the keys or certificates cannot be used
   public Host protect(Host host, Consumer<String> warnings) throws IOException {
     return tls.isEmpty()
         ? host

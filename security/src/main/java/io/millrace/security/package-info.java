@@ -1,4 +1,4 @@
-/// Security of connections, for both ends: TLS (`tls`) and logins (`sasl`).
+/// Connection security for clients and servers: TLS (`tls`) and SASL authentication (`sasl`).
 @NullMarked
 package io.millrace.security;
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 
-/// The keys and certificates of the tests. The script `make` beside them says what they are.
+/// The test keys and certificates. The `make` script next to them describes each one.
 public final class TestKeys {
   private TestKeys() {}
 

@@ -1,13 +1,14 @@
 package io.millrace.security.sasl;
 
-/// The client's side of one login.
+/// The client side of one SASL authentication.
 public interface ClientExchange {
-  /// What the client says first.
+  /// Returns the client's initial message.
   byte[] first();
 
-  /// Whether the login is over for this side. The server may still refuse.
+  /// Whether the client has finished the exchange. The server may still reject it.
   boolean isDone();
 
-  /// What the client answers. Throws [LoginException] if the server is not who it should be.
+  /// Returns the response to a challenge. Throws [LoginException] if the server fails to
+  /// authenticate itself.
   byte[] next(byte[] challenge) throws LoginException;
 }

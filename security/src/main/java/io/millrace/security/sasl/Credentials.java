@@ -2,17 +2,17 @@ package io.millrace.security.sasl;
 
 import java.util.function.Supplier;
 
-/// How a program proves to the nodes of a cluster who it is.
+/// The SASL credentials with which a client authenticates to the nodes of a cluster.
 public interface Credentials {
   /// The name of the SASL mechanism.
   String mechanism();
 
-  /// Begins a login.
+  /// Begins an authentication exchange.
   ///
   /// @param nonce random text of printable characters other than commas
   ClientExchange begin(String nonce);
 
-  /// A user name and a password, which the nodes never see.
+  /// SCRAM with a user name and a password. The password is never sent to the nodes.
   static Credentials scram(Scram scram, String user, String password) {
     return new Credentials() {
       @Override
@@ -27,7 +27,7 @@ public interface Credentials {
     };
   }
 
-  /// A delegation token (KIP-48), whose owner the program then is.
+  /// A delegation token (KIP-48). The client authenticates as its owner.
   ///
   /// @param hmac the secret of the token in Base64
   static Credentials delegationToken(Scram scram, String id, String hmac) {
@@ -44,9 +44,9 @@ public interface Credentials {
     };
   }
 
-  /// A token of somebody whom the nodes trust (OAUTHBEARER).
+  /// An OAuth bearer token from an issuer that the nodes trust (OAUTHBEARER).
   ///
-  /// @param token gives one that is valid now; it is asked for each login
+  /// @param token supplies a currently valid token; called for each authentication
   static Credentials token(Supplier<String> token) {
     return new Credentials() {
       @Override
@@ -61,7 +61,7 @@ public interface Credentials {
     };
   }
 
-  /// A user name and a password, which the nodes see.
+  /// PLAIN with a user name and a password. The password is sent to the nodes.
   static Credentials plain(String user, String password) {
     return new Credentials() {
       @Override

@@ -20,7 +20,7 @@ public final class JaasFile {
   /// Parses the text of a file.
   ///
   /// @param properties finds the system properties that values refer to as `${name}`
-  /// @throws IllegalArgumentException with the position of the mistake, and none of the text
+  /// @throws IllegalArgumentException with the position of the error, never quoting the text
   public static JaasFile parse(String text, Function<String, Optional<String>> properties) {
     return new JaasFile(new JaasParser(text, value -> expand(value, properties)).file());
   }
@@ -59,7 +59,7 @@ public final class JaasFile {
     return sections.getOrDefault(name, List.of());
   }
 
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return "JAAS sections " + sections.keySet();

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 ///
 /// @param className the login module as it was written
 public record JaasLine(String className, SortedMap<String, String> options) {
-  /// The start of the options that name a user of PLAIN.
+  /// The prefix of the options that define a PLAIN user.
   public static final String USER_PREFIX = "user_";
 
   public JaasLine {
@@ -20,7 +20,7 @@ public record JaasLine(String className, SortedMap<String, String> options) {
 
   /// Parses a value of `sasl.jaas.config`.
   ///
-  /// @throws IllegalArgumentException with the position of the mistake, and none of the text
+  /// @throws IllegalArgumentException with the position of the error, never quoting the text
   public static JaasLine parse(String text) {
     return new JaasParser(text, UnaryOperator.identity()).line();
   }
@@ -79,7 +79,7 @@ public record JaasLine(String className, SortedMap<String, String> options) {
     return users;
   }
 
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return module();

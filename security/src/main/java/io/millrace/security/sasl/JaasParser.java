@@ -17,8 +17,8 @@ import java.util.function.UnaryOperator;
 /// ```
 ///
 /// Comments and the escapes in quoted text are Java's, as in Kafka and the JDK. Unlike them, the
-/// parser accepts slips that have only one reading: a missing flag, a missing last semicolon,
-/// commas between options, and unquoted values such as `1234` or `a@b`.
+/// parser accepts unambiguous mistakes: a missing flag, a missing last semicolon, commas between
+/// options, and unquoted values such as `1234` or `a@b`.
 ///
 /// Errors are `IllegalArgumentException`s. They name the position and never quote the text, which
 /// holds passwords.
@@ -103,7 +103,8 @@ final class JaasParser {
     boolean isQuoted = isQuote(peek());
     String value = text(ENDS_VALUE, "the value of an option");
     if (!isQuoted && (text.startsWith("//", position) || isQuote(at(position)))) {
-      // A password would silently lose its end, or a missing value would take the next option.
+      // Otherwise a password would be silently truncated, or a missing value would consume the next
+      // option.
       throw mistake("the value of an option needs quotation marks");
     }
     try {
@@ -169,7 +170,7 @@ final class JaasParser {
     }
   }
 
-  /// Skips blanks and comments, and returns the next character.
+  /// Skips whitespace and comments, and returns the next character.
   private int peek() {
     while (position < text.length()) {
       if (text.charAt(position) <= ' ') {

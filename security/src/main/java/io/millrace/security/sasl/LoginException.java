@@ -2,8 +2,8 @@ package io.millrace.security.sasl;
 
 import java.io.IOException;
 
-/// A login failed. The message says why, for the logs of the side that refuses; the refused side is
-/// not told.
+/// Authentication failed. The message gives the reason for the local log; it is not sent to the
+/// rejected peer.
 public final class LoginException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,7 @@ package io.millrace.security.sasl;
 
 import java.nio.charset.StandardCharsets;
 
-/// Logs in with PLAIN: sends the password as it is, which only TLS can hide.
+/// The client side of PLAIN. It sends the password in clear text, so only TLS protects it.
 public record PlainClient(String user, String password) implements ClientExchange {
   @Override
   public byte[] first() {
@@ -19,7 +19,7 @@ public record PlainClient(String user, String password) implements ClientExchang
     return new byte[0];
   }
 
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return "PLAIN as " + user;

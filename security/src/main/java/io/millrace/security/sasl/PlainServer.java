@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/// Lets a client log in with PLAIN.
+/// The server side of PLAIN.
 public final class PlainServer implements ServerExchange {
   private final BiPredicate<String, String> passwords;
   private Optional<String> user = Optional.empty();
@@ -25,7 +25,7 @@ public final class PlainServer implements ServerExchange {
       throw new LoginException("a PLAIN message without a user or a password");
     }
     if (!parts[0].isEmpty() && !parts[0].equals(name)) {
-      throw new LoginException("user " + name + " asks to act as another one");
+      throw new LoginException("user " + name + " asks to act as another user");
     }
     if (!passwords.test(name, parts[2])) {
       throw new LoginException("wrong user or password: " + name);

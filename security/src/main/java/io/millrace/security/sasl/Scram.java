@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The two kinds of SCRAM that Kafka knows, with their functions (RFC 5802, 7677).
+/// The two SCRAM mechanisms that Kafka supports, with their hash functions (RFC 5802, 7677).
 public enum Scram {
   SHA_256(1, "SHA-256", "HmacSHA256"),
   SHA_512(2, "SHA-512", "HmacSHA512");
 
-  /// Fewer iterations are refused, more than the most would keep a server busy.
+  /// Fewer iterations are rejected; more than the maximum would keep a server busy.
   public static final int MIN_ITERATIONS = 4096;
 
   public static final int MAX_ITERATIONS = 16384;
@@ -28,12 +28,12 @@ public enum Scram {
     this.hmac = hmac;
   }
 
-  /// The number that the protocol gives it.
+  /// The id of the mechanism in the protocol.
   public byte id() {
     return id;
   }
 
-  /// Its name as a mechanism, such as `SCRAM-SHA-256`.
+  /// The mechanism name, such as `SCRAM-SHA-256`.
   public String mechanism() {
     return "SCRAM-" + hash;
   }
@@ -65,7 +65,7 @@ public enum Scram {
   private Mac mac(byte[] key) {
     try {
       Mac mac = Mac.getInstance(hmac);
-      // An empty password is no key for the JDK. A zero byte stands for the same key.
+      // The JDK rejects an empty key. A single zero byte is an equivalent HMAC key.
       mac.init(new SecretKeySpec(key.length == 0 ? new byte[1] : key, hmac));
       return mac;
     } catch (GeneralSecurityException e) {
@@ -73,7 +73,8 @@ public enum Scram {
     }
   }
 
-  /// What a password and a salt make, slowly on purpose. Whoever knows it can log in.
+  /// Derives the salted password, which is deliberately slow. The result is enough to authenticate,
+  /// so it is a secret.
   public byte[] saltedPassword(String password, byte[] salt, int iterations) {
     Mac mac = mac(password.getBytes(StandardCharsets.UTF_8));
     mac.update(salt);

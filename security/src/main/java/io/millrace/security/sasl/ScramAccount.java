@@ -2,10 +2,11 @@ package io.millrace.security.sasl;
 
 import java.util.Optional;
 
-/// An account that a client can log in to with SCRAM.
+/// An account that a client can authenticate as with SCRAM.
 ///
-/// @param user who the client is then
-/// @param endMs up to when that holds, in milliseconds since the Unix epoch, if not for ever
+/// @param user the authenticated user name
+/// @param endMs when the authentication expires, in milliseconds since the Unix epoch; empty if
+///   never
 public record ScramAccount(String user, ScramCredential credential, Optional<Long> endMs) {
   /// Finds accounts.
   @FunctionalInterface

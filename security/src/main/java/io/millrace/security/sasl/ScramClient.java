@@ -4,8 +4,8 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Map;
 
-/// Logs in with SCRAM: proves that it knows a password without sending it, and has the server prove
-/// that it knows it, too.
+/// The client side of SCRAM. It proves that it knows the password without sending it, and verifies
+/// that the server knows it too.
 public final class ScramClient implements ClientExchange {
   private static final String NO_CHANNEL_BINDING = "n,,";
 
@@ -60,7 +60,7 @@ public final class ScramClient implements ClientExchange {
     byte[] salt = decode(ScramMessage.get(attributes, "s"));
     int iterations = iterations(ScramMessage.get(attributes, "i"));
     if (!fullNonce.startsWith(nonce) || fullNonce.length() == nonce.length()) {
-      throw new LoginException("the server answers another login");
+      throw new LoginException("the server's nonce does not match the client's");
     }
     String withoutProof =
         "c="
@@ -78,12 +78,12 @@ public final class ScramClient implements ClientExchange {
   private static int iterations(String text) throws LoginException {
     try {
       int iterations = Integer.parseInt(text);
-      // A server could keep its clients busy for ever.
+      // Without an upper bound, a server could keep its clients busy indefinitely.
       if (iterations >= Scram.MIN_ITERATIONS && iterations <= 100 * Scram.MAX_ITERATIONS) {
         return iterations;
       }
     } catch (NumberFormatException e) {
-      // refused below
+      // rejected below
     }
     throw new LoginException("the server asks for " + text + " iterations");
   }

@@ -3,7 +3,7 @@ package io.millrace.security.sasl;
 import java.security.MessageDigest;
 
 /// The salted keys that a server stores in place of a password. They can verify a password, but are
-/// not enough to log in.
+/// not enough to authenticate.
 public final class ScramCredential {
   private final byte[] salt;
   private final byte[] storedKey;
@@ -17,7 +17,7 @@ public final class ScramCredential {
     this.iterations = iterations;
   }
 
-  /// Made of what [Scram#saltedPassword] returns, which clients compute as well.
+  /// Derives the credential from the result of [Scram#saltedPassword], which clients also compute.
   public static ScramCredential of(
       Scram scram, byte[] saltedPassword, byte[] salt, int iterations) {
     return new ScramCredential(
@@ -27,7 +27,7 @@ public final class ScramCredential {
         iterations);
   }
 
-  /// Whether this was made of `password`.
+  /// Whether this credential was derived from `password`.
   public boolean isOf(Scram scram, String password) {
     byte[] salted = scram.saltedPassword(password, salt, iterations);
     return MessageDigest.isEqual(scram.hash(scram.clientKey(salted)), storedKey);

@@ -7,17 +7,17 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/// A salt and an iteration count: what a SCRAM server tells any client that names a user. For a
-/// user that does not exist the server makes them up, so that they look like those of real users.
+/// A salt and an iteration count, which a SCRAM server sends to any client that names a user. For
+/// an unknown user the server generates fake ones that look like those of real users.
 public final class ScramSalt {
   private final byte[] bytes;
   private final int iterations;
 
-  /// What the salts of one tool have in common.
+  /// The format of the salts that one tool generates.
   ///
-  /// @param isText whether they are a number in base 36, as those of Kafka's tools
+  /// @param isText whether they are a number in base 36, like those of Kafka's tools
   public record Form(int length, boolean isText, int iterations) {
-    /// The form of the salts that Millrace's tools make.
+    /// The format of the salts that Millrace's tools generate.
     public static final Form DEFAULT = new Form(16, false, Scram.MIN_ITERATIONS);
 
     public static Form of(ScramCredential credential) {
@@ -31,11 +31,11 @@ public final class ScramSalt {
     this.iterations = iterations;
   }
 
-  /// Makes up the salt of a name. The same arguments give the same salt, and a further form changes
-  /// only the salts that then have it.
+  /// Generates a fake salt for a name. The same arguments give the same salt, and adding a form
+  /// changes only the salts that then use it.
   ///
-  /// @param secret is the same on all servers, and unknown to clients that have not authenticated
-  /// @param forms those of the real users
+  /// @param secret the same on all servers, and unknown to unauthenticated clients
+  /// @param forms the salt formats of the real users
   public static ScramSalt madeUp(Scram scram, byte[] secret, String name, List<Form> forms) {
     byte[] seed = scram.hmac(secret, name);
     Form form =
@@ -63,7 +63,7 @@ public final class ScramSalt {
     return (beginsWithOne ? "1" + digits.substring(1) : digits).getBytes(StandardCharsets.US_ASCII);
   }
 
-  /// Makes the credential of a password with this salt. Takes some milliseconds on purpose.
+  /// Derives the credential for a password with this salt. Deliberately takes a few milliseconds.
   public ScramCredential credential(Scram scram, String password) {
     return ScramCredential.of(
         scram, scram.saltedPassword(password, bytes, iterations), bytes(), iterations);

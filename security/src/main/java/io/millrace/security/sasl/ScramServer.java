@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Lets a client log in with SCRAM. For a user that does not exist it goes on as for one that does,
-/// and refuses at the end: a client cannot find out which accounts exist.
+/// The server side of SCRAM. For an unknown user it runs the whole exchange and fails at the end,
+/// so a client cannot find out which accounts exist.
 public final class ScramServer implements ServerExchange {
   private final Scram scram;
   private final ScramAccount.Directory accounts;
@@ -29,14 +29,14 @@ public final class ScramServer implements ServerExchange {
     DONE
   }
 
-  /// @param accounts of the users, and of delegation tokens
-  /// @param secret makes the salts of users that do not exist; always the same on all servers
+  /// @param accounts the accounts of users and delegation tokens
+  /// @param secret seeds the fake salts of unknown users; always the same on all servers
   /// @param nonce random text of printable characters other than commas
   public ScramServer(Scram scram, ScramAccount.Directory accounts, byte[] secret, String nonce) {
     this(scram, accounts, name -> ScramSalt.madeUp(scram, secret, name, List.of()), nonce);
   }
 
-  /// @param madeUp gives the salt for a name without an account
+  /// @param madeUp returns the fake salt for a name without an account
   public ScramServer(
       Scram scram,
       ScramAccount.Directory accounts,
@@ -54,7 +54,7 @@ public final class ScramServer implements ServerExchange {
     return switch (step) {
       case FIRST -> greet(text);
       case PROOF -> check(text);
-      case DONE -> throw new LoginException("the login is over");
+      case DONE -> throw new LoginException("authentication is already complete");
     };
   }
 
@@ -83,7 +83,7 @@ public final class ScramServer implements ServerExchange {
     int comma = text.indexOf(',');
     int second = text.indexOf(',', comma + 1);
     if (comma != 1 || second < 0 || text.charAt(0) == 'p') {
-      throw new LoginException("a SCRAM message of a kind that is not supported");
+      throw new LoginException("an unsupported kind of SCRAM message");
     }
     gs2Header = text.substring(0, second + 1);
     String bare = text.substring(second + 1);
@@ -91,13 +91,13 @@ public final class ScramServer implements ServerExchange {
     name = ScramMessage.unescape(ScramMessage.get(attributes, "n"));
     String other = text.substring(comma + 1, second);
     if (!other.isEmpty() && !ScramMessage.unescape(other).equals("a=" + name)) {
-      throw new LoginException("user " + name + " asks to act as another one");
+      throw new LoginException("user " + name + " asks to act as another user");
     }
     fullNonce = ScramMessage.get(attributes, "r") + nonce;
     isByToken = Boolean.parseBoolean(attributes.get("tokenauth"));
     account = accounts.find(name, isByToken);
     Optional<ScramCredential> credential = account.map(ScramAccount::credential);
-    // Also for a user that exists, or the answer would come sooner.
+    // Also computed for existing users, or the response time would reveal them.
     ScramSalt decoy = madeUp.apply(name);
     byte[] salt = credential.map(ScramCredential::salt).orElseGet(decoy::bytes);
     int iterations = credential.map(ScramCredential::iterations).orElse(decoy.iterations());
@@ -109,7 +109,7 @@ public final class ScramServer implements ServerExchange {
   }
 
   private byte[] check(String text) throws LoginException {
-    step = Step.FIRST; // whatever happens, this proof was the only one
+    step = Step.FIRST; // only one proof attempt is allowed
     int proofAt = text.lastIndexOf(",p=");
     if (proofAt < 0) {
       throw new LoginException("a SCRAM message without a proof");
@@ -117,13 +117,13 @@ public final class ScramServer implements ServerExchange {
     String withoutProof = text.substring(0, proofAt);
     Map<String, String> attributes = ScramMessage.attributes(withoutProof);
     byte[] proof = ScramClient.decode(text.substring(proofAt + 3));
-    // librdkafka before 2.6.1 puts its own part in front once more.
+    // librdkafka before 2.6.1 prepends the client nonce a second time.
     boolean isSameLogin =
         ScramMessage.get(attributes, "r").endsWith(fullNonce)
             && ScramMessage.text(ScramClient.decode(ScramMessage.get(attributes, "c")))
                 .equals(gs2Header);
     if (!isSameLogin) {
-      throw new LoginException("a proof for another login");
+      throw new LoginException("a proof for another authentication exchange");
     }
     if (account.isEmpty()) {
       throw new LoginException("there is no user " + name + " for " + scram.mechanism());

@@ -2,25 +2,25 @@ package io.millrace.security.sasl;
 
 import java.util.Optional;
 
-/// The server's side of one login.
+/// The server side of one SASL authentication.
 public interface ServerExchange {
-  /// What the server answers. Throws [LoginException] if it refuses.
+  /// Returns the response to a client message. Throws [LoginException] if authentication fails.
   byte[] answer(byte[] message) throws LoginException;
 
-  /// Who has logged in; empty until then.
+  /// The authenticated user; empty until authentication succeeds.
   Optional<String> user();
 
-  /// Whether the client has shown a delegation token (KIP-48), not a password of its own.
+  /// Whether the client authenticated with a delegation token (KIP-48) instead of its own password.
   default boolean isByToken() {
     return false;
   }
 
-  /// The id of that token.
+  /// The id of the delegation token, if one was used.
   default Optional<String> tokenId() {
     return Optional.empty();
   }
 
-  /// Up to when that holds, in milliseconds since the Unix epoch, if it does not hold for ever.
+  /// When the authentication expires, in milliseconds since the Unix epoch; empty if never.
   default Optional<Long> endMs() {
     return Optional.empty();
   }

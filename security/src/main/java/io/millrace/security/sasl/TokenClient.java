@@ -2,7 +2,7 @@ package io.millrace.security.sasl;
 
 import java.nio.charset.StandardCharsets;
 
-/// Logs in with a token (RFC 7628).
+/// The client side of OAUTHBEARER (RFC 7628).
 public record TokenClient(String token) implements ClientExchange {
   @Override
   public byte[] first() {
@@ -18,12 +18,12 @@ public record TokenClient(String token) implements ClientExchange {
   public byte[] next(byte[] challenge) throws LoginException {
     if (challenge.length > 0) {
       throw new LoginException(
-          "the server does not take the token: " + new String(challenge, StandardCharsets.UTF_8));
+          "the server rejected the token: " + new String(challenge, StandardCharsets.UTF_8));
     }
     return new byte[0];
   }
 
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return TokenServer.MECHANISM;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Lets a client log in with a token (RFC 7628).
+/// The server side of OAUTHBEARER (RFC 7628).
 public final class TokenServer implements ServerExchange {
   public static final String MECHANISM = "OAUTHBEARER";
 
@@ -19,7 +19,7 @@ public final class TokenServer implements ServerExchange {
   /// Checks tokens.
   @FunctionalInterface
   public interface Verifier {
-    /// Throws [LoginException] if the token is not good.
+    /// Throws [LoginException] if the token is invalid.
     Verified verify(String token) throws LoginException;
   }
 
@@ -47,7 +47,7 @@ public final class TokenServer implements ServerExchange {
     Verified found = verifier.verify(token.get());
     String other = header.group(1);
     if (other != null && !other.isEmpty() && !other.equals(found.user())) {
-      throw new LoginException("user " + found.user() + " asks to act as another one");
+      throw new LoginException("user " + found.user() + " asks to act as another user");
     }
     verified = Optional.of(found);
     return new byte[0];

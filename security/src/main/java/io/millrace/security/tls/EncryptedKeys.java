@@ -21,7 +21,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// `openssl req` chooses by default, AES-192, and the traditional form.
 ///
 /// An unsupported scheme is a `NoSuchAlgorithmException`. A wrong password is any other exception,
-/// or now and then a result that is no key.
+/// or occasionally a result that is not a key.
 final class EncryptedKeys {
   private static final String PBES2 = "2a864886f70d01050d";
   private static final String PBKDF2 = "2a864886f70d01050c";

@@ -9,7 +9,7 @@ public final class NotTlsException extends IOException {
 
   private final int firstBytes;
 
-  @SuppressWarnings("serial") // nobody stores it
+  @SuppressWarnings("serial") // never serialized
   private final Net.Connection plain;
 
   NotTlsException(int firstBytes, Net.Connection plain) {
@@ -18,7 +18,7 @@ public final class NotTlsException extends IOException {
     this.plain = plain;
   }
 
-  /// The connection without TLS, to say goodbye in what the client speaks.
+  /// The plaintext connection, for sending an error in the client's own protocol.
   public Net.Connection plain() {
     return plain;
   }

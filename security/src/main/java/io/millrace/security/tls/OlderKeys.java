@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// Wraps private keys in the forms that `openssl` wrote before PKCS #8, which is all that the JDK
+/// Converts private keys from the older `openssl` formats to PKCS #8, the only format that the JDK
 /// reads (RFC 5208, 5915, 8017).
 final class OlderKeys {
   /// The field of an EC key that names its curve.

@@ -14,10 +14,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 
-/// Finds what nodes with the same trust store and settings would refuse of this node's certificate.
-/// A node shows it as a server, and as a client if the listener asks for certificates.
+/// Finds the reasons why nodes with the same trust store and settings would reject this node's
+/// certificate. A node presents it as a server, and also as a client if the listener uses mTLS.
 ///
-/// @param host where other nodes reach the listener; empty if this node only connects to it
+/// @param host the host name under which other nodes reach the listener; empty if this node only
+///   connects to it
 public record PeerCheck(Optional<String> host) {
   private static final String ANY_USAGE = "2.5.29.37.0";
 
@@ -34,8 +35,8 @@ public record PeerCheck(Optional<String> host) {
     }
   }
 
-  /// Returns the reasons, each with its way out. They name no file, so that those of two key stores
-  /// can be compared.
+  /// Returns the reasons, each with its remedy. They name no file, so that the results for two key
+  /// stores can be compared.
   List<String> faults(TlsContext context, TlsSettings settings, Tls.NameCheck names) {
     Set<String> faults = new LinkedHashSet<>();
     if (host.isPresent()) {
@@ -76,7 +77,7 @@ public record PeerCheck(Optional<String> host) {
       return Optional.empty();
     }
     X509Certificate own = chain.getFirst();
-    // The trust store of a node that only connects need not have the authority of clients.
+    // The trust store of a node that only connects need not contain the CA of client certificates.
     return ofValidity(own)
         .or(() -> ofUsage(own, side))
         .or(
@@ -106,13 +107,13 @@ public record PeerCheck(Optional<String> host) {
   private static String untrusted(
       X509TrustManager trust, List<X509Certificate> chain, String reason) {
     return hasIssuer(trust, chain)
-        ? "the trust store refuses the certificate: " + reason
+        ? "the trust store rejects the certificate: " + reason
         : "the trust store lacks %s, which has issued the certificate: the trust stores of all nodes need it"
             .formatted(chain.getLast().getIssuerX500Principal().getName());
   }
 
-  /// Whether each node may have the certificates of the others in its trust store, and not its own.
-  /// Then this node cannot tell what they accept.
+  /// Whether the trust store may pin the other nodes' certificates but not this node's own. Then
+  /// this node cannot know what they accept.
   private static boolean isPinned(X509TrustManager trust, List<X509Certificate> chain) {
     X509Certificate own = chain.getFirst();
     return own.getSubjectX500Principal().equals(own.getIssuerX500Principal())
@@ -128,7 +129,7 @@ public record PeerCheck(Optional<String> host) {
             name -> chain.stream().anyMatch(each -> each.getIssuerX500Principal().equals(name)));
   }
 
-  /// By the time of the JDK, which decides in a handshake too.
+  /// Uses the JDK's clock, as a handshake does.
   private static Optional<String> ofValidity(X509Certificate own) {
     try {
       own.checkValidity();

@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 /// @param revocations the certificate revocation lists
 record PemText(
     List<X509Certificate> certificates, Optional<PrivateKey> key, List<X509CRL> revocations) {
-  /// Line breaks may be missing: settings on one line have blanks in their place. There may be
-  /// single hyphens, in the headers of keys that are encrypted in an old form.
+  /// Line breaks may be missing, because single-line settings use spaces instead. Single hyphens
+  /// occur in the headers of traditionally encrypted keys.
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*(?:-(?!----)[^-]*)*)-----END \\1-----");
 
@@ -113,8 +113,8 @@ record PemText(
               + " -topk8 -v2 aes-256-cbc",
           e);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      // A wrong password may also decrypt to bytes that are no key.
-      throw new TlsException(name + " has a private key that the given password does not open", e);
+      // A wrong password may also decrypt to bytes that are not a key.
+      throw new TlsException(name + " has a private key that the configured password does not decrypt", e);
     }
   }
 
@@ -126,7 +126,7 @@ record PemText(
           case "EC PRIVATE KEY" ->
               OlderKeys.ec(bytes)
                   .orElseThrow(
-                      () -> new TlsException(name + " has a private key of no named curve"));
+                      () -> new TlsException(name + " has a private key without a named curve"));
           default -> throw new TlsException(name + " has a private key of unknown kind: " + label);
         };
     return key(name, new PKCS8EncodedKeySpec(pkcs8));
@@ -137,7 +137,7 @@ record PemText(
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(spec);
       } catch (InvalidKeySpecException e) {
-        // of another algorithm
+        // the key uses another algorithm
       } catch (GeneralSecurityException e) {
         throw new IllegalStateException(e);
       }

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// The checks before other keys or certificates replace those in use. They keep an operator from
-/// locking clients and nodes out with the wrong file.
+/// The checks that run before new keys or certificates replace those in use. They keep an operator
+/// from locking out clients and nodes with the wrong file.
 ///
 /// @param allowsOtherName `ssl.allow.dn.changes`
 /// @param allowsFewerHosts `ssl.allow.san.changes`
@@ -22,12 +22,12 @@ public record Replacement(
     if (isBetweenNodes && old.trusts(old)) {
       if (!old.trusts(next)) {
         throw new TlsException(
-            "other nodes would not trust the new certificate: add its authority to the trust stores"
+            "other nodes would not trust the new certificate: add its CA to the trust stores"
                 + " first");
       }
       if (!next.trusts(old)) {
         throw new TlsException(
-            "the new trust store lacks the authority of the certificates that the nodes have now");
+            "the new trust store lacks the CA of the nodes' current certificates");
       }
     }
   }

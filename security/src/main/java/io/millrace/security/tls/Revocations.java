@@ -15,8 +15,8 @@ import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 
-/// Refuses the certificates that the revocation lists of a trust store name. The JDK's own check
-/// would also refuse all certificates of an authority whose list is missing or overdue.
+/// Rejects certificates that are on a revocation list (CRL) in the trust store. The JDK's own check
+/// would also reject all certificates of a CA whose list is missing or outdated.
 final class Revocations extends PKIXCertPathChecker {
   private final List<X509CRL> lists;
 
@@ -28,7 +28,7 @@ final class Revocations extends PKIXCertPathChecker {
     return lists.stream().anyMatch(list -> list.isRevoked(certificate));
   }
 
-  /// Has a factory trust what these authorities have issued and not revoked.
+  /// Configures a factory to trust the certificates that these CAs have issued and not revoked.
   void configure(TrustManagerFactory factory, KeyStore authorities)
       throws GeneralSecurityException {
     if (lists.isEmpty() || authorities.size() == 0) {

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Buffers that connections use while they write. An idle connection holds none.
 final class ScratchBuffers {
-  /// Room for a few TLS records, so that several leave at once.
+  /// Space for a few TLS records, so that one write sends several.
   static final int SIZE = 128 << 10;
 
   private static final int MAX_KEPT = 32;

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Where keys or certificates are: in a file, or in the settings themselves.
+/// The source of keys or certificates: a file, or inline text in the settings.
 ///
 /// @param type `PEM`, `PKCS12` or `JKS`
 /// @param file the file; one of type PEM may hold a key and certificates in any order
-/// @param text the same as a PEM file, from the settings
+/// @param text inline PEM text from the settings
 /// @param password of the file
 /// @param keyPassword of the private key, if it has one of its own
 public record StoreSource(
@@ -24,7 +24,7 @@ public record StoreSource(
         "PEM", Optional.of(file), Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /// The same as text.
+  /// Keys or certificates as PEM text.
   public static StoreSource pem(String text) {
     return new StoreSource(
         "PEM", Optional.empty(), Optional.of(text), Optional.empty(), Optional.empty());
@@ -34,7 +34,7 @@ public record StoreSource(
     return type.toUpperCase(Locale.ROOT).equals("PEM");
   }
 
-  /// For messages. Nothing in it is a secret.
+  /// For messages; contains no secrets.
   @Override
   public String toString() {
     return file.map(Path::toString).orElse("the " + type + " text in the settings");

@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Makes key stores of the JDK from what a [StoreSource] holds.
+/// Builds JDK key stores from the content of a [StoreSource].
 final class Stores {
   private Stores() {}
 
@@ -60,10 +60,10 @@ final class Stores {
     }
   }
 
-  /// The certificates of authorities, with the revocation lists of a PEM file.
+  /// CA certificates, with the revocation lists of a PEM file.
   record Authorities(KeyStore store, Revocations revocations) {}
 
-  /// The authorities in the bytes of `source`.
+  /// Parses the CA certificates in the bytes of `source`.
   static Authorities authorities(StoreSource source, ByteBuffer bytes) throws TlsException {
     if (!isPem(source, bytes)) {
       return new Authorities(load(source, bytes), new Revocations(List.of()));
@@ -77,7 +77,7 @@ final class Stores {
       store.load(null, null);
       Revocations revocations = new Revocations(pem.revocations());
       for (int i = 0; i < pem.certificates().size(); i++) {
-        // What is in the store is trusted without a check.
+        // Certificates in the store are trusted without a revocation check.
         if (!revocations.contains(pem.certificates().get(i))) {
           store.setCertificateEntry("authority-" + i, pem.certificates().get(i));
         }
@@ -88,7 +88,8 @@ final class Stores {
     }
   }
 
-  /// Whatever type was given: Kafka's default is JKS, and a PEM file is easily told from it.
+  /// Detects PEM regardless of the configured type: Kafka's default is JKS, and PEM is easy to
+  /// recognise.
   private static boolean isPem(StoreSource source, ByteBuffer bytes) {
     return source.isPem() || text(bytes).contains("-----BEGIN ");
   }
@@ -118,19 +119,19 @@ final class Stores {
     try {
       for (String alias : Collections.list(keys.store().aliases())) {
         if (keys.store().isKeyEntry(alias)) {
-          keys.store().getKey(alias, keys.chars()); // throws if it does not open
+          keys.store().getKey(alias, keys.chars()); // throws if the password is wrong
           return;
         }
       }
     } catch (GeneralSecurityException e) {
       throw new TlsException(
-          source + " has a private key that the given password does not open", e);
+          source + " has a private key that the configured password does not decrypt", e);
     }
     throw new TlsException(source + " has no private key");
   }
 
-  /// The certificate of the key, then the one of who issued it, and so on: some files have them in
-  /// another order, which clients would refuse.
+  /// Orders the chain: the key's certificate, then its issuer's, and so on. Some files use another
+  /// order, which clients would reject.
   private static List<X509Certificate> chain(
       StoreSource source, PrivateKey key, List<X509Certificate> given) throws TlsException {
     X509Certificate next =
@@ -138,7 +139,7 @@ final class Stores {
             .filter(certificate -> belongTogether(key, certificate.getPublicKey()))
             .findFirst()
             .orElseThrow(
-                () -> new TlsException(source + " has no certificate that fits its private key"));
+                () -> new TlsException(source + " has no certificate that matches its private key"));
     List<X509Certificate> chain = new ArrayList<>();
     while (next != null && !chain.contains(next)) {
       chain.add(next);

@@ -24,14 +24,14 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/// Makes TLS connections of plain ones.
+/// Wraps plaintext connections in TLS.
 ///
-/// Files with keys and certificates may be renewed at any time: new connections use what is in them
-/// then. While a file cannot be used, the one before counts.
+/// Key and certificate files may be renewed at any time, and new connections use the current
+/// content. While a file is unusable, its previous content stays in use.
 public final class Tls {
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
-  /// How long before its end a certificate is complained about, once a day.
+  /// How long before a certificate expires the daily warnings begin.
   private static final Duration NOTICE = Duration.ofDays(21);
 
   private static final int MAX_FILE_BYTES = 16 << 20;
@@ -43,14 +43,15 @@ public final class Tls {
   private final Optional<PeerCheck> peers;
   private final ScratchBuffers buffers = new ScratchBuffers();
 
-  /// Held by the one task that looks at the files. It also guards the next four fields.
+  /// Held by the task that checks the files for changes. Also guards the next four fields.
   private final ReentrantLock looking = new ReentrantLock();
 
   private Deadline nextLook;
   private Deadline nextNotice;
   private Material seen;
 
-  /// Made of `seen`, if nodes would refuse it. It is tried again, since it may become valid.
+  /// The context built from `seen`, if other nodes would reject it. It is rechecked, since it may
+  /// become valid.
   private @Nullable TlsContext refused;
 
   /// Only the stores in it ever change.
@@ -58,36 +59,36 @@ public final class Tls {
 
   private volatile TlsContext current;
 
-  /// Decides whether a trusted certificate is let in, by its name.
+  /// Decides by its subject name whether a trusted certificate is accepted.
   @FunctionalInterface
   public interface NameCheck {
     NameCheck ANY = name -> {};
 
-    /// Throws with a line for people if it is not.
+    /// Throws with a message for the operator if the name is not accepted.
     void check(Principal name) throws TlsException;
   }
 
-  /// The bytes of both sources, as far as there are any.
+  /// The bytes of the key store and the trust store, where configured.
   private record Material(Optional<ByteBuffer> own, Optional<ByteBuffer> trusted) {
     static final Material NONE = new Material(Optional.empty(), Optional.empty());
   }
 
-  /// @param warnings gets a line for people when a file cannot be used, or a certificate ends soon
-  /// @throws IOException with a line for people if the keys or certificates cannot be used
+  /// @param warnings receives a message when a file cannot be used, or a certificate expires soon
+  /// @throws IOException with a message for the operator if the keys or certificates cannot be used
   public Tls(Disk disk, Clock clock, TlsSettings settings, Consumer<String> warnings)
       throws IOException {
     this(disk, clock, settings, warnings, NameCheck.ANY);
   }
 
-  /// @param names is asked by [TlsConnection#certifiedName] on the server's end
+  /// @param names called by [TlsConnection#certifiedName] on the server side
   public Tls(
       Disk disk, Clock clock, TlsSettings settings, Consumer<String> warnings, NameCheck names)
       throws IOException {
     this(disk, clock, settings, warnings, names, Optional.empty());
   }
 
-  /// @param peers if nodes use these settings among themselves; then stores that they would refuse
-  ///   never replace those in use
+  /// @param peers present if nodes use these settings among themselves; stores that they would
+  ///   reject then never replace those in use
   public Tls(
       Disk disk,
       Clock clock,
@@ -110,8 +111,8 @@ public final class Tls {
     noticeEnd();
   }
 
-  /// An engine refuses versions and cipher suites that it does not know. Without this, it would do
-  /// so when the first client comes.
+  /// Fails early on unknown protocol versions and cipher suites, which the engine would otherwise
+  /// reject only when the first client connects.
   private void ensureKnown() throws TlsException {
     SSLEngine engine = current.context().createSSLEngine();
     try {
@@ -122,7 +123,7 @@ public final class Tls {
     }
   }
 
-  /// The server's end of a connection. The handshake takes place with the first read.
+  /// Wraps the server side of a connection. The first read performs the handshake.
   public TlsConnection accept(Net.Connection plain) {
     SSLEngine engine = context().context().createSSLEngine();
     engine.setUseClientMode(false);
@@ -136,7 +137,7 @@ public final class Tls {
     return new TlsConnection(plain, engine, buffers, names);
   }
 
-  /// The client's end of a connection. The handshake takes place with the first write.
+  /// Wraps the client side of a connection. The first write performs the handshake.
   public TlsConnection connect(Net.Connection plain) {
     Net.Endpoint remote = plain.remote();
     SSLEngine engine = context().context().createSSLEngine(remote.host(), remote.port());
@@ -158,19 +159,19 @@ public final class Tls {
     return new Http.Security(context, settings.parameters(engine));
   }
 
-  /// A network whose connections all speak TLS.
+  /// Returns a network whose connections all use TLS.
   public Net over(Net plain) {
     return new TlsNet(plain, this);
   }
 
-  /// When the own certificate ceases to be valid.
+  /// When this side's certificate expires.
   public Optional<Instant> end() {
     return context().end();
   }
 
   /// Checks whether the stores of `next` could replace those in use, and changes nothing.
   ///
-  /// @throws IOException with a line for people if they could not
+  /// @throws IOException with a message for the operator if they could not
   public void checkStores(TlsSettings next, Replacement rules) throws IOException {
     Material found = read(next);
     TlsContext context = TlsContext.of(next, found.own(), found.trusted());
@@ -180,7 +181,8 @@ public final class Tls {
 
   /// Reads the stores of `next` now, and uses them for new connections.
   ///
-  /// @throws IOException with a line for people if they cannot be used; those in use then stay
+  /// @throws IOException with a message for the operator if they cannot be used; those in use then
+  ///   stay
   public void useStores(TlsSettings next) throws IOException {
     looking.lock();
     try {
@@ -196,7 +198,7 @@ public final class Tls {
     }
   }
 
-  /// Reads the files now, not with the next connection after a second.
+  /// Rereads the files now, instead of at the next connection after the one-second check interval.
   public void reload() {
     looking.lock();
     try {
@@ -206,7 +208,7 @@ public final class Tls {
     }
   }
 
-  /// What other nodes would refuse of the certificate in use, each with its way out.
+  /// Returns the reasons why other nodes would reject the certificate in use, each with its remedy.
   public List<String> peerFaults() {
     return peerFaults(current);
   }
@@ -215,14 +217,14 @@ public final class Tls {
     return peers.map(check -> check.faults(context, settings, names)).orElse(List.of());
   }
 
-  /// A fault that the stores in use have too is no reason to keep them.
+  /// A fault that the current stores share is no reason to reject the new ones.
   private void ensureNoNewFault(TlsContext next) throws TlsException {
     List<String> faults = new ArrayList<>(peerFaults(next));
     if (!faults.isEmpty()) {
       faults.removeAll(peerFaults(current));
     }
     if (!faults.isEmpty()) {
-      throw new TlsException("nodes would refuse each other: " + String.join("; ", faults));
+      throw new TlsException("nodes would reject each other: " + String.join("; ", faults));
     }
   }
 
@@ -253,7 +255,7 @@ public final class Tls {
       return;
     }
     boolean isNew = !found.equals(seen);
-    seen = found; // first: what cannot be used is complained about once
+    seen = found; // set first, so that an unusable file is reported only once
     TlsContext next = refused;
     refused = null;
     try {
@@ -274,7 +276,7 @@ public final class Tls {
 
   private void complain(IOException reason) {
     warnings.accept(
-        reason.getMessage() + ". New connections go on with the keys and certificates from before");
+        reason.getMessage() + ". New connections keep using the previous keys and certificates");
   }
 
   private TlsContext contextOf(TlsSettings sources, Material found) throws TlsException {
@@ -282,8 +284,8 @@ public final class Tls {
     if (context.trustsNobody()) {
       warnings.accept(
           sources.trusted().orElseThrow()
-              + " has no certificate of an authority, so no other side is trusted. Java does not see"
-              + " those that openssl wrote to a PKCS12 file: take a PEM file");
+              + " has no CA certificate, so no peer is trusted. Java does not see"
+              + " those that openssl wrote to a PKCS12 file: use a PEM file");
     }
     return context;
   }
@@ -299,7 +301,7 @@ public final class Tls {
       warnings.accept(
           "The certificate in "
               + settings.own().orElseThrow()
-              + (end.isBefore(now) ? " ended at " : " ends at ")
+              + (end.isBefore(now) ? " expired at " : " expires at ")
               + end);
     }
   }
@@ -331,7 +333,7 @@ public final class Tls {
     } catch (NoSuchFileException e) {
       throw new TlsException("there is no file " + path, e);
     } catch (AccessDeniedException e) {
-      throw new TlsException(path + " may not be read: permission denied", e);
+      throw new TlsException(path + " cannot be read: permission denied", e);
     }
   }
 }

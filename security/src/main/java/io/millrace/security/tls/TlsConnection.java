@@ -35,13 +35,13 @@ public final class TlsConnection implements Net.Connection {
   /// Held during the handshake.
   private final ReentrantLock shaking = new ReentrantLock();
 
-  /// Held while something is encrypted and sent.
+  /// Held while data is encrypted and sent.
   private final ReentrantLock writing = new ReentrantLock();
 
-  /// What has arrived and is not decrypted yet. Used by the reading task.
+  /// Bytes that were received but not decrypted yet. Used by the reading task.
   private final ByteBuffer received;
 
-  /// What is decrypted and not read yet. Used by the reading task.
+  /// Bytes that were decrypted but not read yet. Used by the reading task.
   private @Nullable ByteBuffer decrypted;
 
   private volatile boolean isReady;
@@ -61,10 +61,10 @@ public final class TlsConnection implements Net.Connection {
     return plain.remote();
   }
 
-  /// Waits for the handshake, if it is not over.
+  /// Waits for the handshake to complete.
   ///
-  /// @throws NotTlsException if the other side does not speak TLS
-  /// @throws TlsException if both sides do not agree, or one does not trust the other
+  /// @throws NotTlsException if the peer does not use TLS
+  /// @throws TlsException if negotiation fails, or one side does not trust the other
   public void open() throws IOException {
     if (isReady) {
       return;
@@ -79,14 +79,14 @@ public final class TlsConnection implements Net.Connection {
       sayWhy();
       throw new TlsException("no TLS connection: " + reason(e), e);
     } catch (RuntimeException e) {
-      // The JDK throws some for what is no bug, such as a trust store without an authority.
+      // The JDK also throws these for configuration errors, such as a trust store without a CA.
       throw new TlsException("no TLS connection: " + reason(e), e);
     } finally {
       shaking.unlock();
     }
   }
 
-  /// What the JDK says, without the names of its classes.
+  /// Returns the JDK's message without class names.
   private static String reason(Exception e) {
     Throwable cause = e;
     while (cause.getCause() != null) {
@@ -95,8 +95,8 @@ public final class TlsConnection implements Net.Connection {
     return String.valueOf(cause.getMessage());
   }
 
-  /// The name in the certificate of the other side; empty if it showed none. Throws a
-  /// [TlsException] if the name is not let in.
+  /// The subject of the peer's certificate; empty if it presented none. Throws a [TlsException] if
+  /// the name is not accepted.
   @Override
   public Optional<Principal> certifiedName() throws IOException {
     open();
@@ -129,7 +129,7 @@ public final class TlsConnection implements Net.Connection {
               throw new EOFException(remote() + " closed the connection during the TLS handshake");
             }
           } else if (result.getStatus() == Status.CLOSED) {
-            throw new SSLException("the other side ended it");
+            throw new SSLException("the peer closed the connection");
           }
           status = result.getHandshakeStatus();
           if (status == HandshakeStatus.FINISHED) {
@@ -152,7 +152,7 @@ public final class TlsConnection implements Net.Connection {
     return engine.getHandshakeStatus();
   }
 
-  /// Reads the first bytes. A client without TLS must not get an alert: it would take that for the
+  /// Reads the first bytes. A plaintext client must not get a TLS alert: it would read that as the
   /// length of a response, and run out of memory.
   private void expectTls() throws IOException {
     while (received.remaining() < Integer.BYTES) {
@@ -165,7 +165,7 @@ public final class TlsConnection implements Net.Connection {
     }
   }
 
-  /// Sends the alert with which the engine answers a failure.
+  /// Sends the TLS alert that the engine produces after a failure.
   private void sayWhy() {
     try {
       while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
@@ -174,7 +174,7 @@ public final class TlsConnection implements Net.Connection {
         }
       }
     } catch (IOException e) {
-      // The other side is gone.
+      // The peer is gone.
     }
   }
 
@@ -233,8 +233,8 @@ public final class TlsConnection implements Net.Connection {
     return room.clear();
   }
 
-  /// Keys may be renewed at any time with TLS 1.3. A new handshake on an old connection, which TLS
-  /// 1.2 has, costs a server much and its client little.
+  /// TLS 1.3 may update keys at any time. TLS 1.2 renegotiation is expensive for a server and cheap
+  /// for its client.
   private void afterUnwrap(SSLEngineResult result) throws IOException {
     HandshakeStatus status = result.getHandshakeStatus();
     if (status == HandshakeStatus.NOT_HANDSHAKING
@@ -243,12 +243,12 @@ public final class TlsConnection implements Net.Connection {
       return;
     }
     if (!engine.getSession().getProtocol().equals(RENEWABLE_KEYS)) {
-      throw new TlsException("it asked for a new TLS handshake, which is not allowed");
+      throw new TlsException("the peer requested TLS renegotiation, which is not allowed");
     }
     if (status == HandshakeStatus.NEED_TASK) {
       status = runTasks();
     }
-    // If something is being written, the answer goes out with the next piece of that.
+    // If a write is in progress, the response goes out with its next record.
     if (status == HandshakeStatus.NEED_WRAP && writing.tryLock()) {
       try {
         send(NOTHING);
@@ -279,8 +279,8 @@ public final class TlsConnection implements Net.Connection {
     }
   }
 
-  /// Encrypts and sends all that is left in `sources`, or what the engine itself has to say.
-  /// Returns the number of bytes that were sent.
+  /// Encrypts and sends the remaining bytes of `sources`, or the engine's own handshake data.
+  /// Returns the number of bytes sent.
   @CanIgnoreReturnValue
   private long send(ByteBuffer... sources) throws IOException {
     ByteBuffer encrypted = buffers.take();
@@ -342,8 +342,8 @@ public final class TlsConnection implements Net.Connection {
     return true;
   }
 
-  /// Says that nothing follows, unless something is being written. Without it the other side could
-  /// not tell the end from a cut.
+  /// Sends close_notify, unless a write is in progress. Without it the peer could not distinguish a
+  /// clean close from truncation.
   @Override
   public void finish() throws IOException {
     if (isReady && writing.tryLock()) {

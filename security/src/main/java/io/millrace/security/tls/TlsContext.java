@@ -20,11 +20,11 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Keys and certificates as they were at one time, ready for use.
+/// A snapshot of keys and certificates, ready for use.
 ///
-/// @param chains the own certificates, each with those of its issuers
-/// @param trust checks certificates; empty if the authorities are those of the JDK
-/// @param trustsNobody whether there is a source of authorities that has none
+/// @param chains this side's certificate chains
+/// @param trust checks certificates; empty to use the JDK's default CAs
+/// @param trustsNobody whether a trust store is configured but contains no CA
 record TlsContext(
     SSLContext context,
     List<KeyManager> keyManagers,
@@ -32,8 +32,8 @@ record TlsContext(
     Optional<X509TrustManager> trust,
     boolean trustsNobody) {
 
-  /// @param own the bytes of the source of that name, if there is one
-  /// @param trusted the same
+  /// @param own the bytes of the key store, if configured
+  /// @param trusted the bytes of the trust store, if configured
   static TlsContext of(TlsSettings settings, Optional<ByteBuffer> own, Optional<ByteBuffer> trusted)
       throws TlsException {
     try {
@@ -41,7 +41,7 @@ record TlsContext(
       List<List<X509Certificate>> chains = List.of();
       if (own.isPresent()) {
         Stores.Keys keys = Stores.keys(settings.own().orElseThrow(), own.get());
-        // That of PKIX decrypts the key again and again, which takes longer than a handshake.
+        // The PKIX key manager decrypts the key repeatedly, which takes longer than a handshake.
         KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
         factory.init(keys.store(), keys.chars());
         keyManagers = factory.getKeyManagers();
@@ -71,7 +71,7 @@ record TlsContext(
   }
 
   /// Returns a context that accepts a trusted certificate for any host name. The HTTP client of the
-  /// JDK always asks for the check of the name, so only the trust manager can leave it out.
+  /// JDK always requests host name verification, so only the trust manager can skip it.
   SSLContext ignoringHostNames() throws TlsException {
     try {
       TrustManagerFactory defaults = TrustManagerFactory.getInstance("PKIX");
@@ -100,15 +100,15 @@ record TlsContext(
     return chains;
   }
 
-  /// When the first of the own certificates ceases to be valid.
+  /// The earliest expiry of this side's certificates.
   Optional<Instant> end() {
     return chains.stream()
         .map(chain -> chain.getFirst().getNotAfter().toInstant())
         .min(Comparator.naturalOrder());
   }
 
-  /// Whether this side accepts a certificate of a server with `other`. False if that is up to the
-  /// authorities of the JDK.
+  /// Whether this side trusts the certificate of a server that uses `other`. False if that depends
+  /// on the JDK's default CAs.
   boolean trusts(TlsContext other) {
     return trust.isPresent()
         && other.chains().stream().anyMatch(chain -> trusts(trust.get(), chain));

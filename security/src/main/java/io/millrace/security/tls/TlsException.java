@@ -2,8 +2,8 @@ package io.millrace.security.tls;
 
 import java.io.IOException;
 
-/// TLS cannot be used: a key or certificate cannot be read, or the other side does not agree. The
-/// message is for people.
+/// TLS failed: a key or certificate cannot be read, or negotiation with the peer failed. The
+/// message is meant for the operator.
 public final class TlsException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -8,14 +8,14 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
-/// How one side of connections speaks TLS.
+/// The TLS settings of a client or a server.
 ///
-/// @param own the key and certificate that this side shows; a server needs one
-/// @param trusted the authorities whose certificates are accepted; by default those of the JDK
-/// @param clients what a server asks of its clients
-/// @param protocols the versions that are allowed, such as `TLSv1.3`; by default those of the JDK
-/// @param ciphers the cipher suites that are allowed; by default those of the JDK
-/// @param checksHost whether a client checks that the certificate is for the host it connects to
+/// @param own the key store: the key and certificate that this side presents; required for a server
+/// @param trusted the trust store: the accepted certificate authorities; by default the JDK's
+/// @param clients whether a server requests or requires client certificates (mTLS)
+/// @param protocols the allowed versions, such as `TLSv1.3`; by default the JDK's
+/// @param ciphers the allowed cipher suites; by default the JDK's
+/// @param checksHost whether a client verifies the server's host name against its certificate
 public record TlsSettings(
     Optional<StoreSource> own,
     Optional<StoreSource> trusted,
@@ -24,22 +24,22 @@ public record TlsSettings(
     List<String> ciphers,
     boolean checksHost) {
 
-  /// Whether clients have to show a certificate.
+  /// Whether clients must present a certificate (mTLS).
   public enum ClientCertificates {
     NONE,
     REQUESTED,
     REQUIRED
   }
 
-  /// For a client that trusts the authorities of the JDK.
+  /// For a client that trusts the JDK's default certificate authorities.
   public static TlsSettings client() {
     return new TlsSettings(
         Optional.empty(), Optional.empty(), ClientCertificates.NONE, List.of(), List.of(), true);
   }
 
-  /// Reads the `ssl.*` settings that Kafka's clients have. Others are ignored.
+  /// Parses the `ssl.*` settings of Kafka's clients. Others are ignored.
   ///
-  /// @throws IllegalArgumentException with a line for people
+  /// @throws IllegalArgumentException with a message for the user
   public static TlsSettings of(Map<String, String> settings) {
     return new TlsSettings(
         source(

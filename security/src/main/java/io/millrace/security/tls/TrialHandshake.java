@@ -22,7 +22,7 @@ final class TrialHandshake {
 
   private TrialHandshake() {}
 
-  /// Why a node could not connect to `host`; empty if it could.
+  /// Returns why a node could not connect to `host`, or empty if it could.
   static Optional<String> fault(TlsContext context, TlsSettings settings, String host) {
     try {
       SSLEngine server = context.context().createSSLEngine();

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// Random and damaged messages of clients: each is refused as a login, and breaks nothing.
+/// Random and corrupted client messages must fail authentication and break nothing.
 class MalformedLoginTest {
   private static final List<String> GOOD =
       List.of(

@@ -32,7 +32,7 @@ class EncryptedKeysTest {
       for (int i = 0; i < 5; i++) {
         String wrong = "wrong" + i;
         assertThatThrownBy(() -> open(key, wrong))
-            .hasMessage("f has a private key that the given password does not open");
+            .hasMessage("f has a private key that the configured password does not decrypt");
       }
     }
   }

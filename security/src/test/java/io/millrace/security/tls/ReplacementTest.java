@@ -41,6 +41,6 @@ class ReplacementTest {
         .hasMessageContaining("would not trust the new certificate");
     assertThatThrownBy(
             () -> replace("server.pem", "foreign-ca.pem", new Replacement(true, true, true)))
-        .hasMessageContaining("lacks the authority");
+        .hasMessageContaining("lacks the CA");
   }
 }

@@ -54,7 +54,7 @@ class TlsTest {
   private Net.@Nullable Listener listener;
   private Tasks.@Nullable Task server;
 
-  /// What the server saw of its last client.
+  /// The result of the server's last connection.
   private CompletableFuture<String> seen = new CompletableFuture<>();
 
   @AfterEach
@@ -71,7 +71,7 @@ class TlsTest {
     return new Tls(host.disk(), host.clock(), settings, warnings::add);
   }
 
-  /// Starts a server that sends back what it gets.
+  /// Starts an echo server.
   private Net.Endpoint serve(TlsSettings settings) throws IOException {
     Tls tls = tls(settings);
     Net.Listener plain = host.net().listen(new Net.Endpoint("127.0.0.1", 0));
@@ -269,7 +269,7 @@ class TlsTest {
       }
       stop();
     }
-    assertThat(warnings).singleElement().asString().contains("expired.pem ended at 2021-01-01");
+    assertThat(warnings).singleElement().asString().contains("expired.pem expired at 2021-01-01");
     Net.Endpoint address = serve(SERVER);
     try (Net.Connection connection = connect(TlsSettings.client(), address)) {
       assertThatThrownBy(() -> ask(connection, "hello")).isInstanceOf(TlsException.class);
@@ -286,7 +286,7 @@ class TlsTest {
       try {
         count = connection.read(ByteBuffer.allocate(100));
       } catch (IOException _) {
-        count = -1; // what it sent was not read
+        count = -1; // the data that it sent was not read
       }
       assertThat(count).isEqualTo(-1);
     }
@@ -323,7 +323,7 @@ class TlsTest {
     }
   }
 
-  /// The metric of a listener shows the end, so it follows the file even if nobody connects.
+  /// A listener's metric shows the expiry, so it must follow the file even if no client connects.
   @Test
   void looksAtFilesAgainAndComplainsOnce(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("server.pem");
@@ -392,7 +392,7 @@ class TlsTest {
     assertThat(warnings)
         .singleElement()
         .asString()
-        .startsWith(file + " has no certificate of an authority");
+        .startsWith(file + " has no CA certificate");
   }
 
   @Test
@@ -421,7 +421,7 @@ class TlsTest {
     int end = server.indexOf("-----BEGIN CERT");
     Files.writeString(
         both, server.substring(0, end) + renewed.substring(renewed.indexOf("-----BEGIN CERT")));
-    assertComplaint(StoreSource.pem(both), "has no certificate that fits its private key");
+    assertComplaint(StoreSource.pem(both), "has no certificate that matches its private key");
     assertComplaint(StoreSource.pem(directory.resolve("none.pem")), "there is no file");
     assertComplaint(TestKeys.pem("ca.pem"), "has no private key");
     assertComplaint(TestKeys.pem("server-encrypted.pem"), "ssl.key.password");
