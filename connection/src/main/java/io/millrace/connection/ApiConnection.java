@@ -14,48 +14,48 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to a node, which carries any number of requests of any number of tasks at a time.
+/// A connection to a node that pipelines requests from any number of tasks.
 ///
-/// It has no task of its own: a request is written by the task that sends it, and a response is
-/// read by a task that waits for one. As a node answers in the order in which it was asked, that
-/// task may have to read the responses to earlier requests first. It keeps them for their owners.
+/// It has no task of its own: the sending task writes a request, and a waiting task reads the
+/// responses. A node responds in request order, so that task may first have to read the responses
+/// to earlier requests, which it keeps for their owners.
 ///
-/// The first `IOException` ends the connection, and all callers that wait for a response get it. A
-/// response that is not there by its deadline is such a failure: the responses after it would be
-/// later still.
+/// The first `IOException` closes the connection and fails all callers that wait for a response. A
+/// response that misses its deadline counts as such a failure, because the responses after it would
+/// be later still.
 public final class ApiConnection implements Closeable {
   private final ConnectionPool pool;
   private final Frames frames;
   private final Optional<Login> login;
 
-  /// Held while a request is written, so that requests are in `unanswered` in the order in which
-  /// the node gets them. Taken before `lock`.
+  /// Held while a request is written, so that `unanswered` has the order in which the node receives
+  /// requests. Acquired before `lock`.
   private final ReentrantLock writing = new ReentrantLock();
 
   @GuardedBy("writing")
   private int lastCorrelationId;
 
-  /// When the login has to be renewed.
+  /// When the connection must reauthenticate.
   @GuardedBy("writing")
   private Deadline loginEnd = Deadline.NEVER;
 
   /// Not held while bytes are written or read.
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// The oldest first.
+  /// The in-flight requests, oldest first.
   @GuardedBy("lock")
   private final ArrayDeque<PendingResponse> unanswered = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private boolean isReading;
 
-  /// Why the connection has ended; null while it has not.
+  /// Why the connection was closed; null while it is open.
   private volatile @Nullable IOException end;
 
-  /// When the last response came, or the wait for one began. On the host's monotonic clock.
+  /// When the last response arrived, or the wait for one began, on the host's monotonic clock.
   private volatile long lastUsedNanos;
 
-  /// What the node supports; null until somebody asks.
+  /// The node's API versions; null until first needed.
   private volatile @Nullable SupportedVersions versions;
 
   ApiConnection(ConnectionPool pool, Frames frames, Optional<Login> login) {
@@ -69,12 +69,12 @@ public final class ApiConnection implements Closeable {
     return frames.remote();
   }
 
-  /// Logs in, if this program does that. Nothing else is sent meanwhile.
+  /// Authenticates, if the client has credentials. No other request is sent meanwhile.
   void logIn(Deadline deadline) throws IOException {
     if (login.isPresent()) {
       writing.lock();
       try {
-        loginEnd = Deadline.NEVER; // the login sends requests, too
+        loginEnd = Deadline.NEVER; // authentication sends requests too
         loginEnd = login.get().on(this, deadline);
       } finally {
         writing.unlock();
@@ -95,7 +95,7 @@ public final class ApiConnection implements Closeable {
     return send(api, version, request, deadline).await();
   }
 
-  /// What the node at the other end supports. Asks it the first time.
+  /// Returns the node's API versions, requesting them on the first call.
   public SupportedVersions versions(Deadline deadline) throws IOException {
     SupportedVersions known = versions;
     if (known == null) {
@@ -105,8 +105,8 @@ public final class ApiConnection implements Closeable {
     return known;
   }
 
-  /// Makes a round trip. Nothing is read from a connection that expects no responses, so nothing
-  /// else tells that the node has closed it.
+  /// Makes a round trip. A connection that expects no responses is never read, so this is the only
+  /// way to detect that the node has closed it.
   public void probe(Deadline deadline) throws IOException {
     versions = SupportedVersions.of(this, deadline);
   }
@@ -117,7 +117,7 @@ public final class ApiConnection implements Closeable {
     return call(request.api(), version, request.body().apply(version), deadline);
   }
 
-  /// Sends a Produce that asks for no acknowledgement, and so gets no response.
+  /// Sends a Produce with `acks=0`, which gets no response.
   public void sendUnacknowledged(short version, ApiMessage request) throws IOException {
     writing.lock();
     try {
@@ -133,8 +133,8 @@ public final class ApiConnection implements Closeable {
     }
   }
 
-  /// Sends a request, and returns once the socket has taken it. A Produce without acknowledgement
-  /// gets no response: [#sendUnacknowledged].
+  /// Sends a request, and returns once the socket has accepted it. For a Produce with `acks=0`,
+  /// which gets no response, use [#sendUnacknowledged].
   ///
   /// @param deadline the time limit for the response
   public PendingResponse send(ApiKey api, short version, ApiMessage request, Deadline deadline)
@@ -217,7 +217,7 @@ public final class ApiConnection implements Closeable {
     lastUsedNanos = pool.nanos();
   }
 
-  /// Wakes a waiting task to read, because the task of `response` no longer does.
+  /// Wakes another waiting task to take over reading from the task of `response`.
   private void letAnotherRead(PendingResponse response) {
     lock.lock();
     try {
@@ -233,7 +233,7 @@ public final class ApiConnection implements Closeable {
     }
   }
 
-  /// Whether it cannot be used any more.
+  /// Whether the connection is closed.
   public boolean hasEnded() {
     return end != null;
   }
@@ -242,7 +242,7 @@ public final class ApiConnection implements Closeable {
     return lastUsedNanos;
   }
 
-  /// Whether a request has been without a response since `nanos`, and no other has got one. Joining
+  /// Whether a request has been in flight since `nanos` with no response on the connection. Joining
   /// a group does not count, since it waits for the other members.
   boolean hasWaitedSince(long nanos) {
     lock.lock();
@@ -254,7 +254,7 @@ public final class ApiConnection implements Closeable {
     }
   }
 
-  /// Ends the connection if a response is overdue. Returns the next deadline of a response.
+  /// Closes the connection if a response is overdue. Returns the next response deadline.
   Deadline endIfOverdue(long nowNanos) {
     Deadline next = Deadline.NEVER;
     PendingResponse late = null;
@@ -274,7 +274,7 @@ public final class ApiConnection implements Closeable {
     return Deadline.NEVER;
   }
 
-  /// Ends the connection for `cause`, unless it has ended already. Returns why it has ended.
+  /// Closes the connection with `cause`, unless it is already closed. Returns the first cause.
   IOException end(IOException cause) {
     IOException first;
     lock.lock();
@@ -290,7 +290,7 @@ public final class ApiConnection implements Closeable {
     return first;
   }
 
-  /// Ends the connection. Whoever waits for a response gets an `IOException`.
+  /// Closes the connection. Callers that wait for a response get an `IOException`.
   @Override
   public void close() {
     end(new IOException("the connection to " + remote() + " was closed"));

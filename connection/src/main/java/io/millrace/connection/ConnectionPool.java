@@ -21,17 +21,16 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// All connections of a program or a node to others: opens them, keeps idle ones for the next
-/// request, and ends those on which a response is overdue.
+/// The outgoing connections of a client or node. Opens them, keeps idle ones for reuse, and closes
+/// those with an overdue response.
 public final class ConnectionPool implements Closeable {
-  /// An idle connection is not used again after this time, because the other side may be about to
-  /// close it.
+  /// An idle connection is not reused after this time, because the peer may be about to close it.
   private static final Duration MAX_IDLE = Duration.ofSeconds(30);
 
   private static final Duration LOGIN_LIMIT = Duration.ofSeconds(30);
 
-  /// A host that has lost its power does not answer at all. A busy node takes connections all the
-  /// same, so there is no need to wait for that as long as for a response.
+  /// A host that has lost power does not respond at all. A busy node still accepts connections, so
+  /// the connect timeout can be shorter than a request timeout.
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
 
   private final Host host;
@@ -41,11 +40,11 @@ public final class ConnectionPool implements Closeable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// Each with the address that it was opened to.
+  /// Maps each connection to its target address.
   @GuardedBy("lock")
   private final Map<ApiConnection, Net.Endpoint> connections = new LinkedHashMap<>();
 
-  /// By address. In each queue, the connection that was used last is the last one.
+  /// Idle connections by address, most recently used last.
   @GuardedBy("lock")
   private final TreeMap<String, ArrayDeque<ApiConnection>> idle = new TreeMap<>();
 
@@ -57,12 +56,12 @@ public final class ConnectionPool implements Closeable {
   private boolean isClosed;
 
   /// @param clientId the client id in all requests
-  /// @param maxResponseBytes larger responses are refused
+  /// @param maxResponseBytes larger responses are rejected
   public ConnectionPool(Host host, String clientId, int maxResponseBytes) {
     this(host, clientId, maxResponseBytes, Optional.empty());
   }
 
-  /// Connections on which this program logs in first.
+  /// Creates a pool whose connections authenticate first.
   public ConnectionPool(
       Host host, String clientId, int maxResponseBytes, Optional<Credentials> credentials) {
     this.login = credentials.map(given -> new Login(host, given));
@@ -76,7 +75,7 @@ public final class ConnectionPool implements Closeable {
     return host.clock().nanos();
   }
 
-  /// The limit for a login in the middle of requests that have none.
+  /// The deadline for reauthenticating during requests that have no deadline.
   Deadline loginDeadline() {
     return host.clock().deadlineIn(LOGIN_LIMIT);
   }
@@ -86,14 +85,14 @@ public final class ConnectionPool implements Closeable {
     return open(to, deadline, false);
   }
 
-  /// Like [#connect], for one request at a time: the responses share a buffer outside the heap, and
-  /// each is valid until the next request.
+  /// Like [#connect], for one request at a time: the responses share an off-heap buffer, and each
+  /// is valid until the next request.
   public ApiConnection connectWithOneBuffer(Net.Endpoint to, Deadline deadline) throws IOException {
     return open(to, deadline, true);
   }
 
   /// Sends a request and waits for its response. No other request uses the connection meanwhile, so
-  /// a slow response delays nobody.
+  /// a slow response delays no other request.
   public ApiMessage call(
       Net.Endpoint to, ApiKey api, short version, ApiMessage request, Deadline deadline)
       throws IOException {
@@ -102,7 +101,7 @@ public final class ConnectionPool implements Closeable {
     return finish(to, connection, () -> connection.call(api, version, request, deadline));
   }
 
-  /// Like the other one, in the newest version that both sides know.
+  /// Like the other overload, in the newest version that both sides support.
   public ApiMessage call(Net.Endpoint to, VersionedRequest request, Deadline deadline)
       throws IOException {
     ApiConnection reused = takeIdle(to);
@@ -110,14 +109,14 @@ public final class ConnectionPool implements Closeable {
     return finish(to, connection, () -> connection.call(request, deadline));
   }
 
-  /// What a node supports.
+  /// Returns the API versions that a node supports.
   public SupportedVersions versions(Net.Endpoint of, Deadline deadline) throws IOException {
     ApiConnection reused = takeIdle(of);
     ApiConnection connection = reused == null ? connect(of, deadline) : reused;
     return finish(of, connection, () -> connection.versions(deadline));
   }
 
-  /// The nodes that have owed a response for at least `silence`.
+  /// Returns the nodes that have not responded to a request for at least `silence`.
   public List<Net.Endpoint> silentFor(Duration silence) {
     long before = nanos() - silence.toNanos();
     return all().entrySet().stream()
@@ -132,7 +131,7 @@ public final class ConnectionPool implements Closeable {
     return all().containsValue(node);
   }
 
-  /// Ends all connections to a node that has left its cluster.
+  /// Closes all connections to a node that has left its cluster.
   public void giveUp(Net.Endpoint node) {
     all()
         .forEach(
@@ -148,7 +147,8 @@ public final class ConnectionPool implements Closeable {
     T run() throws IOException;
   }
 
-  /// Keeps a connection for others if all went well with it, and closes it if not.
+  /// Runs the exchange, then returns the connection to the pool on success, or closes it on
+  /// failure.
   private <T> T finish(Net.Endpoint to, ApiConnection connection, Exchange<T> exchange)
       throws IOException {
     boolean isGood = false;
@@ -183,7 +183,8 @@ public final class ConnectionPool implements Closeable {
     }
   }
 
-  /// Whoever tries again after a failure must not have to wait for one of the network.
+  /// Fails fast once the pool is closed, so that a retrying caller does not wait for a network
+  /// error.
   private void checkOpen() throws IOException {
     lock.lock();
     try {
@@ -214,7 +215,7 @@ public final class ConnectionPool implements Closeable {
     try {
       ArrayDeque<ApiConnection> kept = idle.get(to.toString());
       if (kept == null || kept.isEmpty() || isStale(kept.getLast())) {
-        return null; // the watch ends those that are stale
+        return null; // the watcher closes stale connections
       }
       return kept.removeLast();
     } finally {
@@ -251,7 +252,7 @@ public final class ConnectionPool implements Closeable {
     }
   }
 
-  /// Has the connections checked when `deadline` passes.
+  /// Schedules a check of the connections for `deadline`.
   void watch(Deadline deadline) {
     lock.lock();
     try {
@@ -316,7 +317,7 @@ public final class ConnectionPool implements Closeable {
     }
   }
 
-  /// Ends all connections. Whoever waits on one gets an `IOException`.
+  /// Closes all connections. Callers that wait on one get an `IOException`.
   @Override
   public void close() {
     lock.lock();

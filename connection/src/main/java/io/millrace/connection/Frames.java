@@ -26,8 +26,8 @@ final class Frames {
   private boolean hasAnswered;
   private ByteBuffer received = ByteBuffer.allocate(0);
 
-  /// @param reusesBuffer whether all responses share a buffer outside the heap, in which each is
-  ///   valid until the next is read
+  /// @param reusesBuffer whether all responses share an off-heap buffer, in which each is valid
+  ///   until the next is read
   Frames(Net.Connection socket, String clientId, int maxResponseBytes, boolean reusesBuffer) {
     this.socket = socket;
     this.clientId = clientId;
@@ -60,7 +60,7 @@ final class Frames {
     if (chunk instanceof MessageWriter.Chunk.Bytes(ByteBuffer buffer)) {
       return buffer;
     }
-    throw new IllegalStateException("a request with records from elsewhere: " + chunk);
+    throw new IllegalStateException("a request with records that are not in memory: " + chunk);
   }
 
   void write(ByteBuffer... request) throws IOException {
@@ -97,7 +97,7 @@ final class Frames {
             remote()
                 + (hasAnswered
                     ? " closed the connection"
-                    : " closed the connection without an answer; it may expect TLS or a login"));
+                    : " closed the connection without a response; it may expect TLS or SASL authentication"));
       }
     }
   }

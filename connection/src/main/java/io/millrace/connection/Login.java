@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// Logs a program in on its connections.
+/// Authenticates a client's connections with SASL.
 final class Login {
   private static final short HANDSHAKE_VERSION = 1;
   private static final short AUTHENTICATE_VERSION = 2;
@@ -28,9 +28,9 @@ final class Login {
     this.credentials = credentials;
   }
 
-  /// Logs in on a connection. Returns when that has to be done again.
+  /// Authenticates a connection. Returns the deadline for reauthentication.
   ///
-  /// @throws LoginException if the node refuses
+  /// @throws LoginException if the node rejects the credentials
   Deadline on(ApiConnection connection, Deadline deadline) throws IOException {
     SaslHandshakeResponse offer =
         (SaslHandshakeResponse)
@@ -43,16 +43,17 @@ final class Login {
     if (error != ErrorCode.NONE) {
       throw new LoginException(
           error == ErrorCode.UNSUPPORTED_SASL_MECHANISM
-              ? "%s has no logins by %s; it has %s"
+              ? "%s does not support SASL mechanism %s; it supports %s"
                   .formatted(connection.remote(), credentials.mechanism(), offer.mechanisms())
-              : connection.remote() + " has no logins at this port: " + error);
+              : connection.remote() + " does not use SASL on this port: " + error);
     }
     try {
       return exchange(connection, deadline);
     } catch (IOException e) {
       throw e;
     } catch (Exception | LinkageError | AssertionError e) {
-      // The program's code, such as a supplier of tokens whose issuer is down. That may pass.
+      // Application code failed, such as a token supplier whose issuer is down. That may be
+      // temporary.
       throw new IOException("the credentials for " + connection.remote() + " failed: " + e, e);
     }
   }
@@ -87,13 +88,13 @@ final class Login {
     if (error != ErrorCode.NONE) {
       String reason = answer.errorMessage();
       throw new LoginException(
-          "%s refused the login: %s"
+          "%s rejected the authentication: %s"
               .formatted(connection.remote(), reason == null ? error.message() : reason));
     }
     return answer;
   }
 
-  /// Well before the node ends the session.
+  /// Reauthenticates well before the session expires on the node.
   private Deadline renewal(long lifetimeMs) {
     return lifetimeMs <= 0
         ? Deadline.NEVER

@@ -23,7 +23,7 @@ public final class PendingResponse {
   final Deadline deadline;
 
   /// A condition of the connection's lock, which guards the next fields. Signalled when the
-  /// response was read, when its task has to read, and when the connection has ended.
+  /// response was read, when its task has to read, and when the connection is closed.
   final Condition changed;
 
   boolean isAwaited;
@@ -53,7 +53,8 @@ public final class PendingResponse {
     ByteBuffer received = connection.awaitFrame(this);
     try {
       short written = versionOf(received);
-      // The description of a large cluster may have millions of elements. None is without bytes.
+      // The metadata of a large cluster may have millions of elements. Each takes at least one
+      // byte.
       MessageReader reader = new MessageReader(received, received.remaining());
       ResponseHeader header = ResponseHeader.read(reader, api.responseHeaderVersion(version));
       if (header.correlationId() == correlationId) {
@@ -61,7 +62,7 @@ public final class PendingResponse {
       }
       throw connection.end(
           new IOException(
-              "%s answered request %d, which was not asked; %d was"
+              "%s responded with correlation id %d instead of %d"
                   .formatted(connection.remote(), header.correlationId(), correlationId)));
     } catch (MalformedMessageException e) {
       throw connection.end(
@@ -71,7 +72,7 @@ public final class PendingResponse {
   }
 
   /// The version of the response, which is that of the request. The exception is a node that does
-  /// not know the version of an ApiVersions request: it answers in version 0 (KIP-511).
+  /// not know the version of an ApiVersions request: it responds in version 0 (KIP-511).
   private short versionOf(ByteBuffer response) {
     boolean isRefusal =
         api == ApiKey.API_VERSIONS

@@ -2,7 +2,7 @@ package io.millrace.connection;
 
 import java.io.IOException;
 
-/// The program has closed its connections, and opens no more.
+/// The connection pool is closed, and opens no more connections.
 public final class PoolClosedException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -35,8 +35,8 @@ public final class SupportedVersions {
     ApiVersionsResponse response =
         ask(connection, ApiKey.API_VERSIONS.highestStableVersion(), deadline);
     if (response.errorCode() == ErrorCode.UNSUPPORTED_VERSION.code()) {
-      // The node reports the versions of ApiVersions that it knows, or nothing if it is older than
-      // KIP-511.
+      // The node reports the versions of ApiVersions that it supports, or nothing if it is older
+      // than KIP-511.
       short known =
           response.apiKeys().stream()
               .filter(range -> range.apiKey() == ApiKey.API_VERSIONS.id())
@@ -47,7 +47,7 @@ public final class SupportedVersions {
     }
     ErrorCode error = ErrorCode.forCode(response.errorCode());
     if (error != ErrorCode.NONE) {
-      throw new IOException(connection.remote() + " does not say what it supports: " + error);
+      throw new IOException(connection.remote() + " did not report its API versions: " + error);
     }
     return new SupportedVersions(connection.remote().toString(), response);
   }
@@ -70,7 +70,7 @@ public final class SupportedVersions {
         SupportedVersions.class.getPackage().getImplementationVersion(), "unknown");
   }
 
-  /// Whether the node knows an API at all.
+  /// Whether the node supports any version of an API.
   public boolean has(ApiKey api) {
     return ranges.containsKey(api);
   }
@@ -92,7 +92,7 @@ public final class SupportedVersions {
     int newest = Math.min(newestKnown, range.maxVersion());
     if (newest < Math.max(api.lowestVersion(), range.minVersion())) {
       throw new UnsupportedApiException(
-          "%s supports versions %d to %d of %s, and none of them is known here"
+          "%s supports versions %d to %d of %s, none of which this client supports"
               .formatted(node, range.minVersion(), range.maxVersion(), api));
     }
     return (short) newest;

@@ -2,7 +2,8 @@ package io.millrace.connection;
 
 import java.io.IOException;
 
-/// A node does not know an API, or no version of it that is known here. The message is for people.
+/// A node does not support an API, or none of the versions that the caller knows. The message is
+/// meant for the user.
 public final class UnsupportedApiException extends IOException {
   private static final long serialVersionUID = 1L;
 

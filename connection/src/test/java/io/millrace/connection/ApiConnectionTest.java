@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Connections to a node that answers as a test says, in simulated time.
+/// Tests connections against a scripted node, in simulated time.
 @Timeout(60)
 class ApiConnectionTest {
   private static final short VERSION = 3;
@@ -145,7 +145,7 @@ class ApiConnectionTest {
         });
   }
 
-  /// Checks the failure of a request that is answered with these bytes, and of the next request.
+  /// Checks that a request that gets this response fails, and that the next request fails too.
   private static void assertFails(FakeNode.Behaviour behaviour, String message) {
     FakeNode.simulate(
         1,
@@ -165,7 +165,7 @@ class ApiConnectionTest {
   void aNodeThatClosesTheConnectionEndsIt() {
     assertFails(
         (request, clock) -> null,
-        "node:9092 closed the connection without an answer; it may expect TLS or a login");
+        "node:9092 closed the connection without a response; it may expect TLS or SASL authentication");
   }
 
   @Test
@@ -173,7 +173,7 @@ class ApiConnectionTest {
     assertFails(
         (request, clock) ->
             request.answer(7, FindCoordinatorResponse.builder().build(), request.version()),
-        "node:9092 answered request 7, which was not asked; 1 was");
+        "node:9092 responded with correlation id 7 instead of 1");
   }
 
   @Test

@@ -94,7 +94,7 @@ class ConnectionPoolTest {
         });
   }
 
-  /// Others may be asked meanwhile.
+  /// The caller can try other nodes in the meantime.
   @Test
   void aHostThatIsGoneIsNotWaitedForLikeASlowNode() {
     try (Simulation simulation = new Simulation(1)) {

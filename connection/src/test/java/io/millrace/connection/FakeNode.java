@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A node that answers requests in their order, as a test says, in simulated time.
+/// A scripted node that responds to requests in order, in simulated time.
 final class FakeNode {
   static final Net.Endpoint ADDRESS = new Net.Endpoint("node", 9092);
   static final int MAX_RESPONSE = 8 << 20;
@@ -50,11 +50,11 @@ final class FakeNode {
 
   @FunctionalInterface
   interface Behaviour {
-    /// The bytes to answer with; null to close the connection.
+    /// Returns the response bytes, or null to close the connection.
     @Nullable ByteBuffer answer(Request request, Clock clock) throws InterruptedException;
   }
 
-  /// What a test does on a host of its own.
+  /// The client side of a test, which runs on its own host.
   @FunctionalInterface
   interface Client {
     void run(SimulatedHost host, ConnectionPool pool, FakeNode node)
@@ -68,7 +68,7 @@ final class FakeNode {
     host.tasks().start("node", this::accept);
   }
 
-  /// Runs a client beside a node.
+  /// Runs a client against a node.
   static void simulate(long seed, Behaviour behaviour, Client client) {
     try (Simulation simulation = new Simulation(seed)) {
       SimulatedHost node = simulation.host(ADDRESS.host());
@@ -86,12 +86,12 @@ final class FakeNode {
     }
   }
 
-  /// How many were opened.
+  /// The number of connections opened so far.
   int connections() {
     return connections;
   }
 
-  /// How many are open.
+  /// The number of open connections.
   int open() {
     return open;
   }

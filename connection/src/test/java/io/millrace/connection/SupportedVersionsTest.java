@@ -31,7 +31,8 @@ class SupportedVersionsTest {
                   range(ApiKey.PRODUCE, 90, 99)))
           .build();
 
-  /// A node that knows ApiVersions up to version `newest`, and otherwise answers with an error.
+  /// A node that supports ApiVersions up to version `newest`, and responds with an error above
+  /// that.
   private static FakeNode.Behaviour node(
       int newest, ApiVersionsResponse refusal, List<Integer> asked) {
     return (request, clock) -> {
@@ -60,7 +61,7 @@ class SupportedVersionsTest {
           assertThatIOException()
               .isThrownBy(() -> versions.newest(ApiKey.PRODUCE, 13))
               .withMessage(
-                  "node:9092 supports versions 90 to 99 of PRODUCE, and none of them is known here");
+                  "node:9092 supports versions 90 to 99 of PRODUCE, none of which this client supports");
         });
   }
 
