@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// The answer to one request. The connection is closed after it.
+/// The response to one request. The connection is closed afterwards.
 public final class HttpReply {
   public static final int OK = 200;
   public static final int UNAUTHORIZED = 401;
@@ -17,7 +17,7 @@ public final class HttpReply {
   private static final int BAD_REQUEST = 400;
   private static final int METHOD_NOT_ALLOWED = 405;
 
-  /// A page may use nothing but this server, and no other page may show it.
+  /// Pages may only load resources from this server, and must not be framed by other pages.
   private static final String ALWAYS =
       """
       X-Content-Type-Options: nosniff\r
@@ -54,8 +54,8 @@ public final class HttpReply {
     }
   }
 
-  /// Begins a successful answer of any length. The caller closes the stream at its end, and only
-  /// then: a client takes an answer without an end for a failure.
+  /// Begins a successful response of unknown length. The caller closes the stream only when the
+  /// body is complete, because a client treats an unterminated response as a failure.
   public OutputStream stream(String contentType) throws IOException {
     socket.write(
         head(OK, contentType, request.takesChunks() ? "Transfer-Encoding: chunked\r\n" : ""));
@@ -63,12 +63,12 @@ public final class HttpReply {
   }
 
   void refuseMalformed() throws IOException {
-    text(BAD_REQUEST, "This is no request that the server understands.\n");
+    text(BAD_REQUEST, "The request is malformed or too large.\n");
   }
 
-  /// For a page that can only be read.
+  /// Rejects the request method, for a read-only page.
   public void refuseMethod() throws IOException {
-    text(METHOD_NOT_ALLOWED, "This page is only read, with GET.\n");
+    text(METHOD_NOT_ALLOWED, "This page is read-only: use GET.\n");
   }
 
   private static ByteBuffer head(int status, String contentType, String more) {
@@ -90,7 +90,7 @@ public final class HttpReply {
     return ByteBuffer.wrap(head.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /// Sends what is written to it in pieces, so that a long page needs little memory.
+  /// Sends the body in chunks, so that a long page needs little memory.
   private static final class Body extends OutputStream {
     private static final byte[] LINE_END = {'\r', '\n'};
 

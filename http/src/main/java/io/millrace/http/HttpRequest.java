@@ -13,10 +13,10 @@ import java.util.TreeMap;
 
 /// A parsed HTTP request.
 ///
-/// @param path of the address, decoded, without the query
-/// @param query the parameters behind the path, decoded
-/// @param headers by their names in small letters
-/// @param body empty unless something is sent
+/// @param path the decoded path, without the query
+/// @param query the decoded query parameters
+/// @param headers keyed by lowercase name
+/// @param body empty if the request has none
 public record HttpRequest(
     String method,
     String version,
@@ -27,14 +27,14 @@ public record HttpRequest(
     Sender sender) {
   /// The address and the certificate of a request's sender.
   ///
-  /// @param certificate the name in it, if one was shown
+  /// @param certificate the subject of the client certificate, if one was presented
   public record Sender(String host, Optional<Principal> certificate) {
     static final Sender UNKNOWN = new Sender("", Optional.empty());
   }
 
   static final int MAX_HEADER_BYTES = 16 << 10;
 
-  /// As large as a record may be in most clusters, and then some.
+  /// Comfortably above the maximum record size of most clusters.
   static final int MAX_BODY_BYTES = 16 << 20;
 
   private static final String END = "\r\n\r\n";
@@ -43,7 +43,8 @@ public record HttpRequest(
   static final HttpRequest MALFORMED =
       new HttpRequest("", "", "", Map.of(), Map.of(), ByteBuffer.allocate(0), Sender.UNKNOWN);
 
-  /// Reads a request. Empty if the client closes before its end.
+  /// Reads a request. Returns empty if the client closes the connection before the request is
+  /// complete.
   static Optional<HttpRequest> read(Net.Connection socket) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(MAX_HEADER_BYTES);
     StringBuilder text = new StringBuilder();
@@ -91,7 +92,7 @@ public record HttpRequest(
           ByteBuffer.allocate(0),
           Sender.UNKNOWN);
     } catch (IllegalArgumentException e) {
-      return MALFORMED; // a percent sign with something else behind it
+      return MALFORMED; // an invalid percent escape
     }
   }
 
@@ -135,7 +136,7 @@ public record HttpRequest(
     return method.isEmpty();
   }
 
-  /// Whether something is only read.
+  /// Whether the request method is read-only.
   public boolean isReading() {
     return method.equals("GET") || isHead();
   }
@@ -144,8 +145,8 @@ public record HttpRequest(
     return method.equals("HEAD");
   }
 
-  /// Whether the client understands a body in chunks, the end of which it can tell from a
-  /// connection that broke.
+  /// Whether the client supports chunked encoding, which lets it distinguish the end of a body from
+  /// a broken connection.
   boolean takesChunks() {
     return !version.equals("HTTP/1.0");
   }

@@ -8,6 +8,6 @@ public interface Pages {
   /// No pages.
   Pages NONE = (_, reply) -> reply.text(HttpReply.NOT_FOUND, "There is no such page.\n");
 
-  /// Answers a request. Runs on the task of its connection, which may block.
+  /// Handles a request. Runs on the connection's task, and may block.
   void answer(HttpRequest request, HttpReply reply) throws IOException, InterruptedException;
 }

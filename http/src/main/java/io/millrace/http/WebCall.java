@@ -26,14 +26,15 @@ public record WebCall(Host host, URI uri, TlsSettings tls) {
 
   private static final int MAX_REDIRECTS = 5;
 
-  /// A call that trusts the authorities of the JDK.
+  /// A call that trusts the JDK's default certificate authorities.
   public WebCall(Host host, URI uri) {
     this(host, uri, TlsSettings.client());
   }
 
-  /// Returns the body of the answer, after redirects. Throws `IOException` with a line for people.
+  /// Returns the response body, following redirects. Throws `IOException` with a message for the
+  /// operator.
   ///
-  /// @param headers go to every server on the way, so they must not be secrets
+  /// @param headers sent to every redirect target, so they must not contain secrets
   public String get(Map<String, String> headers) throws IOException {
     WebCall call = this;
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
@@ -46,13 +47,13 @@ public record WebCall(Host host, URI uri, TlsSettings tls) {
     throw new IOException("the server redirects more than " + MAX_REDIRECTS + " times");
   }
 
-  /// Where a redirect leads. Never from `https` to `http`, where the answer could be forged.
+  /// Resolves a redirect. Rejects one from `https` to `http`, where the response could be forged.
   private URI target(String location) throws IOException {
     URI target;
     try {
       target = uri.resolve(location);
     } catch (IllegalArgumentException e) {
-      throw new IOException("the server redirects to '" + location + "', which is no URL", e);
+      throw new IOException("the server redirects to '" + location + "', which is not a URL", e);
     }
     boolean isSafe =
         "https".equals(target.getScheme()) || uri.getScheme().equals(target.getScheme());
@@ -64,7 +65,7 @@ public record WebCall(Host host, URI uri, TlsSettings tls) {
     return target;
   }
 
-  /// Returns the body of the answer. Throws `IOException` with a line for people.
+  /// Returns the response body. Throws `IOException` with a message for the operator.
   public String post(Map<String, String> headers, byte[] body) throws IOException {
     return body(send("POST", headers, body));
   }
@@ -88,7 +89,7 @@ public record WebCall(Host host, URI uri, TlsSettings tls) {
 
   private static String body(Http.Response response) throws IOException {
     if (response.status() / 100 != 2) {
-      throw new IOException("the server answered with status " + response.status());
+      throw new IOException("the server responded with status " + response.status());
     }
     return response.text();
   }

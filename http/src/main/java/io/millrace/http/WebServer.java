@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /// Serves [Pages] over HTTP, one request per connection.
 ///
-/// There are at most [#MAX_VISITS] connections. The oldest one ends when another comes, so clients
-/// that send nothing, or take nothing, cannot lock others out.
+/// There are at most [#MAX_VISITS] connections. At the limit, a new connection closes the oldest,
+/// so clients that neither send nor read cannot lock others out.
 public final class WebServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
 
@@ -51,7 +51,7 @@ public final class WebServer implements Closeable {
     acceptors.add(host.tasks().start("web acceptor", () -> accept(listener, pages)));
   }
 
-  /// Ends all connections, and waits for their tasks.
+  /// Closes all connections, and waits for their tasks.
   @Override
   public void close() throws IOException {
     for (Net.Listener listener : listeners) {
@@ -66,7 +66,7 @@ public final class WebServer implements Closeable {
     } finally {
       lock.unlock();
     }
-    tasks.forEach(Tasks.Task::cancel); // one may wait for something that has ended before
+    tasks.forEach(Tasks.Task::cancel); // a task may wait for a stopped component
     tasks.addAll(acceptors);
     for (Tasks.Task task : tasks) {
       task.joinOnClose();
@@ -125,7 +125,7 @@ public final class WebServer implements Closeable {
       } catch (BrokenStateError e) {
         throw e;
       } catch (RuntimeException | Error e) {
-        LOG.error("Cannot answer the web client at {}", socket.remote(), e);
+        LOG.error("Cannot respond to the web client at {}", socket.remote(), e);
       } finally {
         close();
         lock.lock();

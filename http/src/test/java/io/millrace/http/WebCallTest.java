@@ -45,7 +45,7 @@ final class WebCallTest {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/keys");
   }
 
-  /// Answers in chunks.
+  /// Responds with chunked encoding.
   private WebCall answering(int status, String location, byte[] body) {
     server.createContext(
         "/",
