@@ -156,12 +156,12 @@ final class ApiKeySource {
           this.listeners = List.of(listeners);
         }
 
-        /// The API with this key; empty for a key that is unknown or whose API is gone.
+        /// The API with this key; empty if the key is unknown or its API was removed.
         public static Optional<ApiKey> forId(short id) {
           return id >= 0 && id < BY_ID.length ? Optional.ofNullable(BY_ID[id]) : Optional.empty();
         }
 
-        /// The key as the header of a request carries it.
+        /// The key as it appears in a request header.
         public short id() {
           return id;
         }
@@ -170,12 +170,12 @@ final class ApiKeySource {
           return lowestVersion;
         }
 
-        /// The highest version that can be read and written, be it stable or not.
+        /// The highest version that can be read and written, stable or not.
         public short highestVersion() {
           return highestVersion;
         }
 
-        /// The highest version that will not change any more: what a broker should offer.
+        /// The highest stable version, which is the one that a broker should advertise.
         public short highestStableVersion() {
           return (short) (latestVersionUnstable ? highestVersion - 1 : highestVersion);
         }
@@ -200,14 +200,14 @@ final class ApiKeySource {
           return (short) (version >= firstFlexibleRequest ? 2 : 1);
         }
 
-        /// The version of the header before a response of this version. That of ApiVersions is
-        /// always 0: the client cannot know yet what the broker speaks.
+        /// The header version for a response of this version. For ApiVersions it is always 0,
+        /// because the client does not know yet which versions the broker supports.
         public short responseHeaderVersion(short version) {
           return (short) (version >= firstFlexibleResponse ? 1 : 0);
         }
 
-        // Each case returns by itself. If the switch had a value, the JVM would load the classes of
-        // all messages to verify this one.
+        // Each case has its own `return`. With a switch expression, the JVM would load all message
+        // classes to verify this class.
 
         public ApiMessage readRequest(MessageReader reader, short version) {
           switch (this) {

@@ -15,7 +15,7 @@ final class ErrorCodeSource {
         // Generated from Kafka's error codes. Do not edit.
         package %s;
 
-        /// The errors that the protocol knows, by Kafka's names and codes.
+        /// The protocol's errors, with Kafka's names and codes.
         public enum ErrorCode {
         %s;
 
@@ -32,7 +32,7 @@ final class ErrorCodeSource {
             this.message = message;
           }
 
-          /// The code as messages carry it.
+          /// The code as it appears in messages.
           public short code() {
             return code;
           }
@@ -42,7 +42,7 @@ final class ErrorCodeSource {
             return message;
           }
 
-          /// Whether clients may try the same request again.
+          /// Whether clients may retry the request.
           public boolean isRetriable() {
             return retriable;
           }

@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 /// A field of a struct.
 ///
 /// @param name the name in Java's spelling, such as `topicName`
-/// @param defaultText the default in the schema: empty for that of the type, `null` for null
+/// @param defaultText the default in the schema: empty for the type's default, `null` for null
 /// @param ignorable whether versions without the field may drop its value
 /// @param redacted whether `toString` must not show it
 record Field(

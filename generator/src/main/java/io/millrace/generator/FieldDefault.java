@@ -69,7 +69,7 @@ final class FieldDefault {
       };
     } catch (NumberFormatException e) {
       throw new InvalidSchemaException(
-          field.name() + ": '" + text + "' is no default for " + scalar.schemaName);
+          field.name() + ": '" + text + "' is not a valid default for " + scalar.schemaName);
     }
   }
 
@@ -79,7 +79,7 @@ final class FieldDefault {
       case "true" -> "true";
       default ->
           throw new InvalidSchemaException(
-              field.name() + ": '" + text + "' is no default for bool");
+              field.name() + ": '" + text + "' is not a valid default for bool");
     };
   }
 

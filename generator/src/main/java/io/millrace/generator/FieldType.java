@@ -28,7 +28,7 @@ sealed interface FieldType {
     return new Struct(text);
   }
 
-  /// A type that does not consist of others.
+  /// A type that is neither an array nor a struct.
   enum Scalar implements FieldType {
     BOOL("bool", "Bool", "boolean", "Boolean", 1),
     INT8("int8", "Int8", "byte", "Byte", 1),

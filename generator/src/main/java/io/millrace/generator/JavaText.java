@@ -21,8 +21,7 @@ final class JavaText {
     return out.append('"').toString();
   }
 
-  /// `text` from a schema, escaped so that it means nothing to the compiler or the documentation
-  /// tool.
+  /// Escapes `text` from a schema so that neither the compiler nor Javadoc interprets it.
   static String doc(String text) {
     return text.replace("\\", "\\\\").replace("@", "&#64;");
   }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// Kafka's error codes, read from its class `Errors` because the schemas do not have them.
 final class KafkaErrors {
   /// An error: the name of the enum constant, its code, Kafka's default text (empty for `NONE`),
-  /// and whether a client may try again.
+  /// and whether a client may retry.
   record KafkaError(String name, short code, String message, boolean retriable) {}
 
   private KafkaErrors() {}
@@ -21,8 +21,8 @@ final class KafkaErrors {
   /// Loads the class from the jars in `folder`: kafka-clients, and slf4j-api, which it needs for
   /// logging.
   static List<KafkaError> load(Path folder) throws IOException {
-    // Kafka's class creates a logger when it is loaded. That there is no logging backend does not
-    // matter here.
+    // Kafka's class creates a logger when it is loaded. Silences the warning about the missing
+    // logging backend.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     try (URLClassLoader loader =
         new URLClassLoader(jarsIn(folder), ClassLoader.getPlatformClassLoader())) {

@@ -17,8 +17,8 @@ record MessageSchema(
     StructSchema body,
     List<StructSchema> structs) {
 
-  /// The use of a message. Types with an interface are the kinds of record of one log. That sealed
-  /// interface reads them by their key.
+  /// The purpose of a message. A type with an interface stands for the record types of one log,
+  /// which that sealed interface reads by key.
   enum Type {
     REQUEST("request", ""),
     RESPONSE("response", ""),

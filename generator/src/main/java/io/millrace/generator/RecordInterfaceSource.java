@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Generates the sealed interface for all kinds of record of one log.
+/// Generates the sealed interface for all record types of one log.
 final class RecordInterfaceSource {
   private RecordInterfaceSource() {}
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /// The fields whose value is a secret or may be one. Kafka's schemas do not mark them, so they are
-/// listed here as `Message.Field`. The name of a field counts in every struct of its message.
+/// listed here as `Message.Field`. A field name matches in every struct of its message.
 final class Redactions {
   private static final List<String> FIELDS =
       List.of(
@@ -16,14 +16,14 @@ final class Redactions {
           "RenewDelegationTokenRequest.Hmac",
           "ExpireDelegationTokenRequest.Hmac",
           "DescribeDelegationTokenResponse.Hmac",
-          // Values of configs, some of which are passwords. It is not known here which ones.
+          // Config values. Some are passwords, and the generator cannot know which.
           "AlterConfigsRequest.Value",
           "IncrementalAlterConfigsRequest.Value",
           "CreateTopicsRequest.Value",
           "CreateTopicsResponse.Value",
           "DescribeConfigsResponse.Value",
           "ConfigRecord.Value",
-          // A whole request of another kind, with all its content.
+          // A complete embedded request.
           "EnvelopeRequest.RequestData",
           "EnvelopeResponse.ResponseData",
           "UserScramCredentialRecord.Salt",
@@ -43,7 +43,7 @@ final class Redactions {
       int dot = field.indexOf('.');
       String name = field.substring(dot + 1);
       if (field.substring(0, dot).equals(message) && !fieldNames.contains(name)) {
-        throw new InvalidSchemaException(field + " is to be redacted, and there is no such field");
+        throw new InvalidSchemaException(field + " is listed for redaction, but does not exist");
       }
     }
   }

@@ -89,7 +89,7 @@ final class SchemaReader {
     try {
       root = MAPPER.readTree(json);
     } catch (JsonProcessingException e) {
-      throw new InvalidSchemaException("no JSON: " + e.getMessage());
+      throw new InvalidSchemaException("invalid JSON: " + e.getMessage());
     }
     String name = text(root, "name", "");
     Versions valid = Versions.parse(text(root, "validVersions", "none"));

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 ///
 /// Usage: `SettingsGenerator FOLDER PACKAGE OUT`.
 public final class SettingsGenerator {
-  /// The traits that ask for a key. They are not in the generated table.
+  /// The traits that request a typed key. They are omitted from the generated table.
   private static final List<String> KEY_TRAITS = List.of("key", "duration", "long");
 
   private static final List<Table> TABLES =
@@ -54,7 +54,7 @@ public final class SettingsGenerator {
       return traits().stream().anyMatch(KEY_TRAITS::contains);
     }
 
-    /// The broker settings that give the default of this one.
+    /// The broker settings that provide the default for this setting.
     Stream<String> synonyms() {
       return traits().stream()
           .dropWhile(word -> !word.equals("="))
@@ -72,7 +72,7 @@ public final class SettingsGenerator {
     }
   }
 
-  /// A key's type in code, and the method of `ConfigKey` that makes it.
+  /// A key's type in code, and the method of `ConfigKey` that creates it.
   private record Form(String type, String factory) {
     static Form of(Setting setting) {
       String type = setting.columns().get(1);

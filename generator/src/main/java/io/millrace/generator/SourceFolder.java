@@ -19,7 +19,7 @@ final class SourceFolder {
 
   void add(String className, String source) {
     if (sources.put(className + ".java", source) != null) {
-      throw new InvalidSchemaException("two schemas make the class " + className);
+      throw new InvalidSchemaException("two schemas generate the class " + className);
     }
   }
 

@@ -20,7 +20,7 @@ record Versions(int lowest, int highest) {
       return new Versions(
           Integer.parseInt(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));
     } catch (NumberFormatException e) {
-      throw new InvalidSchemaException("'" + text + "' is no range of versions: 0, 0-3, 3+, none");
+      throw new InvalidSchemaException("'" + text + "' is not a version range: 0, 0-3, 3+, none");
     }
   }
 

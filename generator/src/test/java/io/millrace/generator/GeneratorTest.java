@@ -9,8 +9,8 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The whole command on a small schema. If the output changes as it should, copy it over the golden
-/// files: `SampleRecord.java.txt` and `MetadataRecord.java.txt`.
+/// Runs the whole command on a small schema. After an intended change, copy the output over the
+/// golden files: `SampleRecord.java.txt` and `MetadataRecord.java.txt`.
 class GeneratorTest {
   private static final Path RESOURCES = Path.of("src/test/resources");
 

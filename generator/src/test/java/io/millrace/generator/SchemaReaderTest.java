@@ -32,7 +32,7 @@ class SchemaReaderTest {
     assertThat(defaultOf("uuid", "")).isEqualTo("Uuid.ZERO");
     assertThatThrownBy(() -> defaultOf("int8", "128"))
         .isInstanceOf(InvalidSchemaException.class)
-        .hasMessageContaining("'128' is no default for int8");
+        .hasMessageContaining("'128' is not a valid default for int8");
   }
 
   @Test
@@ -73,7 +73,7 @@ class SchemaReaderTest {
             + " 'validVersions': '0', 'fields': []}";
     assertThatThrownBy(() -> SchemaReader.read(json.replace('\'', '"')))
         .isInstanceOf(InvalidSchemaException.class)
-        .hasMessageContaining("SaslAuthenticateRequest.AuthBytes is to be redacted");
+        .hasMessageContaining("SaslAuthenticateRequest.AuthBytes is listed for redaction");
   }
 
   private static String defaultOf(String type, String text) {
