@@ -8,7 +8,7 @@
   </parent>
   <artifactId>millrace-simulator</artifactId>
   <name>Millrace simulator</name>
-  <description>The five doors opened to a model: one seed replays a whole node</description>
+  <description>A simulated host: one seed replays a whole node</description>
 
   <properties>
     <!-- The scheduler is built into virtual threads; what is left of a closed simulation is garbage. -->

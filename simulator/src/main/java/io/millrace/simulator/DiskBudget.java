@@ -29,7 +29,7 @@ final class DiskBudget {
     }
   }
 
-  /// Takes space even if there is none left, because a write to a mapped hole cannot be refused.
+  /// Allocates space even if none is left, because a write to a mapped hole cannot be rejected.
   void take(long bytes) {
     used += bytes;
   }

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// The faults of a disk. They belong to the machine, not to the process, so a restart does not end
-/// them.
+/// The faults of a disk. They belong to the machine, not to the process, so a restart does not
+/// clear them.
 public final class DiskFaults {
   private final SplittableRandom random;
   private final List<Rule> rules = new ArrayList<>();
@@ -18,8 +18,8 @@ public final class DiskFaults {
   private int descriptorLimit = Integer.MAX_VALUE;
 
   /// The operations that can fail. [#WRITE] includes everything that changes a file or a directory,
-  /// [#FORCE] both barriers, and [#READ] also looking for a file and listing a directory. Access to
-  /// mapped bytes never fails, but their force can.
+  /// [#FORCE] the fsync of files and directories, and [#READ] also looking up a file and listing a
+  /// directory. Access to mapped bytes never fails, but their force can.
   public enum Operation {
     READ,
     WRITE,
@@ -32,9 +32,9 @@ public final class DiskFaults {
     this.random = random;
   }
 
-  /// Makes an operation fail with an input/output error for `path` and everything below it. A
-  /// failed write may have written a part. After a failed force, the bytes that it should have
-  /// forced can be read until a crash. Then they are lost, even if a later force has succeeded.
+  /// Makes an operation fail with an IO error for `path` and everything below it. A failed write
+  /// may be partial. After a failed force, the affected bytes stay readable until a crash. Then
+  /// they are lost, even if a later force succeeded.
   public void fail(Operation operation, Path path) {
     rules.add(new Rule(operation, SimulatedDisk.absolute(path)));
   }
@@ -46,7 +46,7 @@ public final class DiskFaults {
     }
   }
 
-  /// Makes a force, and sometimes a write, take up to `longest` longer.
+  /// Delays each force, and some writes, by up to `longest`.
   public void slow(Duration longest) {
     slowNanos = longest.toNanos();
   }
@@ -56,8 +56,7 @@ public final class DiskFaults {
     hanging.add(SimulatedDisk.absolute(path));
   }
 
-  /// Makes every change of `path`, and of everything below it, wait like its forces, as `fsfreeze`
-  /// does.
+  /// Blocks every change and force of `path` and everything below it, as `fsfreeze` does.
   public void freeze(Path path) {
     hang(path);
     frozen.add(SimulatedDisk.absolute(path));
@@ -69,7 +68,7 @@ public final class DiskFaults {
     frozen.clear();
   }
 
-  /// Lets the process open no file while it has so many open.
+  /// Limits the number of files that the process can have open.
   public void limitDescriptors(int limit) {
     descriptorLimit = limit;
   }
@@ -83,7 +82,7 @@ public final class DiskFaults {
         && frozen.stream().anyMatch(SimulatedDisk.absolute(Path.of(name))::startsWith);
   }
 
-  /// Ends all faults.
+  /// Clears all faults.
   public void heal() {
     rules.clear();
     thaw();

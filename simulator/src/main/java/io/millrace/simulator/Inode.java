@@ -4,7 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The target of a name in the simulated file system.
+/// The target of a directory entry in the simulated file system.
 sealed interface Inode {
 
   /// A file. It takes space as long as it has a name or is open.
@@ -43,14 +43,14 @@ sealed interface Inode {
       }
     }
 
-    /// Called when the process that had the file open is gone. The budget is computed again.
+    /// Called when the process that had the file open is gone. The budget is recomputed.
     void processDied() {
       opens = 0;
       budget.take(bytes.allocatedBytes());
     }
 
-    /// Leaves only what is durable. The file has a name, since otherwise it would not have been
-    /// found. The budget is computed again.
+    /// Keeps only the durable content. The file has a name, since otherwise it would not have been
+    /// found. The budget is recomputed.
     void crash() {
       opens = 0;
       named = true;
@@ -59,7 +59,7 @@ sealed interface Inode {
     }
   }
 
-  /// A directory, with its current names and those after a crash.
+  /// A directory, with its current entries and those that would survive a crash.
   final class DirectoryInode implements Inode {
     private final TreeMap<String, Inode> names = new TreeMap<>();
     private final TreeMap<String, Inode> durableNames = new TreeMap<>();

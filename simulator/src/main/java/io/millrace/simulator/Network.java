@@ -60,10 +60,11 @@ final class Network {
   /// One direction between two nodes. It has its own delay, some jitter and, rarely, a packet that
   /// takes much longer. [NetworkFaults] adds faults.
   ///
-  /// A cut link holds what arrives, as if every packet were lost and sent again. Everything arrives
-  /// in order some time after the repair. A connection over the link neither ends nor fails.
+  /// A cut link holds back all data, as if every packet were lost and retransmitted. The data
+  /// arrives in order some time after the link heals. A connection over the link neither closes nor
+  /// fails.
   final class Link {
-    /// The longest time between two attempts of a sender that gets no acknowledgements.
+    /// The maximum retransmission interval of a sender that gets no acknowledgements.
     private static final long MAX_RETRANSMISSION_NANOS = 1_500_000_000L;
 
     private final String name;
@@ -71,7 +72,7 @@ final class Network {
     private final SplittableRandom faults;
     private final long baseNanos;
 
-    /// Everything that arrived during a cut or after it, so that nothing overtakes the rest.
+    /// Data that arrived during or after a cut, queued to preserve its order.
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
     private boolean isCut;
@@ -115,7 +116,7 @@ final class Network {
       }
     }
 
-    /// Runs `arrival` after the repair of a cut.
+    /// Runs `arrival` after the cut has healed.
     void hold(String what, Runnable arrival) {
       trace("held", name, held.size());
       held.add(new Held(what, arrival));
@@ -145,7 +146,7 @@ final class Network {
       bytesPerSecond = bytes;
     }
 
-    /// Ends all faults. Bytes that are already delayed by a clog still arrive at its end.
+    /// Clears all faults. Bytes that a clog has already delayed still arrive when it ends.
     void heal() {
       extraNanos = 0;
       cloggedUntilNanos = 0;

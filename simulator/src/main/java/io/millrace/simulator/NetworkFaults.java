@@ -4,8 +4,8 @@ import io.millrace.simulator.Network.Link;
 import java.time.Duration;
 
 /// Faults between nodes. All but [#reset] are silent: a connection over a cut link stalls, a new
-/// one is not answered, and both go on after the repair, as with TCP. Nodes have their names from
-/// [Simulation#host]. A node always reaches itself.
+/// one gets no response, and both resume when the link heals, as with TCP. Nodes are named as in
+/// [Simulation#host]. A node can always reach itself.
 public final class NetworkFaults {
   private final Network network;
 
@@ -55,14 +55,13 @@ public final class NetworkFaults {
     return net(one).resetConnectionsWith(net(other));
   }
 
-  /// Ends all faults of the links between two nodes. Bytes that a cut has held arrive within the
-  /// next two seconds.
+  /// Heals the links between two nodes. Bytes that a cut held back arrive within two seconds.
   public void heal(String one, String other) {
     link(one, other).heal();
     link(other, one).heal();
   }
 
-  /// Ends the faults of all links.
+  /// Heals all links.
   public void healAll() {
     network.links().forEach(Link::heal);
   }

@@ -4,7 +4,7 @@ import io.millrace.host.Host;
 
 /// A node as its tasks, timers, disk and network see it.
 interface Node extends Host {
-  /// The name, which is also that in the network.
+  /// The node's name, which is also its host name in the network.
   String name();
 
   boolean isUp();
@@ -12,6 +12,6 @@ interface Node extends Host {
   /// Whether its tasks and timers are suspended.
   boolean isPaused();
 
-  /// Handles an exception that has left a task. Returns false if the run has to fail.
+  /// Handles an exception that escaped a task. Returns false if the run must fail.
   boolean endsBy(Throwable failure);
 }

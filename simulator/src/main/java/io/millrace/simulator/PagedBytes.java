@@ -115,7 +115,7 @@ final class PagedBytes {
     dirty.clear();
   }
 
-  /// Discards what is not durable. The caller computes the budget again.
+  /// Discards what is not durable. The caller recomputes the budget.
   void revert() {
     pages.clear();
     pages.addAll(durablePages);

@@ -17,16 +17,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what happens next. Tasks run one at a time on the thread that calls [#run], each until
-/// it has to wait. The seed decides which one is next. Time stands still while a task can run, and
-/// then moves to the next timer.
+/// it blocks. The seed decides which one is next. Time stands still while a task can run, and then
+/// moves to the next timer.
 final class Scheduler {
   /// How many stack frames of a task a report shows.
   private static final int SHOWN_FRAMES = 6;
 
-  /// The thread of the JDK that continues virtual threads which have waited for a monitor.
+  /// The JDK thread that resumes virtual threads that have waited for a monitor.
   private static final String UNBLOCKER = "VirtualThread-unblocker";
 
-  /// If a monitor is held for longer, its owner is waiting inside it.
+  /// A monitor that is held longer than this has an owner that blocks while holding it.
   private static final Duration LONGEST_BLOCKING = Duration.ofSeconds(30);
 
   private final Seed seed;
@@ -42,18 +42,18 @@ final class Scheduler {
   private final TreeSet<Timer> overdue = new TreeSet<>();
   private final Set<SimulatedTask> live = new LinkedHashSet<>();
 
-  /// The error if a thread from outside has interfered. Other threads use only this field and the
-  /// next.
+  /// The error to report if an outside thread has interfered. Other threads use only this field and
+  /// the next.
   private final AtomicReference<@Nullable String> intrusion = new AtomicReference<>();
 
-  /// Continues the running task when it has got a monitor that it waited for.
+  /// Resumes the running task once it has acquired the monitor that it waited for.
   private final LinkedBlockingQueue<Runnable> unblocked = new LinkedBlockingQueue<>();
 
   private Thread owner = Thread.currentThread();
   private boolean running;
   private boolean inTask;
 
-  /// The task that was continued last, and whether it can already continue again.
+  /// The task that was resumed last, and whether it is already runnable again.
   private @Nullable SimulatedTask current;
 
   private boolean isReadyAgain;
@@ -65,7 +65,7 @@ final class Scheduler {
   private long nextTaskId;
   private long nextTimer;
 
-  /// A task that can continue, and the code that continues it.
+  /// A runnable task and its continuation.
   private record Ready(SimulatedTask task, Runnable continuation) {}
 
   Scheduler(Seed seed, Trace trace) {
@@ -130,7 +130,7 @@ final class Scheduler {
           fireNext();
         }
         if (++steps >= lastStep) {
-          throw failed("did not come to an end within " + stepLimit + " steps.\n" + describe());
+          throw failed("did not finish within " + stepLimit + " steps.\n" + describe());
         }
       }
     } finally {
@@ -157,18 +157,18 @@ final class Scheduler {
     inTask = false;
   }
 
-  /// Whether a task has stopped at a monitor, not in a wait that the host knows of.
+  /// Whether a task is blocked on a monitor, as opposed to a wait that the host manages.
   private boolean isBlocked(SimulatedTask task) {
     return switch (task.thread().getState()) {
       case BLOCKED -> true;
-      case RUNNABLE -> !isReadyAgain; // it has just got the monitor
+      case RUNNABLE -> !isReadyAgain; // it just acquired the monitor
       default -> false;
     };
   }
 
-  /// Waits until the task has got its monitor, and goes on with it as if the monitor had been free.
-  /// Threads of the JDK hold monitors inside the JDK for moments, for example to clean up direct
-  /// buffers after a garbage collection.
+  /// Waits until the task has acquired its monitor, and resumes it as if the monitor had been free.
+  /// JDK threads briefly hold internal monitors, for example to clean up direct buffers after a
+  /// garbage collection.
   private Runnable awaitMonitor(SimulatedTask task) {
     try {
       Runnable continuation = unblocked.poll(LONGEST_BLOCKING.toSeconds(), TimeUnit.SECONDS);
@@ -240,8 +240,8 @@ final class Scheduler {
     trace.add(nanos, "end", task.fullName(), task.id());
   }
 
-  /// Notes that a task can continue. Only the simulation's own thread may cause that. Anything else
-  /// depends on real time or real IO, and would happen at another moment in the next run.
+  /// Marks a task as runnable. Only the simulation's own thread may do that. Any other trigger
+  /// depends on real time or real IO, and would make the run nondeterministic.
   void ready(SimulatedTask task, Runnable continuation) {
     Thread caller = Thread.currentThread();
     if (caller == owner || (caller.isVirtual() && inTask)) {
@@ -266,7 +266,7 @@ final class Scheduler {
 
   /// Sometimes lets other tasks run. Called where a real host would make a system call, so that
   /// tasks interleave not only where they have to wait.
-  @SuppressWarnings("ThreadPriorityCheck") // the thread scheduler is this class
+  @SuppressWarnings("ThreadPriorityCheck") // this class is the thread scheduler
   void mayYield() {
     if (inTask && Thread.currentThread().isVirtual() && yields.nextInt(4) == 0) {
       Thread.yield();
@@ -301,8 +301,8 @@ final class Scheduler {
     }
   }
 
-  /// Like [#sleep], but delays an interrupt until the end. Returns at once on a thread that is no
-  /// task, because simulated time cannot pass for it.
+  /// Like [#sleep], but delays an interrupt until the end. Returns at once on a thread that is not
+  /// a task, because simulated time cannot pass for it.
   void sleepUninterruptibly(Node node, long delayNanos) {
     if (!Thread.currentThread().isVirtual()) {
       return;

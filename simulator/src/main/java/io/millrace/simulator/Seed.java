@@ -2,8 +2,8 @@ package io.millrace.simulator;
 
 import java.util.SplittableRandom;
 
-/// The number that decides everything. Each component has a random generator of its own, by its
-/// name. So one more random number in a component does not change those of the others.
+/// The number that determines a whole run. Each component gets its own random generator, derived
+/// from its name, so an extra random number in one component does not affect the others.
 record Seed(long value) {
   SplittableRandom random(String component) {
     return new SplittableRandom(mix(value ^ mix(hash(component))));
@@ -17,7 +17,7 @@ record Seed(long value) {
     return hash;
   }
 
-  /// Spreads every bit of `x` over the whole result (the finisher of SplitMix64).
+  /// Spreads every bit of `x` over the whole result (the finalizer of SplitMix64).
   static long mix(long x) {
     long mixed = (x ^ (x >>> 30)) * 0xbf58476d1ce4e5b9L;
     mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

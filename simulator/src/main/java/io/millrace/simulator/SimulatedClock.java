@@ -42,8 +42,8 @@ final class SimulatedClock implements Clock {
     scheduler.sleep(node, duration.toNanos());
   }
 
-  /// Waits without a limit, because a limit of the JDK would be in real time. At the deadline a
-  /// separate task wakes all who wait on the condition.
+  /// Waits without a timeout, because a JDK timeout would use real time. At the deadline a separate
+  /// task wakes all waiters of the condition.
   @Override
   @SuppressWarnings("WaitNotInLoop") // the caller loops
   public boolean await(Lock lock, Condition condition, Deadline deadline)

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /// One end of a connection: the bytes that have arrived, and the link to the other end.
 final class SimulatedConnection implements Net.Connection {
-  /// A writer waits if more bytes than this are on their way or unread, in one direction.
+  /// A writer blocks if more bytes than this are in flight or unread in one direction.
   private static final int WINDOW = 128 * 1024;
 
-  /// A waiting writer goes on when there is room for this many bytes. Otherwise small reads would
+  /// A blocked writer resumes when there is space for this many bytes. Otherwise small reads would
   /// lead to small writes, and these to small reads, forever (the silly window syndrome, RFC 813).
   private static final int WORTHWHILE = WINDOW / 4;
 
-  /// The most bytes that are sent together.
+  /// The maximum number of bytes sent together.
   private static final int MAX_CHUNK = 64 * 1024;
 
   private final SimulatedNet net;
@@ -38,12 +38,13 @@ final class SimulatedConnection implements Net.Connection {
   private final ArrayDeque<ByteBuffer> received = new ArrayDeque<>();
   private @Nullable SimulatedConnection peer;
 
-  /// The number of bytes in `received`, and of those on their way to this end.
+  /// The number of bytes in `received`, plus those in flight to this end.
   private int unread;
 
   private int inFlight;
 
-  /// The number of bytes that were read without the other end knowing it, because the link is cut.
+  /// The number of bytes that were read but not acknowledged to the other end, because the link is
+  /// cut.
   private int unacknowledged;
 
   /// The latest arrival of anything sent from this end, so that nothing overtakes it.

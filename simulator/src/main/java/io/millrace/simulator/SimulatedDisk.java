@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// everything that was not forced, which is the strictest behaviour of a real disk. Forces take
 /// simulated time.
 public final class SimulatedDisk implements Disk {
-  /// How often a force that hangs looks whether the disk is healed.
+  /// How often a hung force checks whether the disk has healed.
   private static final long HANG_STEP_NANOS = 100_000_000;
 
   private final Node node;
@@ -59,7 +59,7 @@ public final class SimulatedDisk implements Disk {
     budget.setCapacity(bytes);
   }
 
-  /// The bytes that are taken.
+  /// The number of bytes in use.
   public long usedBytes() {
     return budget.used();
   }
@@ -78,7 +78,7 @@ public final class SimulatedDisk implements Disk {
     }
   }
 
-  /// Puts a backup in the place of a directory. The node has to be down, and the disk needs room.
+  /// Replaces a directory with a backup. The node must be down, and the disk needs enough space.
   public void restore(Path directory, DiskBackup backup) {
     if (node.isUp()) {
       throw new IllegalStateException(node.name() + " is up");
@@ -256,9 +256,9 @@ public final class SimulatedDisk implements Disk {
     }
   }
 
-  /// Makes something durable by `action`, randomly before or after the time that this takes. So
-  /// bytes that are written meanwhile may or may not be included. A cancelled task still completes
-  /// it. If a fault applies, runs `loss` instead.
+  /// Runs `action` to make data durable, randomly before or after the simulated fsync delay, so
+  /// concurrent writes may or may not be included. A cancelled task still completes it. If a fault
+  /// applies, runs `loss` instead.
   void force(String name, Runnable action, Runnable loss) throws IOException {
     int process = generation;
     while (faults.hangs(name)) {

@@ -34,7 +34,7 @@ final class SimulatedEntropy implements Entropy {
     return random.nextInt(bound);
   }
 
-  /// A site is armed for a whole run and on all nodes, so that each run has other rare events.
+  /// A site is armed for a whole run and on all nodes, so that each run has different rare events.
   @Override
   public boolean rarely(String site) {
     Site known = sites.computeIfAbsent(site, this::site);

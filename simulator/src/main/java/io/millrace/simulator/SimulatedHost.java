@@ -81,13 +81,13 @@ public final class SimulatedHost implements Node {
     disk.crash();
   }
 
-  /// Ends the process like [#kill] when an exception leaves one of its tasks for which `isFatal`
-  /// holds. All other exceptions make the run fail.
+  /// Kills the process like [#kill] when an exception that matches `isFatal` escapes one of its
+  /// tasks. All other exceptions fail the run.
   public void dieOf(Predicate<Throwable> isFatal) {
     this.isFatal = isFatal;
   }
 
-  /// The number of times that the process has ended because a task failed.
+  /// How many times the process has died because a task failed.
   public int deaths() {
     return deaths;
   }

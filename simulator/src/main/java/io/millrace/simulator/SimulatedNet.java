@@ -131,7 +131,7 @@ public final class SimulatedNet implements Net {
     }
   }
 
-  /// The connection set-up, from the first packet to the answer.
+  /// The connection setup, from the first packet to the response.
   private final class Handshake {
     private final SimulatedNet target;
     private final Endpoint endpoint;
@@ -211,7 +211,7 @@ public final class SimulatedNet implements Net {
         throw new ConnectException(endpoint + ": Connection refused");
       }
       abandon();
-      throw new SocketTimeoutException("no answer from " + endpoint + " in time");
+      throw new SocketTimeoutException("no response from " + endpoint + " in time");
     }
   }
 }

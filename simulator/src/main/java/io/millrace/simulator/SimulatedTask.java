@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.Executor;
 
-/// A virtual thread of a node. The scheduler continues it when its turn comes.
+/// A virtual thread of a node. The scheduler resumes it when its turn comes.
 final class SimulatedTask implements Tasks.Task, Executor {
   private final Scheduler scheduler;
   private final Node node;
@@ -55,7 +55,7 @@ final class SimulatedTask implements Tasks.Task, Executor {
     thread.start();
   }
 
-  /// Called by the JDK when the thread can continue. `continuation` does that.
+  /// Called by the JDK when the thread is runnable. Running `continuation` resumes it.
   @Override
   public void execute(Runnable continuation) {
     if (!abandoned) {
@@ -63,7 +63,7 @@ final class SimulatedTask implements Tasks.Task, Executor {
     }
   }
 
-  /// Never continues the task again, because its node has gone down.
+  /// Ensures that the task never resumes, because its node has gone down.
   void abandon() {
     abandoned = true;
   }
@@ -80,7 +80,7 @@ final class SimulatedTask implements Tasks.Task, Executor {
     return thread;
   }
 
-  /// The name of the node and that of the task.
+  /// The node name and the task name.
   String fullName() {
     return fullName;
   }

@@ -5,20 +5,19 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.concurrent.Executor;
 
-/// Creates virtual threads with a scheduler of our own, which the JDK supports internally but does
-/// not offer.
+/// Creates virtual threads with a custom scheduler, which the JDK supports internally but does not
+/// expose.
 final class SimulatedThreads {
   private static final Method NEW_VIRTUAL_THREAD = newVirtualThread();
 
   private SimulatedThreads() {}
 
-  /// Creates a thread without starting it. Whenever it can continue, `scheduler` gets the code that
-  /// continues it.
+  /// Creates an unstarted thread. Whenever it is runnable, `scheduler` receives its continuation.
   static Thread create(Executor scheduler, String name, Runnable body) {
     try {
       return (Thread) NEW_VIRTUAL_THREAD.invoke(null, scheduler, name, 0, body);
     } catch (IllegalAccessException | InvocationTargetException e) {
-      throw new LinkageError("this JDK does not make virtual threads as JDK 25 does", e);
+      throw new LinkageError("this JDK does not create virtual threads as JDK 25 does", e);
     }
   }
 
@@ -34,7 +33,7 @@ final class SimulatedThreads {
       throw new IllegalStateException(
           "the simulator needs the JVM flag --add-opens java.base/java.lang=ALL-UNNAMED", e);
     } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this JDK does not make virtual threads as JDK 25 does", e);
+      throw new LinkageError("this JDK does not create virtual threads as JDK 25 does", e);
     }
   }
 }

@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/// A world made from one seed: nodes with their files, the network between them, and time. The same
-/// seed and the same program give the same run, event by event, on every machine.
+/// A simulated world determined by one seed: nodes with their files, the network between them, and
+/// time. The same seed and the same program give the same run, event by event, on every machine.
 ///
 /// A simulation belongs to one platform thread at a time, which sets it up and calls `run`. All
 /// tasks run on this thread, one at a time, so neither this class nor code that uses it needs locks
 /// against other threads.
 ///
 /// Needs the JVM flag `--add-opens java.base/java.lang=ALL-UNNAMED`. Tasks that are left over when
-/// a simulation is closed are never continued; with `-Djdk.trackAllThreads=false` the JVM forgets
+/// a simulation is closed are never resumed; with `-Djdk.trackAllThreads=false` the JVM forgets
 /// them too.
 public final class Simulation implements AutoCloseable {
   private final Seed seed;
@@ -36,7 +36,8 @@ public final class Simulation implements AutoCloseable {
     return seed.value();
   }
 
-  /// The node with this name, which is also its name in the network. The first call creates it.
+  /// The node with this name, which is also its host name in the network. The first call creates
+  /// it.
   public SimulatedHost host(String name) {
     return hosts.computeIfAbsent(
         name, missing -> new SimulatedHost(missing, seed, scheduler, trace, network));
@@ -71,7 +72,7 @@ public final class Simulation implements AutoCloseable {
       throw scheduler.failed("stuck, nothing can happen any more.\n" + scheduler.describe());
     }
     if (!condition.getAsBoolean()) {
-      throw scheduler.failed("what was waited for did not happen.\n" + scheduler.describe());
+      throw scheduler.failed("the awaited condition was not met.\n" + scheduler.describe());
     }
   }
 

@@ -1,7 +1,7 @@
 package io.millrace.simulator;
 
-/// A simulation has failed: a task has failed, nothing can happen any more, or it ran for too long.
-/// The message has the seed, which repeats the run.
+/// A simulation failed: a task threw, all tasks are blocked for good, or it ran too long. The
+/// message includes the seed that reproduces the run.
 public final class SimulationFailure extends AssertionError {
   private static final long serialVersionUID = 1L;
 

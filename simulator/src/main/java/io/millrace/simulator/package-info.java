@@ -1,5 +1,5 @@
-/// A model of the five doors: any number of nodes whose tasks all run on one thread, with a seeded
-/// scheduler and simulated time, files and network. Start at [Simulation].
+/// A simulated host: any number of nodes whose tasks all run on one thread, with a seeded scheduler
+/// and simulated time, files and network. Start at [Simulation].
 @NullMarked
 package io.millrace.simulator;
 

@@ -26,7 +26,7 @@ class DeterminismTest {
     assertThat(hashes).hasSize(SEEDS);
   }
 
-  /// One JVM interprets, one compiles at once: neither may change anything.
+  /// One JVM only interprets and one compiles eagerly; neither may change the run.
   @Test
   void theSameSeedGivesTheSameRunInAnotherProcess() throws Exception {
     List<String> interpreted = inAnotherProcess("-Xint");

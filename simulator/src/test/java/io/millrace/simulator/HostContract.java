@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What code relies on whichever host it runs on: run against the real one and the simulated one.
-/// Time and tasks are here, the rest is in the subclasses.
+/// The contract of every host, run against the real one and the simulated one. This class covers
+/// time and tasks; the subclasses cover the rest.
 @Timeout(60)
 abstract class HostContract {
   abstract Host host();

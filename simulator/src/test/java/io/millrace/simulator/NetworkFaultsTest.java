@@ -35,7 +35,7 @@ class NetworkFaultsTest {
     simulation.close();
   }
 
-  /// A server that notes what it reads and answers every byte with the next one.
+  /// Starts a server that records each byte that it reads, and responds with the next value.
   @BeforeEach
   void serve() {
     server
@@ -70,7 +70,7 @@ class NetworkFaultsTest {
     return Objects.requireNonNull(connection);
   }
 
-  /// Writes a byte and returns the answer to it.
+  /// Writes a byte and returns the response.
   private int ask(int number) throws IOException {
     connection().write(ByteBuffer.wrap(new byte[] {(byte) number}));
     ByteBuffer answer = ByteBuffer.allocate(1);

@@ -17,8 +17,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A bit of everything: servers that log what they are sent and answer, clients, locks, queues and
-/// deadlines. Prints its trace hash, so that it can be run in a JVM of its own.
+/// A mixed workload: servers that log requests and respond, clients, locks, queues and deadlines.
+/// Prints its trace hash, so that it can be run in a separate JVM.
 final class Scenario {
   private static final int CLIENTS = 5;
   private static final int REQUESTS = 20;

@@ -280,12 +280,12 @@ class SimulationTest {
         .withMessageContaining("node/clockwork");
     assertThatExceptionOfType(SimulationFailure.class)
         .isThrownBy(() -> simulation.runUntil(() -> false, Duration.ofMillis(100)))
-        .withMessageContaining("what was waited for did not happen");
+        .withMessageContaining("the awaited condition was not met");
   }
 
   @Test
   void realTimeIsNoticed() {
-    // Long enough to have parked before the time is over: the carrier would wake it otherwise.
+    // Long enough for the task to park before the timeout, or the carrier would wake it.
     tasks.start("impatient", () -> LockSupport.parkNanos(20_000_000));
     assertThatExceptionOfType(SimulationFailure.class)
         .isThrownBy(
@@ -298,7 +298,7 @@ class SimulationTest {
         .withMessageContaining("use Clock");
   }
 
-  /// As the JDK does with monitors of its own.
+  /// The JDK does this with its internal monitors.
   @Test
   void aMonitorMayBeHeldFromOutsideForAMoment() throws InterruptedException {
     Object monitor = new Object();
