@@ -2,8 +2,7 @@ package io.millrace.checker;
 
 import java.util.List;
 
-/// An operation. At its invocation it says what is requested, at its completion what the result
-/// was.
+/// An operation: the request at its invocation, and the result at its completion.
 public sealed interface Action {
 
   /// Sends, polls, or both.
@@ -52,7 +51,7 @@ public sealed interface Action {
   }
 
   /// Sets the keys that a consumer polls from now on. It continues at its position in keys that it
-  /// keeps, unless it `seeks`. If it is subscribed, others may move its position.
+  /// keeps, unless it `seeks`. If it is subscribed, other group members may move its position.
   record Assign(List<Integer> keys, boolean isSubscribed, boolean seeks) implements Action {
     public Assign {
       keys = List.copyOf(keys);
@@ -69,14 +68,14 @@ public sealed interface Action {
     }
   }
 
-  /// Asks for the committed offsets of a group.
+  /// Fetches the committed offsets of a group.
   record FetchOffsets(String group, List<KeyOffset> offsets) implements Action {
     public FetchOffsets {
       offsets = List.copyOf(offsets);
     }
   }
 
-  /// Asks for log end offsets, or with `isCommitted` for last stable offsets.
+  /// Fetches log end offsets, or last stable offsets if `isCommitted`.
   record EndOffsets(List<KeyOffset> offsets, boolean isCommitted) implements Action {
     public EndOffsets {
       offsets = List.copyOf(offsets);

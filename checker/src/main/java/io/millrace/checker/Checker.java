@@ -3,7 +3,7 @@ package io.millrace.checker;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Judges a history. Each [Pass] states its rules and their origin, and goes over the history once.
+/// Checks a history. Each [Pass] documents its rules and their origin, and scans the history once.
 public final class Checker {
   private static final List<Pass> ALWAYS =
       List.of(

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Rule: the end of a log, as clients see it, never goes back. A request that begins after an
-/// answer has arrived gets at least the same end. The end is also above all offsets that were
-/// acknowledged or read before. The same holds for the last stable offset and the reads of
-/// committed records.
+/// Rule: the log end offset, as clients see it, never decreases. A request that begins after a
+/// response has arrived gets at least the same offset. It is also above all offsets that were
+/// acknowledged or read before. The same holds for the last stable offset and reads of committed
+/// records.
 final class EndsOfLogs implements Pass {
   private record Known(long end, Event because) {}
 
@@ -87,7 +87,7 @@ final class EndsOfLogs implements Pass {
                 end.key(),
                 List.of(least.end, end.offset()),
                 List.of(least.because, event),
-                "the end was known to be %d at least, and then %d was given"
+                "the end offset was known to be at least %d, but then %d was returned"
                     .formatted(least.end, end.offset())));
       }
     }

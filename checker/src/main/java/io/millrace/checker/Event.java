@@ -5,12 +5,12 @@ import java.util.Locale;
 /// One event of a history.
 ///
 /// @param index the position in the history, which is the order in real time
-/// @param nanos the time on the one clock of the run
+/// @param nanos the time on the run's shared clock
 /// @param process the process, which does one operation at a time
 public record Event(long index, long nanos, int process, Type type, Action action) {
 
   /// [#FAIL] means that the operation has certainly not taken effect and never will. [#INFO] means
-  /// that nobody knows.
+  /// that the outcome is unknown.
   public enum Type {
     INVOKE(0),
     OK(1),

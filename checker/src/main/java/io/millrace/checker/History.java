@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The operations of a run's clients and their results, in the order in which they happened. Only
-/// grows. A process does one operation at a time, and nothing more after an operation with an
+/// The operations of a run's clients and their results, in the order in which they happened.
+/// Append-only. A process does one operation at a time, and nothing more after an operation with an
 /// unknown outcome.
 ///
-/// Not safe for use by several threads at once.
+/// Not thread-safe.
 public final class History {
   /// The process number of notes.
   public static final int NOBODY = -1;
@@ -19,22 +19,22 @@ public final class History {
   private final List<Event> events = new ArrayList<>();
   private final TreeMap<Integer, Event> open = new TreeMap<>();
 
-  /// Notes that a process begins an operation.
+  /// Records that a process begins an operation.
   public Event invoke(long nanos, int process, Action action) {
     if (open.containsKey(process)) {
-      throw new IllegalStateException("process " + process + " does something already");
+      throw new IllegalStateException("process " + process + " already has an operation in progress");
     }
     Event event = add(nanos, process, Event.Type.INVOKE, action);
     open.put(process, event);
     return event;
   }
 
-  /// Notes that the current operation of the process has ended. `action` has what is known of its
-  /// result.
+  /// Records that the process's current operation has completed. `action` holds the result, as far
+  /// as it is known.
   public Event complete(long nanos, int process, Event.Type type, Action action) {
     Event invocation = open.remove(process);
     if (invocation == null || type == Event.Type.INVOKE) {
-      throw new IllegalStateException("process " + process + " does nothing that could end");
+      throw new IllegalStateException("process " + process + " has no operation in progress");
     }
     return add(nanos, process, type, action);
   }

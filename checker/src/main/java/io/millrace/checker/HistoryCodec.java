@@ -136,7 +136,7 @@ public final class HistoryCodec {
       case FETCH -> new Action.FetchOffsets(from.readUTF(), readOffsets(from));
       case ENDS -> new Action.EndOffsets(readOffsets(from), from.readBoolean());
       case NOTE -> new Action.Note(from.readUTF());
-      default -> throw new IOException("no history: there is no action " + kind);
+      default -> throw new IOException("not a history: unknown action " + kind);
     };
   }
 
@@ -155,7 +155,7 @@ public final class HistoryCodec {
                     from.readInt());
             case READ -> new Mop.Read(from.readInt(), from.readLong(), from.readLong());
             case SENT -> new Mop.SentOffset(from.readUTF(), from.readInt(), from.readLong());
-            default -> throw new IOException("no history: there is no step " + kind);
+            default -> throw new IOException("not a history: unknown step " + kind);
           });
     }
     return new Action.Work(mops, from.readBoolean(), from.readBoolean(), readKeys(from));

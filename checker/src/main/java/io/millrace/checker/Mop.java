@@ -1,7 +1,7 @@
 package io.millrace.checker;
 
-/// One step of an operation. A key stands for a partition. A value is written at most once per key
-/// in a run, so every read tells which write it comes from.
+/// A micro-operation (Jepsen's term): one step of an operation. A key stands for a partition. A
+/// value is written at most once per key in a run, so every read identifies its write.
 public sealed interface Mop {
   int key();
 

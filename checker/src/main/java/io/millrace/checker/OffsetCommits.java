@@ -78,8 +78,8 @@ final class OffsetCommits implements Pass {
       List<Committed> commits, Operation fetch, KeyOffset fetched, List<Anomaly> found) {
     long begin = fetch.invocation().index();
     long end = fetch.completion().orElseThrow().index();
-    // Of all commits that were certainly done before the fetch began, this is the one that began
-    // last. It has replaced all that were done before it began.
+    // Among the commits that certainly completed before the fetch began, the one that began last.
+    // It has replaced all commits that completed before it began.
     Committed newest = null;
     for (Committed commit : commits) {
       if (commit.end() < begin && (newest == null || commit.begin() > newest.begin())) {
@@ -105,7 +105,7 @@ final class OffsetCommits implements Pass {
     found.add(
         isKnown
             ? anomaly(Kind.STALE_COMMIT, fetched, shown, fetch, "a later commit was acknowledged")
-            : anomaly(Kind.UNKNOWN_COMMIT, fetched, shown, fetch, "nobody has committed it"));
+            : anomaly(Kind.UNKNOWN_COMMIT, fetched, shown, fetch, "it was never committed"));
   }
 
   private static Anomaly anomaly(
@@ -120,6 +120,6 @@ final class OffsetCommits implements Pass {
         fetched.key(),
         List.of(fetched.offset()),
         events,
-        "%d is given as the committed offset: %s".formatted(fetched.offset(), explanation));
+        "%d was returned as the committed offset: %s".formatted(fetched.offset(), explanation));
   }
 }

@@ -92,7 +92,7 @@ final class PollOrder implements Pass {
             List.of(from.offset, to.offset),
             events,
             isSkip
-                ? "%d values between the two were left out".formatted(toIndex - fromIndex - 1)
+                ? "%d values between the two were skipped".formatted(toIndex - fromIndex - 1)
                 : "the consumer went back"));
   }
 }

@@ -28,7 +28,7 @@ public record Report(List<Anomaly> anomalies, int operations) {
     TreeMap<Anomaly.Kind, Integer> counts = new TreeMap<>();
     anomalies.forEach(anomaly -> counts.merge(anomaly.kind(), 1, Integer::sum));
     StringBuilder text =
-        new StringBuilder().append(operations).append(" operations, wrong are ").append(counts);
+        new StringBuilder().append(operations).append(" operations, anomalies: ").append(counts);
     TreeMap<Anomaly.Kind, Integer> shown = new TreeMap<>();
     for (Anomaly anomaly : anomalies) {
       if (shown.merge(anomaly.kind(), 1, Integer::sum) <= SHOWN) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /// Rule: if a process sends a record later, it gets a higher offset, within an operation and from
-/// one to the next. Records of others may be in between, because writes are not isolated.
+/// one to the next. Records of other processes may be in between, because writes are not isolated.
 final class SendOrder implements Pass {
   private record Last(Operation operation, long offset) {}
 
@@ -51,6 +51,6 @@ final class SendOrder implements Pass {
         key,
         List.of(before.offset, next.offset),
         events,
-        "what was sent later is not behind what was sent before");
+        "a record that was sent later did not get a higher offset");
   }
 }

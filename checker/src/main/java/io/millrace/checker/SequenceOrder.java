@@ -31,7 +31,7 @@ final class SequenceOrder implements Pass {
                     key.key(),
                     List.of(lastOffset, offset),
                     events,
-                    "sequence %d of session %d is not behind sequence %d"
+                    "sequence %d of session %d does not come after sequence %d"
                         .formatted(
                             written.write().sequence(),
                             written.write().session(),

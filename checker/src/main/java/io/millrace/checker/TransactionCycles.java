@@ -71,8 +71,8 @@ final class TransactionCycles implements Pass {
     }
   }
 
-  /// Keeps the operations that have ended and have no known successor. An operation that begins now
-  /// comes after these, and so after everything before them.
+  /// Tracks the operations that have completed and have no known successor. An operation that
+  /// begins now comes after these, and so after everything before them.
   private static void addRealTime(Views views, Graph graph) {
     @Nullable Operation[] byEvent = new Operation[views.events().size()];
     for (Operation operation : views.operations()) {

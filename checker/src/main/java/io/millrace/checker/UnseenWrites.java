@@ -20,7 +20,7 @@ final class UnseenWrites implements Pass {
                   key.key(),
                   written.write().hasOffset() ? List.of(written.write().offset()) : List.of(),
                   key.eventsOf(value),
-                  "value " + value + " was committed and nobody has read it"));
+                  "value " + value + " was committed but never read"));
         }
       }
     }

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A history arranged for the passes: by key, who wrote and who read which values, and the log that
-/// follows from that.
+/// A history indexed for the passes: for each key, which operations wrote and read which values,
+/// and the log that this implies.
 final class Views {
   private final History history;
   private final List<Operation> operations;
@@ -67,7 +67,7 @@ final class Views {
     }
   }
 
-  /// Notes the operations of which somebody has read a write.
+  /// Marks the operations whose writes this one has read.
   private void noteSeen(Done done) {
     if (!done.operation.isOk()) {
       return;
@@ -80,7 +80,7 @@ final class Views {
     }
   }
 
-  /// Whether a write is certainly in the log. That is so if it was acknowledged or read. In a
+  /// Whether a write is certainly in the log, because it was acknowledged or read. In a
   /// transaction, it is enough that another of its writes was read.
   boolean mustCommit(Written written) {
     Operation operation = written.done.operation;
@@ -123,7 +123,7 @@ final class Views {
   /// A read with its operation.
   record Reading(Done done, Mop.Read read) {}
 
-  /// Everything about one key.
+  /// The writes and reads of one key.
   static final class KeyView {
     private final int key;
     private final TreeMap<Long, Written> writers = new TreeMap<>();

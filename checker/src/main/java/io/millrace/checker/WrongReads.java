@@ -26,7 +26,7 @@ final class WrongReads implements Pass {
     boolean isCommittedRead = reading.done().work().readsCommitted();
     Views.Written written = key.writer(value);
     if (written == null) {
-      found.add(anomaly(Kind.PHANTOM_READ, key, reading, "nobody wrote value " + value));
+      found.add(anomaly(Kind.PHANTOM_READ, key, reading, "no client wrote value " + value));
       return;
     }
     boolean isTransactional = written.done().work().isTransactional();

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// One small history for each thing that can be wrong, and its neighbour that is not.
+/// One small history for each anomaly, and a similar one that is valid.
 class CheckerTest {
   private final History history = new History();
   private long nanos;

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// A random history of clients of a log that is right, or has one bug. Processes overlap: an
-/// operation begins, takes effect in one or two steps, and ends; some never learn how.
+/// A random client history against a log that is correct or has one bug. Processes overlap: an
+/// operation begins, takes effect in one or two steps, and completes. Some never learn their
+/// outcome.
 final class ModelRun {
   private static final int KEYS = 3;
   private static final int PROCESSES = 5;
 
-  /// What can be wrong with the log.
+  /// The bugs that the log can have.
   enum Bug {
     NONE,
     LOSES_ACKNOWLEDGED,
@@ -43,7 +44,7 @@ final class ModelRun {
     MARKER
   }
 
-  /// One place of a log.
+  /// One offset of a log.
   private static final class Slot {
     final long value;
     State state;
@@ -54,7 +55,7 @@ final class ModelRun {
     }
   }
 
-  /// A process, and what it is in the middle of.
+  /// A process and its current operation.
   private static final class Client {
     final int process;
     final long[] positions = new long[KEYS];
@@ -227,7 +228,7 @@ final class ModelRun {
     } else if (outcome < 3 && client.isTransactional) {
       end(client, bug == Bug.COMMITS_FAILED && strikes() ? State.COMMITTED : State.ABORTED);
       complete(client, Event.Type.FAIL);
-      clients.set(index, new Client(nextProcess++)); // it starts anew at its committed position
+      clients.set(index, new Client(nextProcess++)); // it restarts at its committed offset
     } else {
       end(client, State.COMMITTED);
       if (bug == Bug.LOSES_ACKNOWLEDGED && !client.written.isEmpty() && strikes()) {
@@ -257,7 +258,7 @@ final class ModelRun {
     history.complete(nanos++, client.process, type, work(client, client.done));
   }
 
-  /// Nobody learns what became of what it did.
+  /// Leaves the outcome of the client's operation unknown.
   private void abandon(int index) {
     Client client = clients.get(index);
     boolean isThere = random.nextBoolean();

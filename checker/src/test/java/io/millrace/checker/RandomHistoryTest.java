@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Histories of a log that is right are never flagged, those of a log with a bug are.
+/// Histories of a correct log are never flagged, and those of a buggy log are.
 class RandomHistoryTest {
   private static final int STEPS = 300;
 
