@@ -6,9 +6,9 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Finds ports for nodes, below those that the system gives to outgoing connections. Otherwise a
-/// client that keeps calling a stopped node would sooner or later get the node's port for itself,
-/// and connect to itself.
+/// Finds ports for nodes below the ephemeral port range. Otherwise a client that keeps reconnecting
+/// to a stopped node would eventually get the node's port as its source port, and connect to
+/// itself.
 public final class FreePorts {
   private static final int FIRST = 12_000;
   private static final int COUNT = 18_000;
@@ -18,7 +18,7 @@ public final class FreePorts {
 
   private FreePorts() {}
 
-  /// A port that nobody listens on now, and that this method has not returned before.
+  /// Returns a port that is free now, and that this method has not returned before.
   public static int next() {
     for (int i = 0; i < COUNT; i++) {
       int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), COUNT);

@@ -27,7 +27,7 @@ public final class KafkaPeer {
 
   private KafkaPeer() {}
 
-  /// A node on its own.
+  /// A standalone node.
   ///
   /// @param folder the folder for data and configuration
   /// @param settings names from `server.properties` with values, which override Kafka's
@@ -46,7 +46,7 @@ public final class KafkaPeer {
       Map<String, String> settings)
       throws IOException {
     var all = new TreeMap<>(address.settings(cluster));
-    // Voters are given when the data directory is formatted.
+    // Voters are set when the data directory is formatted.
     all.remove("controller.quorum.voters");
     all.put("controller.quorum.bootstrap.servers", NodeAddress.controllers(cluster));
     all.putAll(settings);

@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Ends the processes that still run when this JVM ends, for whatever reason.
+/// Stops the processes that are still running when this JVM exits, for whatever reason.
 final class LeftOver {
-  /// The processes, and how long each may take for an orderly stop.
+  /// The processes, and how long each may take to shut down cleanly.
   private static final Map<Process, Duration> PROCESSES = new ConcurrentHashMap<>();
 
   static {
@@ -23,8 +23,8 @@ final class LeftOver {
     var _ = process.onExit().thenRun(() -> PROCESSES.remove(process));
   }
 
-  /// Ends all processes at the same time. If a majority of voters ended first, nobody could take
-  /// over from the others.
+  /// Stops all processes at the same time. If a majority of voters stopped first, the remaining
+  /// nodes could not hand over their leadership.
   private static void endAll() {
     PROCESSES.forEach(
         (process, grace) -> {

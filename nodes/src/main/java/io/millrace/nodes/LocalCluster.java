@@ -29,7 +29,7 @@ public final class LocalCluster implements AutoCloseable {
     return NodeAddress.bootstrap(addresses());
   }
 
-  /// The addresses for clients, without that of one node.
+  /// The client addresses of all nodes except one.
   public String bootstrapWithout(int id) {
     return NodeAddress.bootstrap(addresses().stream().filter(node -> node.id() != id).toList());
   }
@@ -39,7 +39,7 @@ public final class LocalCluster implements AutoCloseable {
     return NodeAddress.controllers(addresses());
   }
 
-  /// Starts all nodes at once and waits until each serves.
+  /// Starts all nodes at once and waits until each is ready.
   public void start() throws IOException, InterruptedException {
     for (NodeProcess node : nodes) {
       node.format();
@@ -50,15 +50,16 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// Starts all nodes that do not run, without waiting until they serve.
+  /// Starts all nodes that are not running, without waiting until they are ready.
   public void launch() throws IOException {
     for (NodeProcess node : nodes) {
       node.launch();
     }
   }
 
-  /// Sends SIGTERM to all running nodes at the same time, and waits until they end. If a majority
-  /// ended first, nobody could take over from the others. Returns the exit codes.
+  /// Sends SIGTERM to all running nodes at the same time, and waits until they exit. If a majority
+  /// stopped first, the remaining nodes could not hand over their leadership. Returns the exit
+  /// codes.
   public List<Integer> stop() throws IOException, InterruptedException {
     List<NodeProcess> running = nodes.stream().filter(NodeProcess::isRunning).toList();
     running.forEach(NodeProcess::askToStop);

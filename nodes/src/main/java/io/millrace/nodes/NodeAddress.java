@@ -54,8 +54,8 @@ public record NodeAddress(int id, String host, int port, int controllerPort) {
   /// The settings of this node in a cluster in which every node is broker and controller. With at
   /// least three nodes, topics have three replicas, of which two have to be in sync.
   ///
-  /// The id comes first, and others follow: in a list of processes, people and scripts find a node
-  /// by `node.id=1` and a space.
+  /// The id comes first, so that other settings follow it: operators and scripts find a node in a
+  /// process list by `node.id=1` and a space.
   public Map<String, String> settings(List<NodeAddress> cluster) {
     var settings = new LinkedHashMap<String, String>();
     settings.put("node.id", Integer.toString(id));

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A file with everything that a node prints, across restarts, and with what is done to the node.
+/// A file with a node's output across restarts, and notes of the actions taken on the node.
 public final class NodeLog implements NodeOutput {
   private final Path file;
   private final ReentrantLock lock = new ReentrantLock();

@@ -4,9 +4,9 @@ package io.millrace.nodes;
 public interface NodeOutput {
   void line(String line);
 
-  /// Called when the process has ended and everything was read.
+  /// Called when the process has exited and all its output was read.
   default void end() {}
 
-  /// Called when something was done to the process, such as a signal.
+  /// Called after an action on the process, such as a signal.
   default void note(String text) {}
 }

@@ -15,17 +15,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A node in a process of its own. It can be stopped, killed, paused, and started again with the
-/// same data and port. It ends with this JVM at the latest: see [LeftOver].
+/// A node in its own process. It can be stopped, killed, paused, and restarted with the same data
+/// and port. It never outlives this JVM: see [LeftOver].
 ///
-/// Any thread may ask for its state. One thread at a time may start or end it.
+/// Any thread may query its state. One thread at a time may start or stop it.
 public final class NodeProcess implements AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(5);
 
-  /// How long a JVM may take to print its threads, and how long reading the rest of the output may
-  /// take after the process has ended.
+  /// How long a JVM may take to print a thread dump, and how long reading the remaining output may
+  /// take after the process has exited.
   private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
   private static final int TAIL_LINES = 40;
@@ -54,7 +54,7 @@ public final class NodeProcess implements AutoCloseable {
     this(address, program, folder, output, Duration.ZERO);
   }
 
-  /// @param grace how long the node may take for an orderly stop when this JVM ends
+  /// @param grace how long the node may take to shut down cleanly when this JVM exits
   public NodeProcess(
       NodeAddress address, NodeProgram program, Path folder, NodeOutput output, Duration grace) {
     this.address = address;
@@ -83,7 +83,7 @@ public final class NodeProcess implements AutoCloseable {
 
   // --- Starting
 
-  /// Formats the data directory if need be, starts the node, and waits until it serves.
+  /// Formats the data directory if need be, starts the node, and waits until it is ready.
   public void start() throws IOException, InterruptedException {
     if (!Files.exists(program.data())) {
       format();
@@ -113,7 +113,7 @@ public final class NodeProcess implements AutoCloseable {
     return Optional.of(Duration.ofNanos(System.nanoTime() - startNs));
   }
 
-  /// Starts the process if it does not run, without waiting until it serves.
+  /// Starts the process if it is not running, without waiting until it is ready.
   public void launch() throws IOException {
     launch(Map.of());
   }
@@ -168,25 +168,25 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /// Waits until the node serves, for at most two minutes.
+  /// Waits up to two minutes until the node is ready.
   public void awaitReady() throws IOException, InterruptedException {
     awaitReady(READY_LIMIT);
   }
 
-  /// Waits until the node serves. Throws `IOException`, with the node's last lines, if it ends
-  /// before that or takes longer than `limit`.
+  /// Waits until the node is ready. Throws `IOException`, with the node's last lines, if it exits
+  /// first or takes longer than `limit`.
   public void awaitReady(Duration limit) throws IOException, InterruptedException {
     long deadlineNs = System.nanoTime() + limit.toNanos();
     while (!isReady()) {
       if (!isRunning()) {
         awaitOutput();
-        throw new IOException(this + " ended; its last lines:\n" + outputTail());
+        throw new IOException(this + " exited; its last lines:\n" + outputTail());
       }
       if (System.nanoTime() > deadlineNs) {
         String lastLines = outputTail();
         dumpThreads();
         throw new IOException(
-            "%s does not serve after %d s; its last lines:\n%s"
+            "%s is not ready after %d s; its last lines:\n%s"
                 .formatted(this, limit.toSeconds(), lastLines));
       }
       Thread.sleep(POLL);
@@ -195,12 +195,12 @@ public final class NodeProcess implements AutoCloseable {
 
   // --- State
 
-  /// Whether the node has reported that it serves, since its last start.
+  /// Whether the node has printed its ready line since its last start.
   public boolean isReady() {
     return readyLine != null && isRunning();
   }
 
-  /// The line in which the node reported that it serves.
+  /// The line in which the node reported that it is ready.
   public String readyLine() {
     return Objects.requireNonNull(readyLine, "not ready yet");
   }
@@ -215,8 +215,8 @@ public final class NodeProcess implements AutoCloseable {
     return String.join("\n", tail);
   }
 
-  /// The process. Like [#kill] and [#stop], this throws `IllegalStateException` if the node does
-  /// not run. Otherwise a node that has ended by itself would pass for one that was ended.
+  /// The process. Like [#kill] and [#stop], this throws `IllegalStateException` if the node is not
+  /// running, so that a node that died is not mistaken for one that was stopped.
   public ProcessHandle handle() {
     return running().toHandle();
   }
@@ -238,9 +238,9 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  // --- Ending and disturbing
+  // --- Stopping and fault injection
 
-  /// Sends SIGTERM, and waits until the process ends. Returns the exit code.
+  /// Sexits SIGTERM, and waits until the process ends. Returns the exit code.
   public int stop() throws IOException, InterruptedException {
     askToStop();
     return awaitStop();
@@ -253,10 +253,10 @@ public final class NodeProcess implements AutoCloseable {
     handle().destroy();
   }
 
-  /// Waits until the process ends after [#askToStop]. Returns the exit code.
+  /// Waits until the process exits after [#askToStop]. Returns the exit code.
   ///
-  /// Throws `IOException` if that takes longer than a minute. Then the node is killed, after it has
-  /// printed its threads to its log.
+  /// If that takes longer than a minute, writes a thread dump to the node's log, kills it, and
+  /// throws `IOException`.
   public int awaitStop() throws IOException, InterruptedException {
     Process current = Objects.requireNonNull(process(), "launch first");
     if (!current.waitFor(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -271,7 +271,7 @@ public final class NodeProcess implements AutoCloseable {
     return current.exitValue();
   }
 
-  /// Waits until the node ends, by itself or by a signal from elsewhere.
+  /// Waits until the node exits, by itself or by a signal from elsewhere.
   public void awaitEnd() throws InterruptedException {
     Process current = process();
     if (current != null) {
@@ -280,12 +280,12 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /// Sends SIGKILL to the node (and to its launcher, if there is one), and waits until it ends.
+  /// Sends SIGKILL to the node (and to its launcher, if there is one), and waits until it exits.
   public void kill() throws InterruptedException {
     kill(running());
   }
 
-  /// Like [#kill], but does nothing if the node does not run.
+  /// Like [#kill], but does nothing if the node is not running.
   public void killIfRunning() throws InterruptedException {
     Process current = process();
     if (current != null && current.isAlive()) {
@@ -301,7 +301,7 @@ public final class NodeProcess implements AutoCloseable {
     awaitOutput();
   }
 
-  /// Waits until the output of a process that has ended was read.
+  /// Waits until the output of an exited process has been read.
   private void awaitOutput() throws InterruptedException {
     Thread current;
     lock.lock();
@@ -324,13 +324,13 @@ public final class NodeProcess implements AutoCloseable {
     signal("CONT");
   }
 
-  /// Makes the JVM of the node print its threads.
+  /// Makes the node's JVM print a thread dump.
   public void dumpThreads() throws IOException, InterruptedException {
     signal("QUIT");
     Thread.sleep(LAST_WORDS);
   }
 
-  /// Sends a signal. Does nothing if the node does not run.
+  /// Sends a signal. Does nothing if the node is not running.
   private void signal(String name) throws IOException, InterruptedException {
     Process current = process();
     if (current != null && current.isAlive()) {

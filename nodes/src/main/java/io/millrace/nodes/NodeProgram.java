@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /// @param data the data directory
 /// @param formatCommand creates the data directory; empty if the node does that itself
 /// @param environment additional environment variables
-/// @param isReadyLine whether the node reports with this line that it serves
+/// @param isReadyLine whether a line of output reports that the node is ready
 public record NodeProgram(
     Path data,
     List<String> formatCommand,
@@ -20,8 +20,8 @@ public record NodeProgram(
     Predicate<String> isReadyLine) {
   private static final String WEB_ADDRESS = "http.listeners";
 
-  /// Millrace, started as by users, but without the default address for metrics: nodes on the same
-  /// machine would be in each other's way.
+  /// Millrace, started the way users start it, but without the default metrics address, on which
+  /// nodes on the same machine would collide.
   ///
   /// @param launcher `bin/millrace`
   /// @param settings names from `server.properties` with values

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Processes of shell scripts that do what nodes do.
+/// Uses shell scripts that behave like nodes.
 @Timeout(60)
 class NodeProcessTest {
   private static final String SERVES =
@@ -43,7 +43,7 @@ class NodeProcessTest {
     return Files.readString(log()).replaceAll("(?m)^===.*\n", "");
   }
 
-  /// Scripts look for a node of `bin/millrace cluster up` like that.
+  /// Scripts find a node of `bin/millrace cluster up` this way.
   @Test
   void aNodeIsFoundByItsIdInAListOfProcesses() {
     List<NodeAddress> cluster = NodeAddress.free(3);
@@ -75,7 +75,7 @@ class NodeProcessTest {
     try (NodeProcess node = node(2, "echo no disk >&2; exit 1")) {
       assertThatIOException()
           .isThrownBy(node::start)
-          .withMessage("node 2 ended; its last lines:\nno disk");
+          .withMessage("node 2 exited; its last lines:\nno disk");
     }
   }
 
@@ -95,7 +95,7 @@ class NodeProcessTest {
       node.launch();
       assertThatIOException()
           .isThrownBy(() -> node.awaitReady(Duration.ofMillis(10)))
-          .withMessageStartingWith("node 1 does not serve");
+          .withMessageStartingWith("node 1 is not ready");
     }
   }
 
