@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "chaos",
     description = {
-      "Starts a cluster of processes, drives clients against it, brings faults, and checks",
-      "what the clients saw. Ends with 0 if nothing was wrong."
+      "Starts a cluster of processes, drives clients against it, injects faults, and checks",
+      "what the clients saw. Exits with 0 if nothing was wrong."
     },
     mixinStandardHelpOptions = true)
 public final class ChaosCommand implements Callable<Integer> {
@@ -36,19 +36,19 @@ public final class ChaosCommand implements Callable<Integer> {
   @Option(
       names = "--minutes",
       paramLabel = "N",
-      description = "How long faults come, such as 0.5. Default: 2.")
+      description = "How long faults are injected, such as 0.5. Default: 2.")
   private double minutes = 2;
 
   @Option(
       names = "--seed",
       paramLabel = "S",
-      description = "Of the choice and the timing of faults. Default: by the clock.")
+      description = "Determines the choice and timing of faults. Default: from the clock.")
   private @Nullable Long seed;
 
   @Option(
       names = "--scenario",
       paramLabel = "NAMES",
-      description = "Faults to choose from, with commas; all, or none. Default: all.")
+      description = "Comma-separated faults to choose from; all, or none. Default: all.")
   private String scenarios = "all";
 
   @Option(
@@ -72,8 +72,8 @@ public final class ChaosCommand implements Callable<Integer> {
       names = "--power-losses",
       paramLabel = "N",
       description = {
-        "Instead of all this: cuts the power N times while topics are created, configured and",
-        "deleted, and looks whether all nodes start and all that was acknowledged is there."
+        "Instead of a normal run, cuts the power N times while topics are created, configured and",
+        "deleted, and checks that all nodes start and no acknowledged change is lost."
       })
   private int powerLosses;
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// The results of a run as text.
 ///
 /// @param skipped requested scenarios that are not possible here, with the reasons
-/// @param anomalies everything that was wrong
+/// @param anomalies all violations that were found
 record ChaosReport(
     ChaosSettings settings,
     String network,
@@ -26,7 +26,7 @@ record ChaosReport(
     Session session,
     double seconds,
     List<String> anomalies) {
-  /// A gap counts for a fault if it begins at most this long after the repair.
+  /// A gap is attributed to a fault if it begins at most this long after the fault was healed.
   private static final long SETTLE_NS = 10_000_000_000L;
 
   boolean isClean() {
@@ -38,7 +38,7 @@ record ChaosReport(
     StringBuilder text = new StringBuilder();
     line(
         text,
-        "chaos: %d brokers, seed %d, %s, %d records/s asked, %.0f s, %s",
+        "chaos: %d brokers, seed %d, %s, %d records/s requested, %.0f s, %s",
         settings.brokers(),
         settings.seed(),
         settings.durability(),
@@ -52,7 +52,7 @@ record ChaosReport(
         recording.failed(),
         recording.indeterminate(),
         recording.readCount());
-    skipped.forEach(reason -> line(text, "not done: %s", reason));
+    skipped.forEach(reason -> line(text, "skipped: %s", reason));
     text.append("\nUnavailability: the longest time without an acknowledgement, per partition and");
     text.append(" fault, in ms.\n");
     line(text, "%-40s %6s %8s %8s %8s", "scenario", "times", "p50", "p99", "max");
@@ -92,7 +92,7 @@ record ChaosReport(
     text.append(String.format(format, arguments)).append('\n');
   }
 
-  /// The longest gap of each partition to which clients write all the time.
+  /// The longest gap of each partition that clients write to continuously.
   private Stream<Long> gaps(Episode episode) {
     Stream.Builder<Long> gaps = Stream.builder();
     for (String topic : Keys.PLAIN) {

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A run: a new cluster, clients, faults, the final phase and the report. The logs and the report
-/// stay in the directory of the run. The data stay only if something was wrong.
+/// are kept in the run directory. The data is kept only if the run failed.
 final class ChaosRun {
   private static final Duration READY = Duration.ofMinutes(1);
   private static final Duration CAUGHT_UP = Duration.ofSeconds(90);

@@ -1,11 +1,11 @@
 package io.millrace.chaos;
 
-/// A fault that was caused.
+/// An injected fault.
 ///
 /// @param text what was done, and to which nodes
-/// @param cure ends the fault
+/// @param cure heals the fault
 record Fault(String text, Cure cure) {
-  /// Ends a fault.
+  /// Heals a fault.
   @FunctionalInterface
   interface Cure {
     void apply() throws Exception;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 
-/// Causes the faults of the scenarios.
+/// Injects the faults of the scenarios.
 final class Faults {
   private static final int STORM_KILLS = 6;
   private static final Duration READY = Duration.ofMinutes(1);
@@ -79,7 +79,7 @@ final class Faults {
     return Fault.past(text.toString());
   }
 
-  /// Returns whether the node ended by itself within a minute. Otherwise it was killed.
+  /// Returns whether the node exited within a minute. Otherwise it was killed.
   private static boolean stop(NodeProcess node) throws InterruptedException {
     try {
       if (node.isRunning()) {
@@ -95,7 +95,7 @@ final class Faults {
     try {
       node.awaitReady(READY);
     } catch (IOException e) {
-      // The final phase notices a node that never serves again.
+      // The final phase detects a node that never becomes ready again.
     }
   }
 
@@ -190,16 +190,16 @@ final class Faults {
         });
   }
 
-  /// Sometimes leaves a part of the reserve, and sometimes nothing. The node has to bear it.
+  /// Sometimes leaves part of the reserve free, and sometimes nothing. The node must survive both.
   private Fault diskFull(int id) throws IOException, InterruptedException {
     long leftKib = stage.random().nextBoolean() ? 64 : stage.random().nextInt(30_000);
     cluster.disk(id).fill(leftKib);
     return new Fault(
-        "filled the disk of node %d but for %d KB".formatted(id, leftKib),
+        "filled the disk of node %d except for %d KB".formatted(id, leftKib),
         () -> {
           cluster.disk(id).free();
           if (!cluster.node(id).isRunning()) {
-            throw new IOException("node " + id + " has ended because its disk was full");
+            throw new IOException("node " + id + " exited because its disk was full");
           }
         });
   }

@@ -24,8 +24,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Creates, configures and deletes topics, one change after another. Knows which state is allowed
-/// afterwards: acknowledged changes must be there, and all others may be.
+/// Creates, configures and deletes topics, one change after another. Tracks the allowed states:
+/// acknowledged changes must be present, and all others may be.
 final class MetadataChanges {
   private static final int MOST_TOPICS = 30;
   private static final int MOST_PARTITIONS = 12;
@@ -74,8 +74,7 @@ final class MetadataChanges {
     isStopped.set(false);
   }
 
-  /// Ends the changes. The caller has to close the client afterwards, which ends the current
-  /// change.
+  /// Stops making changes. The caller must then close the client, which aborts the current change.
   void stop() {
     isStopped.set(true);
   }
@@ -150,7 +149,7 @@ final class MetadataChanges {
     Collection<String> there = admin.listTopics().names().get();
     for (String name : there) {
       if (!topics.containsKey(name) || !topics.get(name).mayBeThere) {
-        wrong.add(name + " is there, but was deleted, or never made");
+        wrong.add(name + " exists, but was deleted or never created");
       }
     }
     topics.entrySet().removeIf(entry -> settle(entry.getKey(), entry.getValue(), there, wrong));

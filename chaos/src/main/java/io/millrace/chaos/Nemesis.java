@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Causes faults one after another, sometimes two at a time. Repairs them, and checks that all
-/// partitions are written to again.
+/// Injects faults one after another, sometimes two at a time. Heals them, and checks that all
+/// partitions accept writes again.
 final class Nemesis {
-  /// A partition is stuck if nothing was acknowledged for this long after the repair.
+  /// A partition is stuck if no write was acknowledged for this long after the fault was healed.
   private static final Duration STUCK = Duration.ofSeconds(60);
 
-  /// One fault, or several at the same time. Times are those of the history.
+  /// One fault, or several at the same time. Times use the history's clock.
   ///
   /// @param stuck partitions that were not written to again
   record Episode(
@@ -44,7 +44,7 @@ final class Nemesis {
     this.out = out;
   }
 
-  /// Causes faults until the time is over. Each scenario comes once before any comes twice.
+  /// Injects faults until the time is up. Every scenario runs once before any repeats.
   void run(Duration duration) throws Exception {
     long endNs = System.nanoTime() + duration.toNanos();
     List<Scenario> deck = new ArrayList<>();
@@ -117,7 +117,7 @@ final class Nemesis {
     }
   }
 
-  /// @return the partitions that nobody could write to, with their state in the cluster
+  /// @return the partitions that accepted no writes, with their state in the cluster
   private List<String> awaitWritten(long sinceNs) throws InterruptedException {
     long deadlineNs = sinceNs + STUCK.toNanos();
     while (true) {

@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 
-/// Cuts the power again and again while the metadata change. Afterwards every node has to start,
-/// and all acknowledged changes have to be there.
+/// Repeatedly cuts the power while the metadata changes. Afterwards every node must start, and all
+/// acknowledged changes must be present.
 final class PowerLosses {
   private static final Duration READY = Duration.ofMinutes(2);
   private static final int FIRST_CHANGE_MS = 30_000;
@@ -30,7 +30,7 @@ final class PowerLosses {
     this.out = out;
   }
 
-  /// Returns everything that was wrong.
+  /// Returns all violations that were found.
   List<String> run(int rounds) throws Exception {
     SplittableRandom random = new SplittableRandom(settings.seed());
     MetadataChanges changes = new MetadataChanges(random.split(), settings.replicationFactor());
@@ -92,7 +92,7 @@ final class PowerLosses {
         cluster.disk(node.id()).cutPower();
         node.killIfRunning();
       }
-      // The current change must not be sent again to nodes that have been restarted.
+      // The current change must not be retried against the restarted nodes.
       changes.stop();
       admin.close(Duration.ZERO);
       worker.join();

@@ -35,14 +35,14 @@ final class Stage {
     return random;
   }
 
-  /// Takes the wanted node or, if it already has a fault, another one.
+  /// Reserves the wanted node, or another one if it already has a fault.
   int take(Optional<Integer> wanted) {
     int node = wanted.filter(id -> !taken.contains(id)).orElseGet(this::free);
     taken.add(node);
     return node;
   }
 
-  /// Takes this many nodes at random, or as many as are left.
+  /// Reserves this many random nodes, or as many as are left.
   List<Integer> take(int count) {
     List<Integer> nodes = new ArrayList<>();
     for (int i = 0; i < count && taken.size() < cluster.settings().brokers(); i++) {
@@ -51,7 +51,7 @@ final class Stage {
     return nodes;
   }
 
-  /// Takes all nodes, even those that have a fault.
+  /// Reserves all nodes, even those that have a fault.
   List<Integer> takeAll() {
     List<Integer> nodes = new ArrayList<>();
     for (int id = 1; id <= cluster.settings().brokers(); id++) {
@@ -81,7 +81,7 @@ final class Stage {
     return copy;
   }
 
-  /// Frees all nodes, after all faults were repaired.
+  /// Releases all nodes, after all faults were healed.
   void clear() {
     taken.clear();
   }

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// The faults of volumes that a cluster has to notice by itself.
+/// Volume faults that a cluster must detect by itself.
 final class VolumeFaults {
   private static final String METADATA = "__cluster_metadata-quorum";
 
-  /// A backup is noticed once the cluster has seen about a second of later writes.
+  /// A restored backup is detected once the cluster has seen about a second of later writes.
   private static final long MIN_BACKUP_AGE_MS = 4_000;
 
   private final Stage stage;
@@ -47,7 +47,7 @@ final class VolumeFaults {
       cluster.node(id).resume();
     }
     Thread.sleep(MIN_BACKUP_AGE_MS + stage.random().nextLong(4_000));
-    // This one misses the last records and changes of the metadata.
+    // This node misses the latest records and metadata changes.
     cluster.node(ids.get(1)).killIfRunning();
     Thread.sleep(stage.random().nextLong(3_000));
     killAll(ids);
@@ -94,7 +94,7 @@ final class VolumeFaults {
     }
   }
 
-  /// Syncs, so that a later power loss does not take a part of the copy.
+  /// Syncs, so that a later power loss cannot lose part of the copy.
   private static void replace(Path target, Path source) throws IOException, InterruptedException {
     Shell.run("rm", "-rf", target.toString());
     Files.move(source, target);

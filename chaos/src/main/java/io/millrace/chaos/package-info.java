@@ -1,6 +1,6 @@
-/// Runs a cluster of real processes under faults. Nodes are started as by users, with Kafka's own
-/// clients. A nemesis kills, pauses, isolates and starves nodes. In the end the history of what the
-/// clients saw is checked.
+/// Runs a cluster of real processes under faults. Nodes are started the way users start them, and
+/// are driven by Kafka's own clients. A nemesis kills, pauses, isolates and starves nodes. At the
+/// end, the history that the clients recorded is checked.
 @NullMarked
 package io.millrace.chaos;
 

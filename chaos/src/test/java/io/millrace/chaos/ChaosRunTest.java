@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A short run of the whole runner; what it found stays under `target/runs`.
+/// A short end-to-end run. Its results are kept under `target/runs`.
 class ChaosRunTest {
   @Test
   @Timeout(600)

@@ -42,8 +42,8 @@ public final class Clocks {
     return library.isPresent();
   }
 
-  /// The environment variables with which [#jump] has an effect on the process of a node within a
-  /// second. At first its clock is right.
+  /// The environment variables that let [#jump] affect a node's process within a second. The clock
+  /// starts out correct.
   public Map<String, String> environment(int node) throws IOException {
     jump(node, 0);
     return Map.of(
@@ -55,7 +55,7 @@ public final class Clocks {
         "1",
         "FAKETIME_DONT_FAKE_MONOTONIC",
         "1",
-        // Without this, every wait with a limit ends at once, and the node spins.
+        // Without this, every timed wait returns at once, and the node spins.
         "FAKETIME_FORCE_MONOTONIC_FIX",
         "0",
         "FAKETIME_DONT_RESET",

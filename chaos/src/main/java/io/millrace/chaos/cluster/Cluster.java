@@ -102,19 +102,19 @@ public final class Cluster implements AutoCloseable {
     return processes.bootstrap();
   }
 
-  /// Starts all nodes that do not run.
+  /// Starts all nodes that are not running.
   public void launch() throws IOException {
     processes.launch();
   }
 
-  /// Waits until every node serves.
+  /// Waits until every node is ready.
   public void awaitReady(Duration limit) throws IOException, InterruptedException {
     for (NodeProcess node : nodes()) {
       node.awaitReady(limit);
     }
   }
 
-  /// Ends all faults, and starts all nodes that do not run.
+  /// Heals all faults, and starts all nodes that are not running.
   public void healAll() throws IOException, InterruptedException {
     for (NodeProcess node : nodes()) {
       network.heal(node.id());

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The data of one node: an ext4 file system of its own in an image, which can lose power and be
-/// filled up, or else a plain directory, which cannot.
+/// The data of one node: either an ext4 image, which can lose power and be filled up, or a plain
+/// directory, which cannot.
 public final class Disk implements AutoCloseable {
   private static final int UNMOUNT_ATTEMPTS = 100;
 
@@ -65,7 +65,7 @@ public final class Disk implements AutoCloseable {
     try {
       Shell.run("mount", device, mountPoint.toString());
     } finally {
-      Shell.run("losetup", "--detach", device); // once it is not mounted any more
+      Shell.run("losetup", "--detach", device); // takes effect after the unmount
     }
   }
 
@@ -88,7 +88,7 @@ public final class Disk implements AutoCloseable {
     mount();
   }
 
-  /// Fills the disk but for a few kilobytes.
+  /// Fills the disk, leaving a few kilobytes free.
   public void fill(long leftKib) throws IOException, InterruptedException {
     String[] lines =
         Shell.run("df", "--output=avail", "-k", mountPoint.toString()).strip().split("\n", -1);

@@ -47,8 +47,7 @@ final class NamespaceNetwork implements Network {
     throw new IOException("all of mrc1 to mrc" + MAX_NETWORKS + " are taken: see ip link");
   }
 
-  /// Takes a bridge. It belongs to the process whose id is its alias, or to nobody if that process
-  /// is dead.
+  /// Claims a bridge. Its alias is the pid of its owner; it is free if that process is dead.
   private boolean claim() throws IOException, InterruptedException {
     Path alias = Path.of("/sys/class/net/" + bridge + "/ifalias");
     if (Files.exists(alias)) {
@@ -107,13 +106,13 @@ final class NamespaceNetwork implements Network {
     return true;
   }
 
-  /// Takes the port off the bridge. Nobody is told of that, and packets are lost.
+  /// Detaches the port from the bridge, so packets are dropped silently.
   @Override
   public void isolate(int node) throws IOException, InterruptedException {
     Shell.run("ip", "link", "set", space(node), "nomaster");
   }
 
-  /// Gives the sender a wrong hardware address for the receiver.
+  /// Gives the sender a wrong MAC address for the receiver.
   @Override
   public void cut(int from, int to) throws IOException, InterruptedException {
     Shell.run(
@@ -155,7 +154,7 @@ final class NamespaceNetwork implements Network {
   public void heal(int node) throws IOException, InterruptedException {
     Shell.run("ip", "link", "set", space(node), "master", bridge);
     for (int other = 1; other <= nodes; other++) {
-      // Fails if there is no entry, which does no harm.
+      // Fails harmlessly if there is no entry.
       Shell.attempt("ip", "-n", space(node), "neigh", "del", host(other), "dev", "eth0");
     }
     Shell.attempt("tc", "-n", space(node), "qdisc", "del", "dev", "eth0", "root");

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// The network between the nodes and the clients. Nodes are numbered from 1.
 public interface Network extends AutoCloseable {
-  /// The command through which a node has to be started.
+  /// The command prefix with which a node must be started.
   List<String> prefix(int node);
 
   /// The addresses of the nodes for clients and for each other.
@@ -24,7 +24,7 @@ public interface Network extends AutoCloseable {
   /// Limits what a node sends to about 1 Mbit/s, which also adds delay.
   void slow(int node) throws IOException, InterruptedException;
 
-  /// Ends all network faults that begin at this node.
+  /// Heals all network faults that originate at this node.
   void heal(int node) throws IOException, InterruptedException;
 
   @Override

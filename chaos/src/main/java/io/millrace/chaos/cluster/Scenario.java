@@ -62,7 +62,7 @@ public enum Scenario {
         };
   }
 
-  /// Whether it can happen at the same time as another one, on other nodes.
+  /// Whether it can run concurrently with another scenario on other nodes.
   public boolean mixes() {
     return switch (this) {
       case ROLLING_RESTART,
@@ -121,7 +121,7 @@ public enum Scenario {
       titles.add(scenario.title());
     }
     throw new IllegalArgumentException(
-        "--scenario: '%s' is none of %s, nor all, nor none"
+        "--scenario: '%s' must be one of %s, or all, or none"
             .formatted(name, String.join(", ", titles)));
   }
 }

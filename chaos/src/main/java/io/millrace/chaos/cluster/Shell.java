@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Runs commands of the system: ip, tc, mount, kill.
+/// Runs system commands: ip, tc, mount, kill.
 public final class Shell {
   private Shell() {}
 
@@ -18,7 +18,7 @@ public final class Shell {
     Result result = attempt(command);
     if (result.exitCode() != 0) {
       throw new IOException(
-          "'%s' ended with %d: %s"
+          "'%s' exited with %d: %s"
               .formatted(String.join(" ", command), result.exitCode(), result.output().strip()));
     }
     return result.output();

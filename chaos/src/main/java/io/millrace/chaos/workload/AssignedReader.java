@@ -11,8 +11,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/// Reads all partitions up to their ends, without a group. From time to time it crashes, and goes
-/// on a little before its last position.
+/// Reads all partitions up to their ends, without a group. From time to time it crashes, and
+/// resumes slightly before its last position.
 final class AssignedReader implements Runnable {
   private static final int BACK = 200;
 
@@ -57,8 +57,7 @@ final class AssignedReader implements Runnable {
                     record.offset() + 1);
       }
     } catch (KafkaException e) {
-      // A poll waits for as long as necessary, and nothing that happens to the cluster should end
-      // it.
+      // A poll waits as long as necessary, and no cluster fault should make it fail.
       session.recording().anomaly("reader", e.toString());
       Pace.millis(1000);
     } finally {

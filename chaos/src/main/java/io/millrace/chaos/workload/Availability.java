@@ -8,7 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// The time of the last acknowledgement for each partition of the plain producers, and the gaps
 /// between acknowledgements.
 public final class Availability {
-  /// Shorter gaps are not recorded, because they are the pace of the producers.
+  /// Shorter gaps are not recorded, because they are the producers' normal send interval.
   public static final long NOTED_NS = 100_000_000;
 
   /// A time during which no record of a partition was acknowledged.

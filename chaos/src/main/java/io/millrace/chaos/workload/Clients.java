@@ -14,7 +14,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Creates clients, with settings that make them notice a fault soon.
+/// Creates clients whose settings make them detect faults quickly.
 public record Clients(String bootstrap) {
   private Map<String, Object> common() {
     Map<String, Object> config = new HashMap<>();
@@ -37,8 +37,8 @@ public record Clients(String bootstrap) {
     config.put("max.in.flight.requests.per.connection", 5);
     config.put("linger.ms", 2);
     config.put("batch.size", 16_384);
-    // Longer than a fault should last. If a producer gives up a batch, it numbers the batches in
-    // flight again, and so writes them twice (KAFKA-14034).
+    // Longer than a fault should last. A producer that expires a batch assigns new sequence numbers
+    // to the batches in flight, and so writes them twice (KAFKA-14034).
     config.put("delivery.timeout.ms", 60_000);
     config.put("max.block.ms", 5000);
     config.putAll(settings);
@@ -50,7 +50,7 @@ public record Clients(String bootstrap) {
         Map.of("transactional.id", id, "transaction.timeout.ms", 5000, "max.block.ms", 10_000));
   }
 
-  /// @param settings override the usual ones
+  /// @param settings override the defaults
   KafkaConsumer<byte[], byte[]> consumer(
       Optional<String> group, boolean committed, Map<String, Object> settings) {
     Map<String, Object> config = common();
@@ -67,7 +67,7 @@ public record Clients(String bootstrap) {
 
   /// Millrace's own client.
   ///
-  /// @param committed whether readers leave out what belongs to open and aborted transactions
+  /// @param committed whether readers skip the records of open and aborted transactions
   Client own(boolean committed) {
     return Client.connect(
         ClientSettings.of(bootstrap)

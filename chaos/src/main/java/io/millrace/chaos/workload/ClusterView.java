@@ -27,7 +27,7 @@ import org.apache.kafka.common.errors.DuplicateVoterException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
 
-/// Questions and requests to the cluster through the admin client.
+/// Queries and changes the cluster through the admin client.
 public final class ClusterView implements AutoCloseable {
   private static final long ANSWER_MS = 15_000;
 
@@ -39,7 +39,7 @@ public final class ClusterView implements AutoCloseable {
     this.nodes = nodes;
   }
 
-  /// A request was not answered, or failed.
+  /// A request timed out or failed.
   public static final class NoAnswer extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -59,8 +59,8 @@ public final class ClusterView implements AutoCloseable {
     }
   }
 
-  /// Waits for the answer. If an earlier attempt of the client has succeeded without an answer, the
-  /// next one fails with `alreadyDone`, which counts as success.
+  /// Waits for the result. If an earlier attempt succeeded but its response was lost, the client's
+  /// retry fails with `alreadyDone`, which counts as success.
   private static void getOnce(
       String question, KafkaFuture<Void> answer, Class<? extends Exception> alreadyDone)
       throws NoAnswer, InterruptedException {
@@ -169,7 +169,7 @@ public final class ClusterView implements AutoCloseable {
         return directory;
       }
     }
-    throw new NoAnswer("remove voter " + id, new IllegalStateException("it is none"));
+    throw new NoAnswer("remove voter " + id, new IllegalStateException("it is not a voter"));
   }
 
   public void addVoter(int id, Uuid directory, NodeAddress address)

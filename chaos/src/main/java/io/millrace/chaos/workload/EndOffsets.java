@@ -15,8 +15,8 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/// Asks for the log end offset and the last stable offset of every partition. Neither may ever go
-/// back.
+/// Polls the log end offset and the last stable offset of every partition. Neither may ever
+/// decrease.
 final class EndOffsets implements Runnable {
   private static final long PACE_MS = 500;
 
@@ -51,7 +51,7 @@ final class EndOffsets implements Runnable {
         long end = answer.partitionResult(partition).get().offset();
         ends.add(new KeyOffset(session.keys().of(partition), end));
       } catch (ExecutionException e) {
-        // Nobody could answer. The next round asks again.
+        // No node could respond. The next round retries.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;

@@ -18,7 +18,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /// Reads every partition from its beginning to its end. Repeats that until all acknowledged records
-/// were seen and the groups have handled everything, or until the time is over.
+/// were seen and the groups have handled everything, or until the time is up.
 public final class FinalRead {
   private static final Duration LIMIT = Duration.ofSeconds(200);
   private static final long STALLED_NS = 20_000_000_000L;
@@ -85,7 +85,7 @@ public final class FinalRead {
   }
 
   /// The log end offsets, whatever the state of transactions. If a transaction stays open, the
-  /// reader does not get there.
+  /// reader never reaches them.
   private Map<TopicPartition, Long> ends() {
     KafkaConsumer<byte[], byte[]> asking =
         session.clients().consumer(Optional.empty(), false, Map.of());
@@ -138,7 +138,7 @@ public final class FinalRead {
     return "";
   }
 
-  /// The values of the input that the output of the pipeline consists of.
+  /// The input values that the pipeline's output was copied from.
   private List<Long> copied(String output, int partition) {
     return seen.get(session.keys().of(output, partition)).stream()
         .map(session.recording()::sourceOf)

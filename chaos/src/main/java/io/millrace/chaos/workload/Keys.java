@@ -11,7 +11,7 @@ public final class Keys {
   /// The topics of the plain producers, one for each.
   public static final List<String> PLAIN = List.of("plain-1", "plain-2", "pipe-in");
 
-  /// The one that Millrace's own client writes to.
+  /// The topic that Millrace's own client writes to.
   static final String OF_OWN_CLIENT = "plain-2";
 
   static final String TRANSACTIONAL = "transactional";

@@ -73,12 +73,12 @@ final class OwnMember implements Runnable {
         Pace.millis(100);
       }
       if (member.failure() != null) {
-        // No fault of the cluster may end a subscription.
+        // No cluster fault may end a subscription.
         session.recording().anomaly("member", String.valueOf(member.failure()));
         Pace.millis(1000);
       }
     } catch (ClientException.TimedOut e) {
-      // No node has answered the first request.
+      // No node responded to the first request.
     }
   }
 

@@ -12,7 +12,7 @@ import io.millrace.client.record.Receipt;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Does what [PlainProducer] does with Millrace's own client, which goes on after a failure.
+/// Like [PlainProducer], with Millrace's own client, which continues after a failure.
 final class OwnProducer implements Runnable {
   private final Session session;
   private final String topic;
@@ -44,7 +44,7 @@ final class OwnProducer implements Runnable {
       nextNs = Math.max(nextNs + paceNs, System.nanoTime() - 1_000_000_000L);
       Pace.until(nextNs);
     }
-    // The next one does not wait for what is on its way.
+    // The next client does not wait for the records in flight.
     Thread closing = Thread.ofPlatform().name("close").start(client::close);
     if (!session.isRunning()) {
       Closing.await(closing);
@@ -78,7 +78,7 @@ final class OwnProducer implements Runnable {
                 });
   }
 
-  /// The client says itself what proves that nothing was written.
+  /// The client itself reports whether a failure proves that nothing was written.
   private static Event.Type outcome(@Nullable Receipt receipt, @Nullable Throwable failure) {
     if (receipt != null) {
       return Event.Type.OK;

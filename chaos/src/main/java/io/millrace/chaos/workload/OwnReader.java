@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// Does what [AssignedReader] does with Millrace's own client.
+/// Like [AssignedReader], with Millrace's own client.
 final class OwnReader implements Runnable {
   private static final int BACK = 200;
   private static final int MOST = 2000;
@@ -59,7 +59,7 @@ final class OwnReader implements Runnable {
                 positions[session.keys().of(each.topic(), each.partition())] = each.offset() + 1);
       }
     } catch (ClientException e) {
-      // Nothing that happens to the cluster should end a reader.
+      // No cluster fault should make a reader fail.
       session.recording().anomaly("reader", e.toString());
       Pace.millis(1000);
     }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
-/// Does what [TransactionalProducer] does with Millrace's own client.
+/// Like [TransactionalProducer], with Millrace's own client.
 final class OwnTransactions implements Runnable {
   private static final int MAX_WRITES = 8;
   private static final double ABORTED = 0.1;
@@ -26,7 +26,7 @@ final class OwnTransactions implements Runnable {
   private final String transactionalId;
   private final SplittableRandom random;
 
-  /// The program wants the transaction to be aborted.
+  /// Thrown to abort the transaction on purpose.
   private static final class Unwanted extends Exception {
     private static final long serialVersionUID = 1L;
   }

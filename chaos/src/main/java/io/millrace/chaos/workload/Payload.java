@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
-/// The value of a record. It says who wrote the record and where it belongs, and has a checksum.
+/// The value of a record. It identifies the writer and the partition, and has a checksum.
 ///
 /// @param run the id of the run
 /// @param key the partition that it was written to, as numbered by [Keys]
@@ -42,7 +42,7 @@ record Payload(long run, int key, long value) {
       throw new IllegalArgumentException("the checksum is wrong");
     }
     if (buffer.getInt() != MAGIC) {
-      throw new IllegalArgumentException("it is of something else");
+      throw new IllegalArgumentException("it is not a payload of a chaos run");
     }
     return new Payload(buffer.getLong(), buffer.getInt(), buffer.getLong());
   }

@@ -17,7 +17,7 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Writes to the partitions of one topic in turn, at an even pace. Each record is an operation of
-/// its own. After an answer with an unknown outcome, a new producer goes on.
+/// its own. After a send with an unknown outcome, a new producer takes over.
 final class PlainProducer implements Runnable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(12);
 
@@ -40,8 +40,8 @@ final class PlainProducer implements Runnable {
     }
   }
 
-  /// A producer. After a failure the client starts new sequence numbers for the records in flight,
-  /// which `failures` distinguishes from the old ones.
+  /// One producer instance. After a failure the client assigns new sequence numbers to the records
+  /// in flight; `failures` distinguishes them from the old ones.
   private record Life(KafkaProducer<byte[], byte[]> producer, int process, AtomicLong failures) {
     long epoch() {
       return process * 1_000_000L + failures.get();

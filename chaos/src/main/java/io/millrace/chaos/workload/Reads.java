@@ -13,7 +13,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 final class Reads {
   private Reads() {}
 
-  /// Notes that a consumer reads these topics as a member of a group from now on.
+  /// Records that a consumer has subscribed to these topics as a group member.
   static void subscribed(Session session, int process, List<String> topics) {
     List<Integer> keys = new ArrayList<>();
     for (String topic : topics) {
@@ -26,7 +26,7 @@ final class Reads {
         .add(process, System.nanoTime(), Event.Type.OK, new Action.Assign(keys, true, true));
   }
 
-  /// Notes that a consumer reads all partitions from the positions that it has sought.
+  /// Records that a consumer is assigned all partitions and has seeked in them.
   static void assignedAll(Session session, int process) {
     List<Integer> keys = session.keys().all().stream().map(session.keys()::of).toList();
     session

@@ -16,8 +16,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/// Records which partitions a member of a group gets and loses, and asks for the committed offsets
-/// of new ones. Used by the thread of the consumer.
+/// Records which partitions a group member is assigned and loses, and fetches the committed offsets
+/// of new ones. Used by the consumer's thread.
 final class Rebalances implements ConsumerRebalanceListener {
   private final Session session;
   private final String group;
@@ -53,7 +53,7 @@ final class Rebalances implements ConsumerRebalanceListener {
     try {
       committed = consumer.committed(new HashSet<>(partitions));
     } catch (KafkaException e) {
-      // Nobody could answer. The consumer will notice that itself.
+      // No node could respond. The consumer will detect that itself.
       return;
     }
     List<KeyOffset> offsets = new ArrayList<>();

@@ -54,7 +54,8 @@ public final class Recording {
     }
   }
 
-  /// Adds work whose outcome the client never tells. The report does not count it as indeterminate.
+  /// Adds work whose outcome the client never reports. The report does not count it as
+  /// indeterminate.
   void addUnobserved(int process, long invokedNs, Action.Work work) {
     operations.add(new Done(process, invokedNs, System.nanoTime(), Event.Type.INFO, work));
   }
@@ -67,7 +68,7 @@ public final class Recording {
     };
   }
 
-  /// Notes that a value in the pipeline's output is a copy of one in its input.
+  /// Records that a value in the pipeline's output is a copy of one in its input.
   void copied(long value, long source) {
     sources.put(value, source);
   }
@@ -77,7 +78,7 @@ public final class Recording {
     return sources.getOrDefault(value, -1L);
   }
 
-  /// Notes that the group of [OwnMember#reader] has handled a value.
+  /// Records that the group of [OwnMember#reader] has handled a value.
   void handled(long value) {
     handled.add(value);
   }

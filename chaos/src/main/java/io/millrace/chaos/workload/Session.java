@@ -3,9 +3,9 @@ package io.millrace.chaos.workload;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The things that all clients of a run share.
+/// The state that all clients of a run share.
 ///
-/// @param stopped set when the clients have to end
+/// @param stopped set when the clients must stop
 public record Session(
     long run,
     Clients clients,

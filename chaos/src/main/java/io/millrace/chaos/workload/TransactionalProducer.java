@@ -10,7 +10,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 
 /// Writes transactions of a few records over several partitions. Some are aborted on purpose.
-/// Others are left open, until the next producer with this id or the time limit ends them.
+/// Others are left open, until the next producer with this id or the transaction timeout aborts
+/// them.
 final class TransactionalProducer implements Runnable {
   private static final int MAX_WRITES = 8;
   private static final double ABORTED = 0.1;
@@ -51,7 +52,7 @@ final class TransactionalProducer implements Runnable {
     }
   }
 
-  /// @return whether the producer can go on
+  /// @return whether the producer can continue
   private boolean transact(
       int process, KafkaProducer<byte[], byte[]> producer, TransactionWrites writes) {
     long invokedNs = System.nanoTime();

@@ -82,7 +82,7 @@ public final class Workload {
                   try {
                     task.run();
                   } catch (RuntimeException e) {
-                    session.recording().anomaly("client", name + " ended by " + e);
+                    session.recording().anomaly("client", name + " failed with " + e);
                     e.printStackTrace();
                   }
                 }));
@@ -95,7 +95,7 @@ public final class Workload {
     for (Thread thread : threads) {
       thread.join(Math.max(1, (deadlineNs - System.nanoTime()) / 1_000_000));
       if (thread.isAlive()) {
-        session.recording().anomaly("client", thread.getName() + " does not come to an end");
+        session.recording().anomaly("client", thread.getName() + " does not stop");
       }
     }
   }
