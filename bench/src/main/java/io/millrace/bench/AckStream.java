@@ -77,7 +77,7 @@ final class AckStream implements AutoCloseable {
   }
 
   /// Disturbs the cluster, and waits for the first acknowledgement of a record that was sent after
-  /// that. Returns the time until it came.
+  /// that. Returns how long that took.
   Duration awaitAfter(Disturbance disturbance) throws Exception {
     acknowledgedAtNs.set(NOTHING);
     long startNs = System.nanoTime();
@@ -102,7 +102,7 @@ final class AckStream implements AutoCloseable {
     void run() throws Exception;
   }
 
-  /// The number of sends that failed after all the client's attempts.
+  /// The number of sends that failed after all retries.
   long failures() {
     return failures.get();
   }
@@ -116,7 +116,7 @@ final class AckStream implements AutoCloseable {
     return Duration.ofNanos(longestNs.get());
   }
 
-  /// Stops sending, and waits for the outstanding answers.
+  /// Stops sending, and waits for the outstanding acknowledgements.
   void finish() throws InterruptedException {
     stopped.set(true);
     thread.join();

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 public enum BrokerKind {
   MILLRACE_FSYNC("Millrace `fsync`", true),
   MILLRACE_REPLICATED("Millrace `replicated`", true),
-  /// Mode `fsync` with every segment forced by itself, to show the gain of the journal.
+  /// Mode `fsync` with each segment fsynced separately, to show what the journal gains.
   MILLRACE_NO_JOURNAL("Millrace without journal", true),
   /// An earlier version in mode `fsync`, from another checkout.
   MILLRACE_BEFORE("Before", true),
@@ -77,7 +77,7 @@ public enum BrokerKind {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// Creates a node on its own, on a free port, without starting it.
+  /// Creates a standalone node on a free port, without starting it.
   ///
   /// @param folder the folder for data, configuration and output, created if need be
   /// @param settings names from `server.properties` with values, which override those of the kind
@@ -128,7 +128,7 @@ public enum BrokerKind {
     return program(repository, folder, all);
   }
 
-  /// An earlier version may refuse settings that came after it, so it gets only those of the part.
+  /// An earlier version may reject newer settings, so it gets only the part's settings.
   private NodeProgram program(Repository repository, Path folder, Map<String, String> settings) {
     Path data = folder.resolve("data");
     return this == MILLRACE_BEFORE

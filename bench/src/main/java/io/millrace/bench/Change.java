@@ -3,7 +3,7 @@ package io.millrace.bench;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// By what factor a measure differs between two versions, and how sure that is.
+/// By what factor a measure differs between two versions, with a confidence interval.
 ///
 /// The machine's speed drifts by more than versions differ. So each round gives one ratio, of two
 /// runs that are close in time. The factor is the geometric mean of these ratios.

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/// Compares Millrace's client for Java with Kafka's, with the same broker: [ClientLoad] in a JVM of
-/// its own, once with small records and once with large ones.
+/// Compares Millrace's Java client with Kafka's, with the same broker: [ClientLoad] in a JVM of its
+/// own, once with small records and once with large ones.
 final class ClientsPart implements Part {
   private static final int PARTITIONS = 6;
   private static final int SMALL = 100;

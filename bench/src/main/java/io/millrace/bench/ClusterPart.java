@@ -3,9 +3,9 @@ package io.millrace.bench;
 import io.millrace.nodes.LocalCluster;
 import java.util.Map;
 
-/// One part of the comparison that needs a cluster.
+/// A part of the comparison that needs a cluster.
 interface ClusterPart {
-  /// Settings of every node, in addition to those that it needs as a node.
+  /// Additional settings for every node.
   default Map<String, String> settings() {
     return Map.of();
   }

@@ -43,8 +43,7 @@ final class ClusterPartitionsPart implements ClusterPart {
 
   private List<String> create(LocalCluster cluster, ClusterView view, Part.Recorder recorder)
       throws Exception {
-    // A warm-up, so that the client's connections and the code paths of the brokers are in use
-    // already.
+    // Warms up the client's connections and the brokers' code paths.
     String warmUp = view.createMany("warm-up", 1, ClusterView.NODES).getFirst();
     try (var producer = Clients.impatientProducer(cluster.bootstrap())) {
       Clients.produceOne(producer, warmUp, 0);

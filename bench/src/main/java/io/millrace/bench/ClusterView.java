@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /// The state of a cluster as a client sees it: leaders, in-sync replicas and voters. Every wait has
-/// a limit.
+/// a timeout.
 public final class ClusterView {
   /// The number of nodes in the clusters of [BrokerKind#createCluster].
   public static final int NODES = 3;
@@ -22,7 +22,7 @@ public final class ClusterView {
   private static final Duration LIMIT = Duration.ofMinutes(10);
   static final int PARTITIONS_PER_TOPIC = 1000;
 
-  /// A voter with at most this lag counts as current, because the log grows all the time.
+  /// A voter with at most this lag counts as caught up, because the log grows all the time.
   private static final long VOTER_LAG = 100;
 
   private static final long POLL_MS = 20;
@@ -103,10 +103,10 @@ public final class ClusterView {
         .toList();
   }
 
-  /// Waits until the condition holds. A failed request counts as no.
+  /// Waits until the condition holds. A failed request counts as false.
   private static void await(String what, Callable<Boolean> condition) throws Exception {
     long deadlineNs = System.nanoTime() + LIMIT.toNanos();
-    Exception last = new IllegalStateException("it never was");
+    Exception last = new IllegalStateException("the condition never held");
     while (System.nanoTime() < deadlineNs) {
       try {
         if (condition.call()) {

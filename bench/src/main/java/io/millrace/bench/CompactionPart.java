@@ -16,7 +16,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 
 /// Compaction of one log in which every key has ten records: how long it takes, and what it costs
-/// the broker. Compaction is held back by a setting of the topic until everything is written.
+/// the broker. A topic setting delays compaction until everything is written.
 final class CompactionPart implements Part {
   private static final String TOPIC = "compacted";
   private static final int VALUE_BYTES = 200;
@@ -57,7 +57,7 @@ final class CompactionPart implements Part {
               Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), List.of(lower)))
           .all()
           .get();
-      // The newest segment may be left out, and a tenth is what is needed.
+      // The target is a tenth of the size, but the newest segment may stay uncompacted.
       while (Clients.sizeOf(admin, TOPIC) > before / 5) {
         if (System.nanoTime() - startNs > TimeUnit.MINUTES.toNanos(5)) {
           throw new IllegalStateException("not compacted within 5 minutes");

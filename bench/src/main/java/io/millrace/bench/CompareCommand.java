@@ -66,7 +66,7 @@ final class CompareCommand implements Callable<Integer> {
       names = "--only",
       split = ",",
       description =
-          "Parts to run: ${COMPLETION-CANDIDATES}. Default: all for one broker, which come first."
+          "Parts to run: ${COMPLETION-CANDIDATES}. Default: the single-broker parts, listed first."
               + " Consume includes produce.")
   private List<PartName> only =
       Arrays.stream(PartName.values()).filter(name -> !name.isClustered()).toList();
@@ -102,7 +102,7 @@ final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--offset-commits",
-      description = "Offsets that part offsets commits. Default: ${DEFAULT-VALUE}.")
+      description = "Number of commits in the offsets part. Default: ${DEFAULT-VALUE}.")
   private long offsetCommits = 1_000_000;
 
   @Option(
@@ -259,15 +259,15 @@ final class CompareCommand implements Callable<Integer> {
     };
   }
 
-  /// The brokers, in an order that begins with another one in each round.
+  /// The brokers, rotated so that each round starts with a different one.
   private List<BrokerKind> rotated(int round) {
     var order = new ArrayList<>(brokers);
     Collections.rotate(order, round - 1);
     return order;
   }
 
-  /// Starts a broker once without recording anything, so that the client in this JVM is compiled by
-  /// then.
+  /// Starts a broker once without recording anything, so that the JIT compiles the client in this
+  /// JVM first.
   private void warmClientUp(Path runs) throws Exception {
     for (int i = 0; i < 2; i++) {
       for (BrokerKind kind : brokers) {

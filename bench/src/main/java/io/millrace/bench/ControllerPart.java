@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /// Measures the time from `kill -9` of the active controller, with many partitions in the metadata,
-/// until the first `CreateTopics` succeeds. The client knows only the other nodes, and tries again
+/// until the first `CreateTopics` succeeds. The client knows only the other nodes, and retries
 /// after any error. The node is started again after each kill.
 final class ControllerPart implements ClusterPart {
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -61,7 +61,7 @@ final class ControllerPart implements ClusterPart {
         return;
       } catch (ExecutionException e) {
         if (e.getCause() instanceof TopicExistsException) {
-          return; // an attempt whose answer was lost
+          return; // an earlier attempt's response was lost
         }
         if (System.nanoTime() > deadlineNs) {
           throw e;

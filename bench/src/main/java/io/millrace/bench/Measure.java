@@ -109,7 +109,7 @@ public enum Measure {
     return unit;
   }
 
-  /// The target of Millrace, empty if there is none.
+  /// Millrace's target value, empty if there is none.
   String aim() {
     return aim;
   }

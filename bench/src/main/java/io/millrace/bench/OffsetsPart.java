@@ -31,7 +31,7 @@ final class OffsetsPart implements Part {
 
   private final int rounds;
 
-  /// @param commits how many offsets are committed in all
+  /// @param commits how many offsets are committed in total
   OffsetsPart(long commits) {
     this.rounds = (int) Math.max(1, commits / (GROUPS * PARTITIONS));
   }

@@ -10,7 +10,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
-/// Many partitions. Measures how long it takes to create them, and to serve again after a clean
+/// Many partitions. Measures how long it takes to create them, and to be ready again after a clean
 /// stop and after `kill -9`. Each time ends when a record on the last partition is acknowledged.
 final class PartitionsPart implements Part {
   private static final String TOPIC = "many";
@@ -26,8 +26,7 @@ final class PartitionsPart implements Part {
   @Override
   public void run(NodeProcess broker, Recorder recorder) throws Exception {
     broker.start();
-    // A warm-up, so that the client's connections and the code paths of the broker are in use
-    // already.
+    // Warms up the client's connections and the broker's code paths.
     Clients.createTopic(broker.bootstrap(), "warm-up", 1);
     try (Admin admin = Clients.admin(broker.bootstrap());
         var producer = Clients.impatientProducer(broker.bootstrap())) {

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Measures the time from the start of the process, on an empty directory, until the first record
-/// of a waiting producer is acknowledged, on a topic created by its first use. Also measures the
-/// memory of the idle broker.
+/// of a waiting producer is acknowledged, on a topic that is auto-created. Also measures the memory
+/// of the idle broker.
 final class StartPart implements Part {
   private final Duration idle;
 

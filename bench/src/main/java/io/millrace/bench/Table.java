@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 
 /// The medians as a Markdown table. It has a column for each broker, the ratio to Kafka as shipped
-/// for each Millrace column, and the target. With an earlier version it has the [Change] since then
-/// too.
+/// for each Millrace column, and the target. If an earlier version was measured, it also shows the
+/// [Change] from that version.
 final class Table {
   private Table() {}
 

@@ -77,7 +77,7 @@ public record Tool(int exitCode, String output, String errors) {
     }
   }
 
-  /// This run, if it succeeded.
+  /// Returns this run, or throws if it failed.
   public Tool orFail() throws IOException {
     if (exitCode != 0) {
       throw new IOException("exit code " + exitCode + "\n" + output + "\n" + errors);

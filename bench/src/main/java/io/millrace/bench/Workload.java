@@ -31,17 +31,17 @@ enum Workload {
     return recordBytes;
   }
 
-  /// Where the records per second are listed.
+  /// The measure that holds the records per second.
   Measure throughput() {
     return throughput;
   }
 
-  /// The setting of the producer that makes the difference, in the form `name=value`.
+  /// The producer setting that distinguishes this workload, as `name=value`.
   String property() {
     return property;
   }
 
-  /// About as many records as two cores write in a second.
+  /// Roughly the number of records that two cores write per second.
   int usualRate() {
     return usualRate;
   }

@@ -1,4 +1,5 @@
-/// Benchmarks beside Apache Kafka. The interop tests also use its brokers and tools.
+/// Benchmarks that compare Millrace with Apache Kafka. The interop tests also use this package's
+/// brokers and tools.
 @NullMarked
 package io.millrace.bench;
 

@@ -1,4 +1,4 @@
-/// Tests of what is pure in the benchmarks.
+/// Tests of the benchmarks' pure functions.
 @NullMarked
 package io.millrace.bench;
 

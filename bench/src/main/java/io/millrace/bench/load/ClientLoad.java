@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Uses one of the two clients for Java in a process of its own, and prints what it took: first one
-/// record, then as many as possible, then 3,000 a second.
+/// Measures one of the two Java clients in a separate process. It sends first one record, then as
+/// many as possible, then 3,000 a second.
 ///
 /// Usage: `ClientLoad BOOTSTRAP TOPIC own|kafka RECORD-BYTES SECONDS`. Prints milliseconds from the
 /// beginning of `main` to the first acknowledgement, records per second, CPU seconds per GB,
@@ -71,7 +71,7 @@ public final class ClientLoad {
                       end.note(failure);
                     }));
     sender.flush();
-    // The first second belongs to the change from full load.
+    // Skips the first second, which is the transition from full load.
     int from = Math.min(rate, latencies.length / 2);
     long[] settled = Arrays.copyOfRange(latencies, from, latencies.length);
     Arrays.sort(settled);

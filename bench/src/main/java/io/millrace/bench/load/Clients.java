@@ -38,7 +38,7 @@ public final class Clients {
             "5"));
   }
 
-  /// A producer with the client's defaults, except for longer time limits for a slow broker.
+  /// A producer with the client's defaults, except for longer timeouts for a slow broker.
   public static KafkaProducer<byte[], byte[]> producer(String bootstrap) {
     return new KafkaProducer<>(
         Map.of(
@@ -52,8 +52,8 @@ public final class Clients {
         new ByteArraySerializer());
   }
 
-  /// A producer that tries again after a few milliseconds wherever possible, so that measured times
-  /// are those of the broker.
+  /// A producer that retries after a few milliseconds wherever possible, so that the measured times
+  /// reflect the broker.
   public static KafkaProducer<byte[], byte[]> impatientProducer(String bootstrap) {
     var settings = new TreeMap<String, Object>();
     settings.put("bootstrap.servers", bootstrap);
@@ -74,7 +74,7 @@ public final class Clients {
     }
   }
 
-  /// Waits until the broker coordinates groups, for which it creates the topic of their offsets.
+  /// Waits until the group coordinator is available, which creates the offsets topic.
   public static void awaitGroups(String bootstrap) throws Exception {
     Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", "first");
     try (var consumer =
@@ -125,7 +125,7 @@ public final class Clients {
         .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /// The bytes that a topic takes on broker 1.
+  /// The size of a topic on broker 1, in bytes.
   public static long sizeOf(Admin admin, String topic) throws Exception {
     return admin.describeLogDirs(List.of(1)).allDescriptions().get().values().stream()
         .flatMap(brokers -> brokers.values().stream())

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /// Commits offsets at a fixed rate, with as many groups as connections. Each commit is a request
-/// for one partition, and waits for its answer. Prints a line when the measured time begins. At the
-/// end it prints the number of commits in that time, and their p50 and p99 in microseconds, counted
-/// from when each was due.
+/// for one partition, and waits for its response. Prints a line when the measured time begins. At
+/// the end it prints the number of commits in that time, and their p50 and p99 in microseconds,
+/// counted from when each was due.
 ///
 /// Usage: `CommitClient BOOTSTRAP TOPIC COMMITS-PER-SECOND WARM-UP-SECONDS MEASURED-SECONDS`
 public final class CommitClient {

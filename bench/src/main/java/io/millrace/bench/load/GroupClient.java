@@ -52,7 +52,7 @@ public final class GroupClient {
   public static void main(String[] args) throws InterruptedException {
     var client = new GroupClient(args[0], args[1], args[2], Integer.parseInt(args[4]));
     System.out.println(client.run(Integer.parseInt(args[3])));
-    // This saves the time for the other members to leave one by one.
+    // Avoids waiting for the other members to leave one by one.
     Runtime.getRuntime().halt(0);
   }
 

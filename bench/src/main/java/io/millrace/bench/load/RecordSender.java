@@ -11,11 +11,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Sends records with one of the two clients for Java, each with its defaults.
+/// Sends records with one of the two Java clients, each with its defaults.
 interface RecordSender extends AutoCloseable {
-  /// Sends a record, and waits only if too many are on their way.
+  /// Sends a record. Blocks only if too many are in flight.
   ///
-  /// @param onEnd gets null when the record is acknowledged, or why it was not
+  /// @param onEnd receives null when the record is acknowledged, or the failure
   void send(byte[] value, Consumer<@Nullable Throwable> onEnd);
 
   /// Waits for all acknowledgements.
@@ -24,7 +24,7 @@ interface RecordSender extends AutoCloseable {
   @Override
   void close();
 
-  /// A client that is new.
+  /// Creates a new client.
   ///
   /// @param isOwn whether to use Millrace's client
   static RecordSender of(boolean isOwn, String bootstrap, String topic) {

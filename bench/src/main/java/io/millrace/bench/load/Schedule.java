@@ -2,20 +2,20 @@ package io.millrace.bench.load;
 
 import java.util.concurrent.locks.LockSupport;
 
-/// Records that are sent at a fixed rate, whatever becomes of them.
+/// Sends records at a fixed rate, regardless of their outcome (open loop).
 final class Schedule {
   private Schedule() {}
 
   /// Sends a record.
   interface Send {
-    /// Waits only if too many records are on their way.
+    /// Blocks only if too many records are in flight.
     ///
     /// @param onEnd run when the record is acknowledged, or has failed
     void send(Runnable onEnd);
   }
 
-  /// Sends records. Returns their latencies in nanoseconds, in their order, which are complete when
-  /// all have ended.
+  /// Sends records. Returns their latencies in nanoseconds, in send order; the array is complete
+  /// once all sends have completed.
   ///
   /// Latency is counted from when a record was due, not from when it was sent. So a stall of the
   /// broker counts for all records that it delays.
@@ -31,7 +31,7 @@ final class Schedule {
     return latencies;
   }
 
-  /// Waits for a time of `System.nanoTime`.
+  /// Waits until `System.nanoTime` reaches `dueNs`.
   static void await(long dueNs) {
     for (long now = System.nanoTime(); now < dueNs; now = System.nanoTime()) {
       LockSupport.parkNanos(dueNs - now);

@@ -15,10 +15,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Reads a topic from its beginning, again and again, and writes it to another topic in
-/// transactions of 100 records, which also commit the offsets. Prints transactions per second, and
-/// p50 and p99 of the commit (`sendOffsetsToTransaction` and `commitTransaction` together) in
-/// microseconds.
+/// Repeatedly reads a topic from its beginning, and writes it to another topic in transactions of
+/// 100 records, which also commit the offsets. Prints transactions per second, and p50 and p99 of
+/// the commit (`sendOffsetsToTransaction` and `commitTransaction` together) in microseconds.
 ///
 /// Usage: `TransactionClient BOOTSTRAP INPUT OUTPUT WARM-UP-SECONDS MEASURED-SECONDS`
 public final class TransactionClient {
@@ -61,7 +60,7 @@ public final class TransactionClient {
     }
   }
 
-  /// Returns the times of the commits, sorted.
+  /// Returns the commit latencies, sorted.
   private static long[] run(
       KafkaConsumer<byte[], byte[]> consumer,
       KafkaProducer<byte[], byte[]> producer,
