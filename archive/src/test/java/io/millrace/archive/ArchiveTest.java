@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The archive brings its own Java. Any other on the machine fails here.
+/// The archive bundles its own Java runtime. In this test, any other Java on the machine fails.
 @Timeout(300)
 final class ArchiveTest {
   @TempDir private Path directory;
