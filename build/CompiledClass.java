@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A class file. Classes are named as in Java, and a nested class counts as part of the one around
-/// it.
+/// A class file. Classes are named as in Java, and a nested class counts as part of its enclosing
+/// class.
 record CompiledClass(ClassModel model, String name) {
   private static final Pattern TYPE_IN_DESCRIPTOR = Pattern.compile("L([\\w/$]+)[;<]");
 
@@ -30,10 +30,10 @@ record CompiledClass(ClassModel model, String name) {
     return (nested < 0 ? internalName : internalName.substring(0, nested)).replace('/', '.');
   }
 
-  /// The classes that this one needs: those it was compiled with, other than those it only lists. A
-  /// sealed interface lists its kinds, and a command of picocli its subcommands.
+  /// The classes that this one depends on, excluding those that it only lists. A sealed interface
+  /// lists its permitted subtypes, and a picocli command its subcommands.
   Set<String> uses() {
-    // The constant pool of a copy has what the copy needs.
+    // The constant pool of a copy contains only what the copy references.
     ClassFile copier =
         ClassFile.of(
             ClassFile.ConstantPoolSharingOption.NEW_POOL,
@@ -52,7 +52,7 @@ record CompiledClass(ClassModel model, String name) {
       switch (entry) {
         case ClassEntry used when !used.asInternalName().startsWith("[") ->
             uses.add(topLevel(used.asInternalName()));
-        // Of arrays and generic types as well; other text is hardly ever a name of ours.
+        // Also covers arrays and generic types; other strings rarely match a project class name.
         case Utf8Entry text -> {
           Matcher types = TYPE_IN_DESCRIPTOR.matcher(text.stringValue());
           while (types.find()) {

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Finds calls of the JDK that get past the doors of `host`, which the simulator could not replay.
+/// Finds JDK calls that bypass the doors of `host`, and that the simulator therefore could not
+/// replay.
 enum Doors {
   CLOCK(
       """
@@ -56,7 +57,7 @@ enum Doors {
       java/nio/channels/(\\w*SocketChannel|DatagramChannel|Selector)\\.open.*
       """);
 
-  /// The real doors, what runs outside of a node, and the simulator, which is a model of the doors.
+  /// The JDK implementations of the doors, code that runs outside a node, and the simulator.
   private static final List<String> EXEMPT =
       List.of(
           "io.millrace.host.jdk.",
@@ -72,12 +73,12 @@ enum Doors {
 
   private final Pattern waysPast;
 
-  /// Patterns of `owner.method(parameters)result`, one a line.
+  /// Patterns of `owner.method(parameters)result`, one per line.
   Doors(String waysPast) {
     this.waysPast = Pattern.compile(waysPast.strip().replace('\n', '|'));
   }
 
-  /// What a class calls past a door, with the door that it should take.
+  /// Returns the calls of a class that bypass a door, each with the door that it should use.
   static List<String> passedBy(CompiledClass compiled) {
     List<String> calls = new ArrayList<>();
     if (EXEMPT.stream().anyMatch(compiled.name()::startsWith)) {
@@ -89,7 +90,7 @@ enum Doors {
         String call = method.owner().asInternalName() + "." + method.name().stringValue();
         for (Doors door : values()) {
           if (door.waysPast.matcher(call + method.type().stringValue()).matches()) {
-            calls.add("calls " + call.replace('/', '.') + ", past the door " + door);
+            calls.add("calls " + call.replace('/', '.') + ", bypassing the door " + door);
           }
         }
       }

@@ -27,7 +27,7 @@ public final class Format {
     }
   }
 
-  /// Whether a file was not formatted; now it is, if `apply` says so.
+  /// Returns whether a file is misformatted, and formats it if `apply` is set.
   private static boolean differs(Path file, boolean apply) {
     try {
       String source = Files.readString(file);

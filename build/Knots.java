@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Finds knots in a graph of names: sets of nodes that all reach each other (Tarjan's strongly
-/// connected components).
+/// Finds knots (dependency cycles) in a graph of names: sets of nodes that all reach each other
+/// (Tarjan's strongly connected components).
 final class Knots {
   private final Map<String, Set<String>> graph;
   private final Map<String, Integer> indexes = new HashMap<>();
@@ -23,11 +23,11 @@ final class Knots {
     this.graph = graph;
   }
 
-  /// An arrow of the graph, and the size of the largest knot that is left without it.
+  /// An edge of the graph, and the size of the largest knot that remains without it.
   record Cut(String from, String to, int left) {}
 
-  /// Every node is in one of the sets, most of them alone. Nodes without a set of their own in the
-  /// graph are passed over.
+  /// Returns the components, most of which have a single node. Nodes that are not keys of the graph
+  /// are skipped.
   static List<Set<String>> of(Map<String, Set<String>> graph) {
     Knots knots = new Knots(graph);
     for (String node : graph.keySet()) {
@@ -50,7 +50,7 @@ final class Knots {
       if (!indexes.containsKey(next)) {
         visit(next);
       }
-      // A node that is in a knot already is no longer on the path.
+      // A node that is already in a component is no longer on the path.
       if (lowest.containsKey(next)) {
         lowest.merge(node, lowest.get(next), Math::min);
       }
@@ -65,7 +65,7 @@ final class Knots {
     }
   }
 
-  /// The arrow within a knot whose removal leaves the smallest ones.
+  /// Returns the edge within a knot whose removal leaves the smallest knots.
   static Cut cut(Map<String, Set<String>> graph, Set<String> knot) {
     Map<String, Set<String>> inside = new TreeMap<>();
     for (String node : knot) {

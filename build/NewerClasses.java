@@ -14,8 +14,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 
-/// Gives the classes of a jar the format of Java 8, if theirs is older. The JVM keeps classes of
-/// formats before Java 6 out of its AOT cache, and verifies them slowly each time.
+/// Upgrades older class files in a jar to the Java 8 format. The JVM excludes class files older
+/// than Java 6 from its AOT cache, and verifies them slowly each time.
 ///
 /// Usage: `java NewerClasses.java JAR`
 final class NewerClasses {

@@ -21,11 +21,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks those rules of CONTRIBUTING.md that the class files of a module can tell. Generated code
-/// is exempt from all but the order of packages.
+/// Checks the rules of CONTRIBUTING.md that can be verified from a module's class files. Generated
+/// code is exempt from all but the package order.
 ///
-/// Usage: `Rules TARGET CLASSPATH`: the folder that the module is built in, and the class path that
-/// it was compiled with. Prints what breaks a rule, and then ends with exit code 1.
+/// Usage: `Rules TARGET CLASSPATH`: the module's build folder, and its compile class path. Prints
+/// any violations, and exits with code 1 if there are some.
 public final class Rules {
   private static final int MOST_IN_A_KNOT = 5;
   private static final int MOST_PARAMETERS = 8;
@@ -117,7 +117,7 @@ public final class Rules {
       if (circle.size() > 1) {
         Knots.Cut cut = Knots.cut(packages, circle);
         report(
-            "Packages use each other in a circle: %s. Cut it where %s uses %s: %s.",
+            "Packages depend on each other in a cycle: %s. Cut it where %s uses %s: %s.",
             String.join(", ", circle),
             cut.from(),
             cut.to(),
@@ -126,7 +126,7 @@ public final class Rules {
     }
   }
 
-  /// Which classes of one package use which of another.
+  /// Lists the class dependencies from one package to another.
   private List<String> between(String user, String used) {
     return uses.entrySet().stream()
         .filter(entry -> packageOf(entry.getKey()).equals(user))
@@ -149,7 +149,7 @@ public final class Rules {
       if (knot.size() > MOST_IN_A_KNOT) {
         Knots.Cut cut = Knots.cut(written, knot);
         report(
-            "%d classes all reach each other, and %d may: %s. Cut it where %s uses %s, which leaves %d.",
+            "%d classes form a dependency cycle, and the maximum is %d: %s. Cut it where %s uses %s, which leaves %d.",
             knot.size(), MOST_IN_A_KNOT, String.join(", ", knot), cut.from(), cut.to(), cut.left());
       }
     }
@@ -173,12 +173,12 @@ public final class Rules {
     int parameters = parameters(method);
     if (name.equals("<init>") && parameters > MOST_PARAMETERS) {
       report(
-          "%s has a constructor with %d parameters, and %d is the most.",
+          "%s has a constructor with %d parameters, and the maximum is %d.",
           owner, parameters, MOST_PARAMETERS);
     }
   }
 
-  /// Whether a type is sealed, and not by the JDK, whose new kinds concern nobody here.
+  /// Whether a type is sealed and not part of the JDK, whose new subtypes do not matter here.
   private boolean isSealed(String type) {
     if (type.startsWith("java/")) {
       return false;

@@ -13,8 +13,8 @@ import java.util.List;
 
 /// Finds `default` in switches over types.
 ///
-/// The compiler asks `SwitchBootstraps.typeSwitch` for the number of the case that an object is of,
-/// and branches on that. A switch without `default` throws a `MatchException` for all others.
+/// The compiler calls `SwitchBootstraps.typeSwitch` for the index of the matching case, and
+/// branches on that. A switch without `default` throws a `MatchException` if no case matches.
 final class Switches {
   private Switches() {}
 

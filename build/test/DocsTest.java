@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The names in the Markdown files of the project exist: linked pages and their headings, and the
-/// classes, members and settings in code spans.
+/// Checks that the names in the project's Markdown files exist: linked pages and their headings,
+/// and the classes, members and settings in code spans.
 final class DocsTest {
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```$");
   private static final Pattern CODE_SPAN = Pattern.compile("`[^`]+`");
@@ -149,7 +149,7 @@ final class DocsTest {
             .anyMatch(heading -> anchorOf(heading.group(1)).equals(anchor));
   }
 
-  /// As GitHub makes it.
+  /// Returns the anchor that GitHub generates for a heading.
   private static String anchorOf(String heading) {
     return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
   }

@@ -11,7 +11,7 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Samples that break one rule each, and what comes close to that and is allowed.
+/// Samples that each break one rule, and similar ones that are allowed.
 final class RulesTest {
   private static final Pattern PACKAGE = Pattern.compile("package ([\\w.]+);");
   private static final Pattern TYPE = Pattern.compile("(?:class|interface|record) (\\w+)");
@@ -94,12 +94,12 @@ final class RulesTest {
         """);
     assertThat(check())
         .containsExactly(
-            "A calls java.lang.System.nanoTime, past the door CLOCK.",
-            "B calls java.util.UUID.randomUUID, past the door ENTROPY.",
-            "C calls java.lang.Thread.<init>, past the door TASKS.",
-            "D calls java.nio.file.Files.exists, past the door DISK.",
-            "E calls java.net.Socket.<init>, past the door NET.",
-            "F calls java.util.concurrent.locks.Lock.tryLock, past the door CLOCK.");
+            "A calls java.lang.System.nanoTime, bypassing the door CLOCK.",
+            "B calls java.util.UUID.randomUUID, bypassing the door ENTROPY.",
+            "C calls java.lang.Thread.<init>, bypassing the door TASKS.",
+            "D calls java.nio.file.Files.exists, bypassing the door DISK.",
+            "E calls java.net.Socket.<init>, bypassing the door NET.",
+            "F calls java.util.concurrent.locks.Lock.tryLock, bypassing the door CLOCK.");
   }
 
   @Test
