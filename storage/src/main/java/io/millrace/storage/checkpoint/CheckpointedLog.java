@@ -9,7 +9,7 @@ import java.util.List;
 /// The state of a log in a checkpoint. Everything up to `offsets.end` is on stable storage. That
 /// offset is at the end of the last of `segments`.
 ///
-/// @param isExact whether the log was closed in order, so that nothing follows: it can be opened
+/// @param isExact whether the log was closed cleanly, so that nothing follows: it can be opened
 ///   without being read
 /// @param hasProducers whether the log has producer states
 /// @param snapshotOffset the offset of the last producer snapshot; -1 if there is none
@@ -29,13 +29,13 @@ public record CheckpointedLog(
   ///   knew; it may lie beyond the end
   public record Offsets(long start, long end, long highWatermark) {}
 
-  /// This state, for a log that may have been written to since.
+  /// Returns this state marked as inexact, for a log that may have been written to since.
   public CheckpointedLog inexact() {
     return new CheckpointedLog(
         partition, topicId, false, offsets, hasProducers, snapshotOffset, segments, epochs);
   }
 
-  /// This state with other segments that hold the same offsets.
+  /// Returns this state with other segments that hold the same offsets.
   CheckpointedLog withSegments(List<SegmentState> others) {
     return new CheckpointedLog(
         partition,

@@ -63,7 +63,7 @@ public final class Checkpoints {
   @GuardedBy("lock")
   private final Set<TopicPartition> gone = new HashSet<>();
 
-  /// The directories of logs that have a mark because there was no room for a checkpoint.
+  /// The directories of logs that have a marker file because there was no space for a checkpoint.
   private final Set<Path> marked = ConcurrentHashMap.newKeySet();
 
   public Checkpoints(
@@ -84,7 +84,7 @@ public final class Checkpoints {
     }
   }
 
-  /// Notes that a log is marked as [LogNames#BEING_CUT] until there is room for a checkpoint.
+  /// Notes that a log is marked as [LogNames#BEING_CUT] until there is space for a checkpoint.
   public void noteMark(Path log) {
     marked.add(log);
   }
@@ -97,7 +97,7 @@ public final class Checkpoints {
     return marked.contains(log);
   }
 
-  /// Counts the checkpoints.
+  /// The number of checkpoints written so far.
   public long generation() {
     return generation.get();
   }
@@ -182,7 +182,7 @@ public final class Checkpoints {
   }
 
   /// Called before a new directory gets the name of a partition. Writes a checkpoint if the last
-  /// one may still contain an earlier log of that name. Otherwise the new log would be taken for
+  /// one may still contain an earlier log of that name. Otherwise the new log would be mistaken for
   /// the earlier one after a crash.
   public void forgetGone(TopicPartition partition) throws IOException {
     boolean isKnown;
@@ -207,8 +207,8 @@ public final class Checkpoints {
     }
   }
 
-  /// A number that differs from that of the last call if a log has changed since. Called by one
-  /// task.
+  /// Returns a counter that differs from the previous result if a log has changed since. Called by
+  /// one task.
   public long changes() {
     if (hasNews) {
       hasNews = false;
@@ -217,9 +217,9 @@ public final class Checkpoints {
     return changes;
   }
 
-  /// Writes a checkpoint if there is something new to say. Whatever was noted before the call
-  /// ([#noteChanged]) is durable on return. Throws a [DiskFullException] if there is no room; the
-  /// last checkpoint counts until there is.
+  /// Writes a checkpoint if anything has changed. All changes noted before the call
+  /// ([#noteChanged]) are durable on return. Throws a [DiskFullException] if the disk is full; the
+  /// previous checkpoint then stays in effect.
   public void writeIfChanged() throws IOException {
     write(false);
   }
@@ -233,7 +233,7 @@ public final class Checkpoints {
     writing.lock();
     try {
       failure.throwIfHappened();
-      // The last checkpoint has been written, or will be, and says more.
+      // The final checkpoint has been or will be written, and supersedes this one.
       if (isEnding || !(isForced || hasChanged)) {
         return;
       }
@@ -251,8 +251,8 @@ public final class Checkpoints {
     }
   }
 
-  /// Replaces a checkpoint according to which logs were closed in order, because they will be
-  /// written to from now on.
+  /// Replaces a checkpoint that marks the logs as cleanly closed, because they will be written to
+  /// from now on.
   public void begin() throws IOException {
     writing.lock();
     try {
@@ -261,7 +261,7 @@ public final class Checkpoints {
         try {
           write(next);
         } catch (DiskFullException e) {
-          // A node has to start on a full disk, so that something can be deleted.
+          // A node must be able to start on a full disk, so that data can be deleted.
           DirectoryCheckpoint.overwrite(
               disk, path, generation.incrementAndGet(), next.states().values());
         }
@@ -271,7 +271,7 @@ public final class Checkpoints {
     }
   }
 
-  /// Begins the last checkpoint, for logs that are being closed. No other checkpoint is written
+  /// Begins the final checkpoint, for logs that are being closed. No other checkpoint is written
   /// from now on.
   public Next beginLast() {
     writing.lock();
@@ -306,8 +306,8 @@ public final class Checkpoints {
     }
   }
 
-  /// A checkpoint in the making. The open logs are listed after [#next]. In the other order, a log
-  /// that is opened in between would be missing.
+  /// A checkpoint under construction. The open logs are listed after [#next]. In the other order, a
+  /// log that is opened in between would be missing.
   ///
   /// @param gone logs that this checkpoint no longer contains
   public record Next(Map<TopicPartition, CheckpointedLog> states, Set<TopicPartition> gone) {
@@ -317,7 +317,7 @@ public final class Checkpoints {
   }
 
   /// Begins a checkpoint with the logs that are not open. They may be opened and written to
-  /// afterwards, unless it is the last checkpoint.
+  /// afterwards, unless it is the final checkpoint.
   private Next next(boolean isLast) {
     lock.lock();
     try {
@@ -338,7 +338,7 @@ public final class Checkpoints {
     try {
       DirectoryCheckpoint.write(disk, path, generation.incrementAndGet(), next.states().values());
     } catch (DiskFullException e) {
-      generation.decrementAndGet(); // it counts what was written
+      generation.decrementAndGet(); // counts only written checkpoints
       throw e;
     }
     lock.lock();

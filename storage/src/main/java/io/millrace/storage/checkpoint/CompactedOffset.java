@@ -7,11 +7,12 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The file `compacted-to` of a log: the offset up to which it is compacted. Without it the whole
-/// log counts as new, and is read once more.
+/// The file `compacted-to` of a log: the offset up to which the log is compacted. Without the file,
+/// the whole log counts as dirty and is read again.
 ///
-/// It is in the directory of the log, so that it says nothing of another log with the same name. A
-/// log that ends below the offset loses it, because other records may follow.
+/// The file is in the log's own directory, so that it never applies to another log with the same
+/// name. It is dropped if the log ends below the offset, because different records may be appended
+/// there.
 public final class CompactedOffset {
   private static final Logger LOG = LoggerFactory.getLogger(CompactedOffset.class);
 
@@ -32,7 +33,7 @@ public final class CompactedOffset {
     }
   }
 
-  /// Need not be durable: with a part of the number, more than necessary is read.
+  /// Need not be durable: a partly written number only causes extra reading.
   public static void write(Disk disk, Path log, long offset) throws IOException {
     SmallFile.replaceLazily(disk, log.resolve(FILE), offset + "\n");
   }
@@ -41,7 +42,7 @@ public final class CompactedOffset {
     disk.delete(log.resolve(FILE));
   }
 
-  /// Forgets the offset, durably, if the log ends at `end` and that is below it.
+  /// Durably forgets the offset if the log end offset `end` is below it.
   public static void forgetBeyond(Disk disk, Path log, long end) throws IOException {
     if (read(disk, log) > end) {
       forget(disk, log);

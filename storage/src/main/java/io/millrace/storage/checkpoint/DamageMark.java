@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// The file `damaged` of a log that lacks records. It stays until the loss is dealt with: without
-/// it the log would look whole after another crash.
+/// it the log would look complete after another crash.
 ///
 /// @param lostFrom the first offset that is missing; `Long.MAX_VALUE` if the log ends before it
-/// @param nextOffset no offset below this one may be given to a new record
+/// @param nextOffset no offset below this one may be assigned to a new record
 public record DamageMark(long lostFrom, long nextOffset) {
   public static final DamageMark NONE = new DamageMark(Long.MAX_VALUE, 0);
 

@@ -19,23 +19,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// The file `millrace-checkpoint` of a log directory: the [CheckpointedLog] of each of its logs,
-/// from which they are opened. It is replaced every few seconds while something is written. After a
-/// clean shutdown it marks every log as exact.
+/// The file `millrace-checkpoint` of a log directory: one [CheckpointedLog] per log, from which the
+/// log is opened. The file is replaced every few seconds while logs are written to. After a clean
+/// shutdown it marks every log as exact.
 ///
-/// Format: magic "MRCP", version, generation (counts the checkpoints), length of what follows up to
-/// the CRC32C of all before, then number of logs and logs, and a byte that says that the [Journal]
-/// is known. Earlier versions neither write that byte nor read it. If the checksum is wrong, no
-/// part of the file is used, and the logs are scanned in full.
+/// Format: magic "MRCP", version, generation (counts the checkpoints), length of the body, the
+/// body, and the CRC32C of all preceding bytes. The body holds the number of logs, the logs, and a
+/// byte that says that the writer supports the [Journal]. Earlier versions neither write nor read
+/// that byte. If the checksum is wrong, the whole file is ignored and the logs are scanned in full.
 public final class DirectoryCheckpoint {
   public static final String FILE = "millrace-checkpoint";
 
   private static final int MAGIC = 0x4d524350;
 
-  /// Without data on transactions.
+  /// Has no transaction data.
   private static final short FIRST_VERSION = 1;
 
-  /// Without high watermarks, which it did not need while no log had more than one replica.
+  /// Has no high watermarks, which were not needed while every log had a single replica.
   private static final short SECOND_VERSION = 2;
 
   private static final short VERSION = 3;
@@ -48,7 +48,7 @@ public final class DirectoryCheckpoint {
   ///
   /// @param knowsJournal whether the version that wrote it replays the [Journal]
   public record Content(long generation, List<CheckpointedLog> logs, boolean knowsJournal) {
-    /// The generation if that version does not; otherwise 0.
+    /// Returns the generation if the writer does not replay the journal, otherwise 0.
     public long generationWithoutJournal() {
       return knowsJournal ? 0 : generation;
     }
@@ -66,8 +66,9 @@ public final class DirectoryCheckpoint {
     SmallFile.replaceLazily(disk, directory.resolve(FILE), encode(0, List.of(log)));
   }
 
-  /// Writes a checkpoint over the last one, which has the same size, because there is no room
-  /// beside it. If that is interrupted, the file is damaged, and all logs are read.
+  /// Overwrites the previous checkpoint, which has the same size, in place because there is no
+  /// space for a second file. An interruption leaves the file damaged, and then all logs are
+  /// scanned.
   static void overwrite(
       Disk disk, Path directory, long generation, Collection<CheckpointedLog> logs)
       throws IOException {

@@ -3,10 +3,10 @@ package io.millrace.storage.checkpoint;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentState;
 
-/// How far a log is on stable storage: up to `offset`, which was the end of `segment` when it had
-/// this `state`.
+/// The point up to which a log is on stable storage: `offset`, which was the end of `segment` when
+/// it had this `state`.
 public record FlushPoint(long offset, Segment segment, SegmentState state) {
-  /// The end of a segment as it is now. Called under the lock of the log.
+  /// Returns the current end of a segment. Called under the log's lock.
   public static FlushPoint atEndOf(Segment segment) {
     return new FlushPoint(segment.nextOffset(segment.end()), segment, segment.state());
   }

@@ -10,21 +10,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The file `lost-offsets` of a log: the offsets whose records were lost with a part of a segment,
-/// one range in each line. It tells people what is missing, and a start without a checkpoint that a
-/// gap between two segments is no new damage.
+/// The file `lost-offsets` of a log: the offsets whose records were lost with part of a segment,
+/// one range per line. It shows the operator what is missing, and tells a start without a
+/// checkpoint that a gap between two segments is not new damage.
 ///
-/// The file stays without a line when the records are back, as long as there may be damaged files
-/// that were set aside.
+/// Once the records are restored, the file stays, empty, as long as quarantined files may exist.
 public final class LostOffsets {
   public static final String FILE = "lost-offsets";
 
-  /// Ranges beyond that are not kept. The last one then stands for all of them.
+  /// The maximum number of ranges kept. The last range then covers all further ones.
   private static final int MOST = 1_000;
 
   private LostOffsets() {}
 
-  /// The ranges in their order; empty if the log has lost nothing and nothing was set aside.
+  /// Returns the ranges in offset order; empty if the log has lost nothing and nothing was
+  /// quarantined.
   public static Optional<List<OffsetRange>> read(Disk disk, Path directory) throws IOException {
     return SmallFile.readText(disk, directory.resolve(FILE)).map(LostOffsets::parse);
   }
@@ -36,7 +36,7 @@ public final class LostOffsets {
       try {
         ranges.add(new OffsetRange(Long.parseLong(numbers[0]), Long.parseLong(numbers[1])));
       } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-        // The other lines may still be right.
+        // The other lines may still be valid.
       }
     }
     return ranges;
@@ -49,8 +49,8 @@ public final class LostOffsets {
     write(disk, directory, merged(all));
   }
 
-  /// Removes the offsets from `end` on, because the log was cut there. If it grows again, it has
-  /// what its leader has.
+  /// Removes the offsets from `end` on, because the log was truncated there. Records appended later
+  /// come from the leader.
   public static void cutAt(Disk disk, Path directory, long end) throws IOException {
     Optional<List<OffsetRange>> known = read(disk, directory);
     if (known.isPresent() && known.get().stream().anyMatch(range -> range.to() > end)) {
@@ -64,7 +64,7 @@ public final class LostOffsets {
     }
   }
 
-  /// The same offsets in as few ranges as possible, in their order.
+  /// Merges the offsets into as few ranges as possible, in offset order.
   public static List<OffsetRange> merged(List<OffsetRange> ranges) {
     List<OffsetRange> merged = new ArrayList<>();
     List<OffsetRange> sorted = new ArrayList<>(ranges);

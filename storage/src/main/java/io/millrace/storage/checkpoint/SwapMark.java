@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The file `being-swapped` of a log: one segment takes the place of others ([SegmentSwap]). It is
-/// written when the new segment is complete. From then on a start finishes the swap.
+/// The file `being-swapped` of a log: one segment replaces others ([SegmentSwap]). It is written
+/// when the new segment is complete. From then on, recovery finishes the swap.
 ///
 /// @param end the base offset of the segment after the replaced ones, which begin where
 ///   `replacement` does
@@ -52,13 +52,13 @@ public record SwapMark(long end, SegmentState replacement, boolean isKept) {
 
   public static void remove(Disk disk, Path directory) throws IOException {
     disk.delete(directory.resolve(FILE));
-    // A mark that came back after a crash would speak of segments that are gone by then.
+    // A mark that reappeared after a crash would refer to segments that no longer exist.
     disk.forceDirectory(directory);
   }
 
-  /// Ends a swap without a checkpoint that knows the new segment, because there is no room for one.
-  /// The next start reads all of the log. Otherwise it would finish the swap once more, although
-  /// the log may have been truncated and continued since.
+  /// Ends a swap when there is no space for a checkpoint with the new segment. The next start then
+  /// scans the whole log. Otherwise it would finish the swap again, although the log may have been
+  /// truncated and appended to since.
   public static void distrustCheckpoint(Disk disk, Path directory) throws IOException {
     disk.rename(directory.resolve(FILE), directory.resolve(LogNames.BEING_CUT));
     disk.forceDirectory(directory);
@@ -94,7 +94,7 @@ public record SwapMark(long end, SegmentState replacement, boolean isKept) {
             all[10] == 1);
       }
     } catch (NumberFormatException damaged) {
-      // The same as with too few numbers.
+      // Treated like a file with too few numbers.
     }
     throw new IOException(
         directory.resolve(FILE)

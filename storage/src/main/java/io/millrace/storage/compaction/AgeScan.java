@@ -15,11 +15,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the [SegmentAges] of a sealed segment, and leaves them with it.
+/// Computes the [SegmentAges] of a sealed segment, and caches them in the segment.
 final class AgeScan {
   private static final int DELETE_HORIZON_FLAG = 0x40;
 
-  /// How much is passed between two calls of the pace.
+  /// The number of bytes scanned between two calls of the pace.
   private static final int STEP_BYTES = 256 << 10;
 
   private final Segment segment;
@@ -35,7 +35,7 @@ final class AgeScan {
     this.lastOffset = lastOffset;
   }
 
-  /// Returns the ages if they were read and still hold, else null.
+  /// Returns the cached ages if they are still valid, otherwise null.
   ///
   /// @param lastOffset the last stable offset of the log that has a record
   static @Nullable SegmentAges known(Segment segment, long lastOffset) {

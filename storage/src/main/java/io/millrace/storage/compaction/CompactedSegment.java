@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the segment that takes the place of others after compaction. Its files have names that a
-/// start removes, until [SegmentSwap] gives them theirs.
+/// Writes the segment that replaces others after compaction. Its files have temporary names, which
+/// recovery deletes, until [SegmentSwap] renames them.
 ///
-/// Nothing is written if there is one source and all of its batches stay as they are.
+/// Nothing is written if there is a single source segment and none of its batches changes.
 public final class CompactedSegment {
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /// How much is forced at once. One force of everything at the end would hold up the forces that
+  /// The number of bytes forced at a time. One large force at the end would delay the forces that
   /// producers wait for.
   private static final int FORCE_BYTES = 4 << 20;
 
@@ -36,7 +36,7 @@ public final class CompactedSegment {
   /// Null while the source has not changed.
   private @Nullable Segment target;
 
-  /// The bytes of the source that stay as they are, while there is no target.
+  /// The number of unchanged source bytes, while there is no target.
   private int unchangedBytes;
 
   private long unforcedBytes;
@@ -51,7 +51,7 @@ public final class CompactedSegment {
     this.buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, sourceBytes));
   }
 
-  /// Adds a batch that stays as it is.
+  /// Adds an unchanged batch.
   void keep(ByteBuffer batch) throws IOException {
     if (target == null && sources.size() == 1) {
       unchangedBytes += batch.remaining();
@@ -170,7 +170,7 @@ public final class CompactedSegment {
     return Optional.of(segment);
   }
 
-  /// Removes what was written.
+  /// Deletes the files written so far.
   public void discard() throws IOException {
     if (target != null) {
       target.deleteFiles();

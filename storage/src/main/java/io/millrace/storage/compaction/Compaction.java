@@ -30,33 +30,32 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Compacts a log once: of the records with the same key, the last one stays.
+/// Compacts a log once, keeping the latest record of each key.
 ///
-/// First the keys of the dirty part are collected with their last offsets ([LatestOffsets]). Then
-/// all segments up to there are rewritten without the records that have a later one. Small segments
-/// are written together.
+/// First the keys of the dirty part are collected with their latest offsets ([LatestOffsets]). Then
+/// all segments up to there are rewritten without the superseded records. Small segments are
+/// merged.
 ///
-/// Compaction keeps the same data as Kafka's: the last record of a key even if it is a tombstone,
-/// until `delete.retention.ms` are over; the marker of a transaction as long as the transaction has
-/// a batch, and for the same time after that; the last batches of each producer, by which it is
-/// recognised. Of batches that are needed but have no record any more the header stays. So does
-/// that of the first batch of each leader epoch and of the last one of each segment: a log without
-/// a checkpoint can be opened from its batches.
+/// Compaction keeps the same data as Kafka's: the latest record of a key, even a tombstone until
+/// `delete.retention.ms` has passed; a transaction marker as long as the transaction has a batch,
+/// and for the same time after that; and the last batches of each producer, which its state is
+/// rebuilt from. A batch that is needed but has no records left keeps its header. So do the first
+/// batch of each leader epoch and the last batch of each segment, so that a log without a
+/// checkpoint can be recovered from its batches.
 ///
 /// The last record of a log stays until another one follows, as it does in Kafka's active segment:
-/// many clients recognise the end of a log only by a record there.
+/// many clients detect the end of a log only by a record there.
 ///
-/// Where `retention.ms` applies, only segments of about the same age are written together, because
-/// retention goes by the newest record of a segment. Expired batches at the start of the log go,
-/// too.
+/// Where `retention.ms` applies, only segments of about the same age are merged, because retention
+/// uses the newest record of a segment. Expired batches at the start of the log are removed too.
 final class Compaction {
-  /// Waits if the work goes faster than allowed, and ends it if the directory is being closed.
+  /// Throttles the work, and aborts it if the directory is being closed.
   interface Pace {
     void passed(int bytes) throws IOException, InterruptedException;
   }
 
-  /// @param compactedTo the offset up to which the log is compacted now. The same as before if
-  ///   segments were cut off or deleted meanwhile
+  /// @param compactedTo the offset up to which the log is compacted now. Unchanged if segments were
+  ///   truncated or deleted meanwhile
   record Result(long compactedTo, long bytesBefore, long bytesAfter) {}
 
   private final PartitionLog log;
@@ -66,10 +65,10 @@ final class Compaction {
   private final long nowMs;
   private final BatchFilter filter = new BatchFilter();
 
-  /// The last offsets of the batches by which producers are recognised.
+  /// The last offsets of the batches that producer states refer to.
   private final Set<Long> remembered = new HashSet<>();
 
-  /// The epochs of the producers that only a marker is left of.
+  /// The epochs of the producers that have only a transaction marker left.
   private final Map<Long, Short> markedEpochs = new HashMap<>();
 
   private final long lastOffset;
@@ -98,7 +97,7 @@ final class Compaction {
       throws IOException, InterruptedException {
     long before = segments.stream().mapToLong(Segment::sizeInBytes).sum();
     long after = 0;
-    checkRoom(groups(end).getFirst()); // before all of it is read
+    checkRoom(groups(end).getFirst()); // before reading it all
     long first = segments.getFirst().baseOffset();
     List<AbortedTransaction> aborted = log.abortedTransactions(first, end);
     log.forEachProducer(this::remember);
@@ -108,7 +107,7 @@ final class Compaction {
       for (List<Segment> group : groups(mapped)) {
         OptionalLong written = write(group, latest, mapped, transactions);
         if (written.isEmpty()) {
-          // Old values are still there. So the tombstones after them have to count as new.
+          // Old values remain, so the tombstones after them must still count as dirty.
           return new Result(from, before, before);
         }
         after += written.getAsLong();
@@ -126,8 +125,7 @@ final class Compaction {
     }
   }
 
-  /// Collects the keys from `from` on. Returns the offset up to which there was room for them, or
-  /// `end`.
+  /// Collects the keys from `from` on. Returns the offset at which the table became full, or `end`.
   private long collect(LatestOffsets latest, long from, long end, PassingTransactions transactions)
       throws IOException, InterruptedException {
     for (Segment segment : segments) {
@@ -151,7 +149,7 @@ final class Compaction {
     return end;
   }
 
-  /// Returns the first offset for whose key there was no room; -1 if there was room for all.
+  /// Returns the first offset whose key did not fit into the table; -1 if all keys fit.
   private static long collect(LatestOffsets latest, long from, BatchCursor batch) {
     try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {
       while (records.next()) {
@@ -212,7 +210,7 @@ final class Compaction {
   }
 
   /// Rewrites a group of segments and replaces them by the result. Returns its size; empty if the
-  /// log does not have these segments any more.
+  /// log no longer has these segments.
   private OptionalLong write(
       List<Segment> group, LatestOffsets latest, long mapped, PassingTransactions transactions)
       throws IOException, InterruptedException {
@@ -256,7 +254,7 @@ final class Compaction {
     }
   }
 
-  /// The old segments are deleted only after a while.
+  /// The old segments are deleted only after a delay.
   private void checkRoom(List<Segment> group) throws IOException {
     long most = group.stream().mapToLong(Segment::sizeInBytes).sum();
     if (log.home().host().disk().space(log.path()).usableBytes() < most) {
@@ -284,7 +282,7 @@ final class Compaction {
     return batch.hasDeleteHorizon() && nowMs >= batch.baseTimestamp();
   }
 
-  /// What stays of a batch with data; null if nothing does.
+  /// Returns the retained part of a data batch; null if nothing is retained.
   private @Nullable ByteBuffer records(
       BatchCursor batch, boolean isNeeded, boolean isAborted, LatestOffsets latest, long mapped) {
     ByteBuffer kept;
@@ -306,14 +304,14 @@ final class Compaction {
     if (record.offset() >= mapped || record.offset() == lastOffset) {
       return true;
     }
-    // A record without a key is from the time before the topic was compacted.
+    // A record without a key predates compaction being enabled for the topic.
     return !isExpired
         && record.hasKey()
         && record.offset() >= latest.get(record.buffer(), record.keyPosition(), record.keySize())
         && (record.hasValue() || !areTombstonesOver);
   }
 
-  /// What stays of the marker of a transaction; null if nothing does.
+  /// Returns the retained part of a transaction marker; null if nothing is retained.
   private @Nullable ByteBuffer marker(
       BatchCursor batch,
       boolean isNeeded,

@@ -29,28 +29,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compacts the logs of a directory in the background, one after the other, the one with the
-/// largest dirty part first. Logs that are past a limit of age come before all others.
+/// Compacts the logs of a directory in the background, one at a time, largest dirty part first.
+/// Logs that have exceeded an age limit come before all others.
 public final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
-  /// How much is read between two looks whether to wait or to end.
+  /// The number of bytes read between two checks whether to pause or stop.
   private static final int BYTES_PER_LOOK = 64 << 10;
 
-  /// How long it works before it rests.
+  /// How long the compactor works before it pauses.
   private static final long WORK_NANOS = 2_000_000;
 
-  /// How much longer it rests than it worked.
+  /// The length of a pause, as a multiple of the time worked.
   private static final int REST_FACTOR = 2;
 
-  /// How long a log rests that cannot be compacted now. One with a damaged batch is repaired
+  /// The backoff for a log that cannot be compacted now. A log with a damaged batch is repaired
   /// meanwhile.
   private static final Duration REST = Duration.ofMinutes(1);
 
-  /// The urgency of a log that is past a limit of age. That of others is their dirty ratio.
+  /// The urgency of a log that has exceeded an age limit. Other logs use their dirty ratio.
   private static final double OVERDUE = 2;
 
-  /// The urgency of a log of which only some [SegmentAges] have to be read.
+  /// The urgency of a log that only needs some [SegmentAges] read.
   private static final double UNREAD = 0;
 
   private static final double NOT_DUE = -1;
@@ -61,7 +61,7 @@ public final class Compactor {
   private final StopSignal stop;
   private final KeyHash hash;
 
-  /// The logs that cannot be compacted, and when they are tried again.
+  /// The logs that cannot be compacted, and when they are retried.
   private final Map<PartitionLog, Deadline> unfit = new HashMap<>();
 
   private volatile @Nullable CompactionOptions options;
@@ -79,7 +79,7 @@ public final class Compactor {
     this.hash = KeyHash.random(home.host().entropy());
   }
 
-  /// Begins to compact, or goes on with other options.
+  /// Starts compacting, or applies new options.
   public void configure(CompactionOptions newOptions) {
     boolean isFirst = options == null;
     options = newOptions;
@@ -117,9 +117,9 @@ public final class Compactor {
   /// A log that has work, and how urgent that is.
   private record Due(PartitionLog log, double urgency) {}
 
-  /// Works on the logs that have work, the most urgent first. Ends after the time of a pause, so
-  /// that a log that reaches a limit of age meanwhile need not wait for all others. Returns false
-  /// if no log has work.
+  /// Compacts the logs that are due, most urgent first. Stops after one pause interval, so that a
+  /// log that reaches an age limit meanwhile need not wait for all others. Returns false if no log
+  /// is due.
   private boolean runRound(CompactionOptions current)
       throws LogDirectoryFailedException, InterruptedException {
     home.failure().throwIfHappened();
@@ -165,10 +165,10 @@ public final class Compactor {
     return until == null || clock.isPast(until);
   }
 
-  /// What may be compacted of a log, after sealing its active segment if that is due.
+  /// Returns the compactable part of a log, after rolling its active segment if that is due.
   private Optional<DirtyPart> sealedPart(PartitionLog log, long nowMs)
       throws LogDirectoryFailedException {
-    // Read first: if the log is cut or repaired from here on, the rest is out of date.
+    // Read first: if the log is truncated or repaired after this, the values below are stale.
     int revision = log.reshaping().revision();
     long from = log.reshaping().compactedTo();
     try {
@@ -204,7 +204,7 @@ public final class Compactor {
     } catch (StoppedException e) {
       return false;
     } catch (OffsetOutOfRangeException e) {
-      return true; // Retention has deleted the first segment meanwhile. It looks again.
+      return true; // Retention has deleted the first segment meanwhile. The next round retries.
     } catch (DamagedBatchException e) {
       unfit.put(log, clock.deadlineIn(REST));
       home.damages().add(log.partition(), e.segmentOffset());
@@ -216,7 +216,7 @@ public final class Compactor {
     } catch (IOException e) {
       home.failure().throwIfHappened();
       if (!log.isOffline()) {
-        // The other logs need not wait for it. They may be smaller, and make room.
+        // The other logs need not wait for this one. They may be smaller, and free space.
         unfit.put(log, clock.deadlineIn(REST));
         if (e instanceof DiskFullException) {
           LOG.debug("no room to compact {}", log, e);
@@ -252,13 +252,13 @@ public final class Compactor {
     }
   }
 
-  /// Ends a compaction, because the directory is being closed.
+  /// Aborts a compaction, because the directory is being closed.
   private static final class StoppedException extends IOException {
     private static final long serialVersionUID = 1L;
   }
 
-  /// Keeps to the rate that is set, and works only a third of the time, a few milliseconds at once:
-  /// producers need the processors, too.
+  /// Enforces the configured rate, and works only a third of the time, a few milliseconds at once:
+  /// producers need the CPU too.
   private Compaction.Pace pace(double bytesPerSecond) {
     long begin = clock.nanos();
     long[] total = {0};

@@ -10,15 +10,15 @@ import io.millrace.storage.segment.SegmentAges;
 import java.util.List;
 import java.util.Optional;
 
-/// The part of a compacted log that may be compacted, as it was at one moment.
+/// A snapshot of the compactable part of a log.
 ///
 /// @param from the offset up to which the log is compacted
-/// @param segments the segments from the first one on that may be compacted. All of them are
-///   sealed, and their records and transactions committed
+/// @param segments the compactable segments, starting with the log's first. All are sealed, and
+///   their records and transactions are committed
 /// @param end the base offset of the segment after these
 /// @param lastOffset the offset before the last stable offset
 /// @param cleanBytes the size of the segments below `from`
-/// @param dirtyBytes the size of the others among `segments`
+/// @param dirtyBytes the size of the rest of `segments`
 /// @param revision see [LogReshaping#noteCompacted]
 record DirtyPart(
     PartitionLog log,
@@ -29,17 +29,18 @@ record DirtyPart(
     long cleanBytes,
     long dirtyBytes,
     int revision) {
-  /// The least size of the active segment for which it is worth to begin another one.
+  /// The minimum size at which the active segment is worth rolling.
   private static final int LEAST_BYTES_TO_ROLL = 128 << 10;
 
-  /// What may be compacted of a log that is compacted up to `compactedTo`. Empty if nothing may.
+  /// Returns the compactable part of a log that is compacted up to `compactedTo`; empty if there is
+  /// none.
   ///
-  /// @param revision that of the log before it was asked how far it is compacted
+  /// @param revision the log's revision from before `compactedTo` was read
   static Optional<DirtyPart> of(PartitionLog log, int revision, long compactedTo, long nowMs) {
     return sealed(log, revision, compactedTo, nowMs).filter(part -> part.dirtyBytes > 0);
   }
 
-  /// The same, even if all of it is compacted.
+  /// Returns the compactable part, even if all of it is already compacted.
   static Optional<DirtyPart> sealed(PartitionLog log, int revision, long compactedTo, long nowMs) {
     LogView view = log.view();
     // The high watermark has to be read first: see LogView.
@@ -112,9 +113,9 @@ record DirtyPart(
     return clean().stream().filter(each -> AgeScan.known(each, lastOffset) == null).toList();
   }
 
-  /// The clean segments up to the last one with a record that has to go because of its age: a
-  /// tombstone after `delete.retention.ms`, or a record after `retention.ms` that shares its
-  /// segment with much newer ones. Empty if none is known.
+  /// Returns the clean segments up to the last one with an expired record: a tombstone past
+  /// `delete.retention.ms`, or a record past `retention.ms` that shares its segment with much newer
+  /// ones. Empty if none is known.
   Optional<DirtyPart> expired(long nowMs) {
     LogConfig config = log.config();
     List<Segment> clean = clean();
@@ -158,14 +159,14 @@ record DirtyPart(
         && nowMs - timestamp > config.retention().ms();
   }
 
-  /// By how much the records of a joined segment may differ in age. Retention goes by the newest,
-  /// so the oldest outlives `retention.ms` by up to this time.
+  /// The maximum age difference between the records of a merged segment. Retention uses the newest
+  /// record, so the oldest outlives `retention.ms` by up to this time.
   static long spanMs(LogConfig config) {
     return Math.min(config.segments().ms(), config.retention().ms());
   }
 
-  /// Whether the active segment holds so much that a log would be due if it were sealed. A log with
-  /// little traffic would else keep everything for a week (`segment.ms`).
+  /// Whether the log would be due if its active segment were rolled. Otherwise a log with little
+  /// traffic would keep everything for a week (`segment.ms`).
   static boolean isWorthRolling(PartitionLog log, long compactedTo) {
     LogSegments segments = log.view().segments();
     long active = segments.active().sizeInBytes();
@@ -178,7 +179,8 @@ record DirtyPart(
     return share(dirty, clean) > log.config().compaction().minDirtyRatio();
   }
 
-  /// The size of those of the first `count` segments, all sealed, that end at or before `offset`.
+  /// Returns the total size of the segments that end at or before `offset`, among the first
+  /// `count`, which are all sealed.
   private static long bytesUpTo(long offset, LogSegments segments, int count) {
     long bytes = 0;
     for (int i = 0; i < count && segments.get(i + 1).baseOffset() <= offset; i++) {

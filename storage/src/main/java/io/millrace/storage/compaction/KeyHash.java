@@ -3,8 +3,9 @@ package io.millrace.storage.compaction;
 import io.millrace.host.Entropy;
 import java.nio.ByteBuffer;
 
-/// SipHash-2-4 with 128 bits: a hash with a secret key, so that no client can find two record keys
-/// with the same hash. Compaction would take these for one key and drop a record. Used by one task.
+/// SipHash-2-4 with 128 bits. The hash has a secret key, so that no client can construct two
+/// colliding record keys. Compaction would treat them as one key and drop a record. Used by one
+/// task.
 final class KeyHash {
   private final long key0;
   private final long key1;

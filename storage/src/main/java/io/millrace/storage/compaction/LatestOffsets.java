@@ -4,19 +4,19 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// The latest offset of each record key in a part of a log. A hash table of fixed size outside of
-/// the heap, used by one task.
+/// The latest offset of each record key in a part of a log. An off-heap hash table of fixed size,
+/// used by one task.
 ///
-/// An entry takes [#SLOT_BYTES]: half of the key's hash, and the offset relative to that of the
-/// first record. The other half of the hash says where the entry is, so two keys are taken for one
-/// only if about 90 bits of their hashes agree.
+/// An entry takes [#SLOT_BYTES]: half of the key's hash, and the offset relative to the first
+/// record. The other half of the hash selects the slot, so two keys collide only if about 90 bits
+/// of their hashes agree.
 final class LatestOffsets implements AutoCloseable {
   static final int SLOT_BYTES = 12;
 
-  /// No record with the key was put in.
+  /// The key is not in the table.
   static final long NONE = -1;
 
-  /// The share of slots that may be taken. With more, a look-up passes too many of them.
+  /// The maximum load factor. Above it, a lookup probes too many slots.
   private static final double MOST_LOAD = 0.8;
 
   private static final long MOST_OFFSETS = 0xffff_fffeL;
@@ -29,8 +29,7 @@ final class LatestOffsets implements AutoCloseable {
   private final KeyHash hash;
   private int keys;
 
-  /// Makes room for the keys of `records` records from `firstOffset` on, as far as `mostBytes`
-  /// allow.
+  /// Allocates space for the keys of `records` records from `firstOffset` on, up to `mostBytes`.
   LatestOffsets(KeyHash hash, long firstOffset, long records, int mostBytes) {
     long wanted = (long) (Math.min(records, MOST_OFFSETS) / MOST_LOAD) + 2;
     this.hash = hash;
@@ -44,8 +43,8 @@ final class LatestOffsets implements AutoCloseable {
             .order(ByteOrder.nativeOrder());
   }
 
-  /// Notes that the record at `offset` has this key. Offsets ascend. Returns false if there is no
-  /// room.
+  /// Notes that the record at `offset` has this key. Offsets ascend. Returns false if the table is
+  /// full.
   boolean put(ByteBuffer bytes, int position, int size, long offset) {
     if (offset - firstOffset >= MOST_OFFSETS) {
       return false;

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The mark of a directory that was closed in order: a file with the broker's epoch (KIP-966). It
-/// is removed, durably, before anything else is written to the directory.
+/// The clean shutdown marker of a directory: a file with the broker epoch (KIP-966). It is removed
+/// durably before anything else is written to the directory.
 final class CleanShutdown {
   static final String FILE = "millrace-clean-shutdown";
 

@@ -16,7 +16,7 @@ public final class DirectoryLock {
 
   private DirectoryLock() {}
 
-  /// Throws [LogDirectoryException] if the directory cannot be made or written to, or is in use.
+  /// Throws [LogDirectoryException] if the directory cannot be created or written to, or is in use.
   public static Disk.Lock take(Disk disk, Path path) throws IOException {
     try {
       createDurably(disk, path);

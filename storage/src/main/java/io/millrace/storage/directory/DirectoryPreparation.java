@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The writes to a log directory that precede the opening of its logs: the identity of a new
-/// directory, and the replay of the [Journal]. If the disk has no room for them, they are tried
-/// again every second, and whenever a log is to be opened.
+/// The writes to a log directory that must precede opening its logs: the identity of a new
+/// directory, and the replay of the [Journal]. If the disk is full, they are retried every second,
+/// and whenever a log is to be opened.
 final class DirectoryPreparation {
-  /// How long an attempt in vain counts. There may be thousands of logs to open.
+  /// The backoff after a failed attempt. There may be thousands of logs to open.
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Host host;
@@ -30,7 +30,7 @@ final class DirectoryPreparation {
   private final SegmentTails tails;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// Why the last attempt was in vain.
+  /// Why the last attempt failed.
   @GuardedBy("lock")
   private @Nullable DiskFullException refusal;
 
@@ -39,8 +39,7 @@ final class DirectoryPreparation {
 
   private volatile boolean isDone;
 
-  /// @param checkpoint is not kept, since it would take much memory for as long as the process
-  ///   lives
+  /// @param checkpoint not retained, since it would hold much memory for the life of the process
   DirectoryPreparation(
       Host host,
       Path directory,
@@ -65,7 +64,7 @@ final class DirectoryPreparation {
     return meta;
   }
 
-  /// Does what is left to do. Throws a [DiskFullException] if there is no room for it.
+  /// Performs the remaining writes. Throws a [DiskFullException] if there is no space for them.
   void finish() throws IOException {
     if (isDone) {
       return;

@@ -15,9 +15,9 @@ import java.util.zip.CRC32C;
 ///
 /// The stamp is an offset of the metadata log. The broker raises it when it registers and while it
 /// writes to the directory, and reports it once it is durable. The controller records the report.
-/// So a directory whose stamp is below the recorded one has gone back in time. The file also keeps
+/// So a directory whose stamp is below the recorded one has been rolled back. The file also keeps
 /// the last stamp that the broker has seen recorded. If the metadata have a lower one, or end
-/// before the stamp, they have gone back.
+/// before the stamp, the metadata have been rolled back.
 ///
 /// The file has two slots, a disk block apart, that are overwritten in turn: magic "MRST", sequence
 /// number, stamp, recorded stamp, CRC32C. A torn write damages only a stamp that was not reported
@@ -95,7 +95,7 @@ final class DirectoryStamp {
     return recorded;
   }
 
-  /// Sets the stamp to `change` of the current one, durably. Writes even if that is the same.
+  /// Durably sets the stamp to the result of `change`. Writes even if the value is unchanged.
   void write(LongUnaryOperator change, LongUnaryOperator recordedChange) throws IOException {
     lock.lock();
     try (Disk.File file = disk.open(directory.resolve(FILE), Disk.OpenMode.CREATE_IF_MISSING)) {

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out whether a log directory hangs or is short of space, and keeps its [DirectoryStamp] up
-/// to date. [#tick] never touches the disk: writes of the stamp run on a task of their own.
+/// Detects whether a log directory hangs or is short of space, and keeps its [DirectoryStamp] up to
+/// date. [#tick] never touches the disk: the stamp is written on a separate task.
 ///
-/// One slow call does not make a hanging disk, since forcing or deleting a large segment may take
-/// many seconds. So after a slow call the stamp is written as a probe. The disk hangs if that small
-/// write does not finish either, or if a call takes [#PATIENCE] times the timeout.
+/// One slow call does not prove a hanging disk, since forcing or deleting a large segment may take
+/// many seconds. So after a slow call the stamp is written as a probe. The disk counts as hanging
+/// if that small write does not finish either, or if a call takes [#PATIENCE] times the timeout.
 final class DirectoryWatch {
   static final Duration TICK = Duration.ofMillis(250);
 
@@ -27,7 +27,7 @@ final class DirectoryWatch {
   private static final int PATIENCE = 6;
   private static final int TICKS_BETWEEN_WRITES = 2;
 
-  /// Early retention refuses producers for moments, which is no reason to move a leader.
+  /// Early retention rejects producers only briefly, which is no reason to move a leader.
   private static final int TICKS_UNTIL_SHORT = 4;
 
   private final LogHome home;
@@ -37,7 +37,7 @@ final class DirectoryWatch {
   private final Duration timeout;
   private final int timeoutTicks;
 
-  /// The write of the stamp that was started last.
+  /// The most recently started stamp write.
   private Tasks.@Nullable Task write;
 
   private int ticksSinceWrite = TICKS_BETWEEN_WRITES;
@@ -58,8 +58,8 @@ final class DirectoryWatch {
 
   /// Returns whether the state or the stamp has changed.
   ///
-  /// @param metadataOffset what to raise the stamp to if the directory has changed
-  /// @param recorded the stamp that the metadata have for it; negative if that is not known
+  /// @param metadataOffset the new stamp if the directory has changed
+  /// @param recorded the directory's stamp in the metadata; negative if unknown
   boolean tick(long metadataOffset, long recorded) {
     disk.forces().tick();
     disk.others().tick();
@@ -127,7 +127,7 @@ final class DirectoryWatch {
     return disk.others().slowCount();
   }
 
-  /// Writes the stamp on the calling task. Without room for the file the old stamp stays.
+  /// Writes the stamp on the calling task. If the disk is full, the old stamp stays.
   void setStamp(LongUnaryOperator change, LongUnaryOperator recordedChange) {
     try {
       home.failure().throwIfHappened();

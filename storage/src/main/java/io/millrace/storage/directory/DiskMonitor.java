@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The task that has the log directories of a node watched ([DirectoryWatch]). It has a thread of
-/// its own, because virtual threads may all be stuck behind calls of a hanging disk.
+/// The task that monitors the log directories of a node ([DirectoryWatch]). It has its own thread,
+/// because all virtual threads may be stuck behind calls to a hanging disk.
 public final class DiskMonitor implements Closeable {
   private final Host host;
   private final List<LogDirectory> directories;
@@ -23,8 +23,8 @@ public final class DiskMonitor implements Closeable {
   private Tasks.@Nullable Task task;
   private int blockedTasks;
 
-  /// @param metadataOffset what the stamp of a directory is raised to when the directory has
-  ///   changed; negative to leave the stamps as they are
+  /// @param metadataOffset the new stamp of a directory that has changed; negative to leave the
+  ///   stamps as they are
   /// @param recordedStamps the stamp that the metadata have for a directory; negative if unknown
   /// @param onChange called when the state or the stamp of a directory has changed. Must not wait
   ///   for a disk

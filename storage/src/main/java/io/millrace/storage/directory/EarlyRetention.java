@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes segments before their time while the disk of a directory is short of room: the oldest
-/// one of all logs first, until there is enough. Only topics with `retention.early` take part, and
-/// the active segment and records that are not committed stay.
+/// Deletes segments before they expire while the disk of a directory is short of space: the oldest
+/// segment across all logs first, until there is enough space. Applies only to topics with
+/// `retention.early`, and never deletes the active segment or uncommitted records.
 final class EarlyRetention {
   private static final Logger LOG = LoggerFactory.getLogger(EarlyRetention.class);
 

@@ -18,10 +18,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /// The logs that are being moved into a directory from another one of the node (KIP-113). Until it
 /// is complete, a copy has a directory `<topic>-<partition>.<unique>-future`, as in Kafka. Then it
-/// gets the name of the partition, and takes the place of the old log.
+/// gets the name of the partition, and replaces the old log.
 ///
-/// Copies that the process before this one has left are not read. They only tell that the log is to
-/// be moved here, and the copy is made again from the start.
+/// Copies left by the previous process are not read. They only show that the log is to be moved
+/// here, and copying restarts from the beginning.
 final class FutureLogs {
   private final LogHome home;
   private final Path directory;
@@ -35,7 +35,7 @@ final class FutureLogs {
     this.loader = loader;
   }
 
-  /// Notes a directory that was here at the start.
+  /// Notes a directory that was found at startup.
   void noteLeft(String name) {
     Path path = directory.resolve(name);
     Optional<TopicPartition> partition = LogNames.future(name);
@@ -45,7 +45,7 @@ final class FutureLogs {
     }
   }
 
-  /// The partitions whose logs were being moved here when the process before this one ended.
+  /// The partitions whose logs were being moved here when the previous process ended.
   List<TopicPartition> left() {
     return List.copyOf(new TreeSet<>(left.keySet()));
   }
@@ -58,9 +58,9 @@ final class FutureLogs {
     return new ArrayList<>(open.values());
   }
 
-  /// Begins the copy of a log: empty, and under a temporary name. Its directory is durable on
-  /// return, because the metadata may soon say that the replica is here. A start after a crash has
-  /// to find the unfinished copy then.
+  /// Creates an empty copy of a log under a temporary name. Its directory is durable on return,
+  /// because the metadata may soon place the replica here. A start after a crash must then find the
+  /// unfinished copy.
   PartitionLog create(PartitionLog source) throws IOException {
     home.failure().throwIfHappened();
     discard(source.partition());
@@ -88,8 +88,8 @@ final class FutureLogs {
     }
   }
 
-  /// Deletes a directory under another name. With its old name it would be taken for a move to
-  /// continue after a restart.
+  /// Renames a directory and then deletes it. Under its old name, a restart would mistake it for a
+  /// move to resume.
   private void delete(Path path, TopicPartition partition) throws IOException {
     home.deletions().addDirectory(loader.rename(path, partition, LogNames.DELETED_DIRECTORY), 0);
   }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /// The background job of a log directory: checkpoints, retention, removal of deleted files,
 /// `flush.ms`, expiry of producers, and closing idle files. It also checks the free space, and
-/// retries writes that found the disk full, including the writes of a start.
+/// retries writes that found the disk full, including the startup writes.
 final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
 
@@ -81,8 +81,8 @@ final class Housekeeping {
     this.expiryDue = clock.deadlineIn(options.producerCheckInterval());
   }
 
-  /// @param hasOldLogs whether there are logs from before this start. A node that is restarted more
-  ///   often than retention is checked must still delete their expired segments
+  /// @param hasOldLogs whether there are logs from before this startup. A node that is restarted
+  ///   more often than retention is checked must still delete their expired segments
   void start(boolean hasOldLogs) {
     if (hasOldLogs) {
       retentionDue = retentionDue.earlier(clock.deadlineIn(FIRST_RETENTION_CHECK));
@@ -168,8 +168,8 @@ final class Housekeeping {
     }
   }
 
-  /// A checkpoint asks every log. With very many logs the pause grows, so that checkpoints take no
-  /// more than a tenth of a processor.
+  /// A checkpoint queries every log. With very many logs the pause grows, so that checkpoints use
+  /// at most a tenth of a CPU.
   private void checkpoint() throws IOException {
     List<PartitionLog> all = logs.get();
     int intervals = Math.ceilDiv(Math.max(1, all.size()), LOGS_PER_CHECKPOINT_INTERVAL);
@@ -180,8 +180,8 @@ final class Housekeeping {
     }
   }
 
-  /// Writes a checkpoint that knows which segments were deleted, if there is room. A start that
-  /// finds neither their files nor such a checkpoint takes them for lost.
+  /// Writes a checkpoint that reflects the deleted segments, if there is space. A start that finds
+  /// neither their files nor such a checkpoint treats them as lost.
   private void noteDeletions() throws IOException {
     try {
       home.checkpoints().writeIfChanged();

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// Recognises a log directory of Apache Kafka, which has the same layout as ours, before anything
 /// is written there. Once Millrace has started on a directory, Kafka no longer starts on it.
 public final class KafkaDirectory {
-  /// The file that marks a directory into which an import has begun and not ended.
+  /// The file that marks a directory with an unfinished import.
   public static final String UNFINISHED_IMPORT = "millrace-import-unfinished";
 
   /// Files that Kafka creates and Millrace does not.
@@ -26,7 +26,7 @@ public final class KafkaDirectory {
           ".kafka_cleanshutdown",
           "cleaner-offset-checkpoint");
 
-  /// The second line of a properties file that Java has written, as Kafka's `meta.properties` is.
+  /// The second line of a properties file written by Java, such as Kafka's `meta.properties`.
   private static final Pattern JAVA_DATE =
       Pattern.compile("(?m)^#\\w{3} \\w{3} \\d{2} \\d{2}:\\d{2}:\\d{2} .*\\d{4}\\s*$");
 
@@ -37,8 +37,8 @@ public final class KafkaDirectory {
 
   private KafkaDirectory() {}
 
-  /// Throws [LogDirectoryException], with the way out, if one of `directories` is Kafka's. The
-  /// directories need not exist, and nothing is changed.
+  /// Throws [LogDirectoryException], with advice for the operator, if one of `directories` is
+  /// Kafka's. The directories need not exist, and nothing is changed.
   public static void refuse(Disk disk, Collection<Path> directories) throws LogDirectoryException {
     for (Path directory : directories) {
       refuseUnfinished(disk, directory);
@@ -70,8 +70,8 @@ public final class KafkaDirectory {
     return markOf(disk, directory).isPresent();
   }
 
-  /// The file that shows that a directory is Kafka's. Empty if it is not Kafka's or cannot be read:
-  /// in that case, opening it will say why.
+  /// Returns the file that identifies a directory as Kafka's. Empty if it is not Kafka's, or if it
+  /// cannot be read: opening it will then report the error.
   private static Optional<String> markOf(Disk disk, Path directory) {
     try {
       if (!disk.exists(directory) || disk.exists(directory.resolve(DirectoryCheckpoint.FILE))) {
@@ -88,8 +88,8 @@ public final class KafkaDirectory {
         boolean isKafkas = JAVA_DATE.matcher(meta).find() || OF_ZOOKEEPER.matcher(meta).find();
         return isKafkas ? Optional.of(MetaProperties.FILE) : Optional.empty();
       }
-      // Kafka and Millrace both create these files. They decide only where nothing else says whose
-      // directory it is.
+      // Kafka and Millrace both create these files, so they decide only if nothing else identifies
+      // the owner.
       for (String shared : OffsetCheckpoint.ALL) {
         if (disk.exists(directory.resolve(shared))) {
           return Optional.of(shared);

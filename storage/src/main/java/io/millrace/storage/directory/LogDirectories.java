@@ -31,31 +31,31 @@ import org.slf4j.LoggerFactory;
 /// The log directories of a node, one on each of its disks (KIP-112), and the directory of each
 /// replica.
 ///
-/// One of them keeps the metadata, and the node cannot do without it. When that directory fails, or
-/// the last one that holds partitions, an exception ends the process, so that other nodes take
+/// One of them holds the metadata, and the node cannot run without it. When that directory fails,
+/// or the last one that holds partitions, an exception ends the process, so that other nodes take
 /// over. Any other directory may be offline, from the start or since a write to it failed, until
 /// the node is restarted.
 ///
-/// [#homeOf] is called by one task; the rest is safe for many.
+/// [#homeOf] is called by one task; the other methods are thread-safe.
 public final class LogDirectories implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
 
-  /// In place of a directory id: the log of the replica lacks records that others have.
+  /// A pseudo directory id: the replica's log lacks records that other replicas have.
   public static final Uuid LOST = Uuid.LOST_DIRECTORY;
 
-  /// In place of a directory id: there is no log of the replica that could be used now. No
-  /// directory has such a low id.
+  /// A pseudo directory id: the replica has no usable log right now. No real directory has such a
+  /// low id.
   static final Uuid ABSENT = new Uuid(0, 3);
 
   private final LogDirectory metadata;
 
-  /// The directories that hold partitions, in the order of the settings.
+  /// The directories that hold partitions, in the configured order.
   private final List<LogDirectory> opened;
 
   /// The directories that could not be opened.
   private final List<Path> unopened;
 
-  /// The directories in which replicas are to be created again, until their logs are there.
+  /// The directories chosen for re-creating replicas, until their logs exist.
   private final Map<TopicPartition, LogDirectory> chosen = new HashMap<>();
 
   /// Where a replica is.
@@ -64,7 +64,7 @@ public final class LogDirectories implements Closeable {
     record Here(LogDirectory directory) implements Home {}
 
     /// In the directory with this id, which is not the one that the metadata name. Its log may
-    /// still have to be created there. The controller has to know before the replica is used.
+    /// still have to be created there. The controller must be notified before the replica is used.
     record Elsewhere(Uuid directoryId) implements Home {}
 
     /// In a directory that is offline, as far as this node can tell.
@@ -81,8 +81,8 @@ public final class LogDirectories implements Closeable {
   /// of `paths`, or a directory that holds no partitions.
   ///
   /// Throws [LogDirectoryException], with a message for the operator, if the directory of the
-  /// metadata cannot be used, or another one for a reason other than its disk. Other directories
-  /// whose disks fail are offline.
+  /// metadata cannot be used, or if another one cannot be used for a reason other than a disk
+  /// failure. Other directories whose disks fail are offline.
   public static LogDirectories open(
       Host host, Path metadataPath, List<Path> paths, LogDirectoryOptions given)
       throws IOException {
@@ -146,8 +146,8 @@ public final class LogDirectories implements Closeable {
     return metadata.clusterId();
   }
 
-  /// The directories that could be opened and hold partitions, in the order of the settings. Some
-  /// may have failed since.
+  /// The directories that could be opened and hold partitions, in the configured order. Some may
+  /// have failed since.
   public List<LogDirectory> opened() {
     return opened;
   }
@@ -157,7 +157,7 @@ public final class LogDirectories implements Closeable {
     return unopened;
   }
 
-  /// The directories that could be opened, with that of the metadata last.
+  /// The directories that could be opened, with the metadata directory last.
   public List<LogDirectory> all() {
     List<LogDirectory> all = new ArrayList<>(opened);
     all.remove(metadata);
@@ -211,8 +211,7 @@ public final class LogDirectories implements Closeable {
     }
   }
 
-  /// Begins to compact logs, or goes on with other options. The directories share the memory for
-  /// keys.
+  /// Starts compacting logs, or applies new options. The directories share the memory for keys.
   public void compactWith(CompactionOptions options) {
     List<LogDirectory> online = online();
     CompactionOptions each =
@@ -226,22 +225,22 @@ public final class LogDirectories implements Closeable {
     }
   }
 
-  /// Begins to check the data in the background, or goes on with other options. Called by one task.
+  /// Starts checking the data in the background, or applies new options. Called by one task.
   public void scrubWith(ScrubOptions options) {
     for (LogDirectory directory : opened) {
       directory.scrubWith(options);
     }
   }
 
-  /// Begins to repair logs in use. To be called once.
+  /// Starts repairing logs that are in use. Call once.
   public void repairFrom(OtherReplicas others) {
     for (LogDirectory directory : opened) {
       directory.repairFrom(others);
     }
   }
 
-  /// The broker epoch under which all directories were closed in order the last time. It is -1 if
-  /// one was not, or if the epochs differ.
+  /// The broker epoch of the last clean shutdown; -1 if a directory was not closed cleanly, or if
+  /// the directories' epochs differ.
   public long cleanShutdownEpoch() {
     long epoch = metadata.cleanShutdownEpoch();
     for (LogDirectory directory : opened) {
@@ -252,8 +251,8 @@ public final class LogDirectories implements Closeable {
     return epoch;
   }
 
-  /// Sets the broker epoch under which [#close] closes the directories. Before that, it is the one
-  /// of the last time.
+  /// Sets the broker epoch that [#close] records in the directories. Until then it is the epoch of
+  /// the last shutdown.
   public void closeUnder(long brokerEpoch) {
     metadata.closeUnder(brokerEpoch);
     for (LogDirectory directory : opened) {
@@ -282,20 +281,20 @@ public final class LogDirectories implements Closeable {
     return ids;
   }
 
-  /// Where the replica is that the metadata place in directory `assigned`, whether or not it could
+  /// Locates the replica that the metadata assign to directory `assigned`, whether or not it could
   /// be used there ([Uuid#asUnusable]).
   ///
-  /// - A: `assigned` is online, and has the log or no directory has it. The replica is there. A log
-  ///   in another directory is an old copy.
-  /// - B: `assigned` is online, but only another directory has the log, because somebody moved it
-  ///   by hand. The replica is in that directory.
+  /// - A: `assigned` is online, and either has the log or no directory has it. The replica is
+  ///   there. A log in another directory is an old copy.
+  /// - B: `assigned` is online, but only another directory has the log, because an operator moved
+  ///   it by hand. The replica is in that directory.
   /// - C: `assigned` is not online, and some directory is offline. The replica is offline, even if
   ///   another directory has a log of the partition.
   /// - D: `assigned` is not online, although all directories are: its disk was replaced or removed.
-  ///   The replica is where somebody moved its log by hand. Otherwise it is created again, in the
-  ///   directory with the fewest logs, of those with room.
-  /// - E: The log was being moved to `assigned` when the node ended, and the directory that it came
-  ///   from is offline. The controller has to know that there is no log for now.
+  ///   If an operator moved the log by hand, the replica is there. Otherwise it is re-created in
+  ///   the directory with the fewest logs among those with free space.
+  /// - E: The log was being moved to `assigned` when the node stopped, and its source directory is
+  ///   offline. The controller must be notified that there is no log for now.
   public Home homeOf(TopicPartition partition, Uuid assigned) throws IOException {
     List<LogDirectory> online = online();
     @Nullable LogDirectory home = null;
@@ -362,8 +361,7 @@ public final class LogDirectories implements Closeable {
     return opened.stream().filter(each -> each.home().equals(log.home())).findFirst().orElseThrow();
   }
 
-  /// The logs that were being moved when the node ended the last time, and the directories that
-  /// they were moved to.
+  /// The logs that were being moved when the node last stopped, with their target directories.
   public Map<TopicPartition, LogDirectory> unfinishedMoves() {
     Map<TopicPartition, LogDirectory> moves = new TreeMap<>();
     for (LogDirectory directory : online()) {
@@ -393,7 +391,7 @@ public final class LogDirectories implements Closeable {
   }
 
   /// Renames the directories of partitions that `known` does not accept, and old copies of logs
-  /// that are in use in another directory. So they are kept, but not in the way.
+  /// that are in use in another directory. This keeps their data and frees their names.
   public void setAsideStrays(Predicate<TopicPartition> known) throws IOException {
     for (LogDirectory directory : online()) {
       directory.setAsideStrays(
@@ -404,7 +402,7 @@ public final class LogDirectories implements Closeable {
     }
   }
 
-  /// Closes all directories in order, each as far as it still works.
+  /// Closes all directories cleanly, each as far as it still works.
   @Override
   public void close() throws IOException {
     IOException failure = new IOException("not all log directories were closed in order");

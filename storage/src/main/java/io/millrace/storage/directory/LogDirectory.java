@@ -52,8 +52,8 @@ import org.slf4j.LoggerFactory;
 
 /// A directory of partition logs, which belongs to one node. It opens, finds and deletes logs.
 ///
-/// It owns the lock file, the background job ([Housekeeping]) and what its logs share ([LogHome]).
-/// Safe for use by many tasks.
+/// It owns the lock file, the background job ([Housekeeping]) and the services that its logs share
+/// ([LogHome]). Thread-safe.
 public final class LogDirectory implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
@@ -146,10 +146,10 @@ public final class LogDirectory implements Closeable {
     return open(host, path, options, true);
   }
 
-  /// Does the same.
+  /// Opens the directory as above.
   ///
-  /// @param needsRoom whether a full disk is a reason not to open it. If not, no log can be opened
-  ///   until there is room for what a start has to write
+  /// @param needsRoom whether to fail if the disk is full. If false, no log can be opened until
+  ///   there is space for the startup writes
   public static LogDirectory open(
       Host node, Path path, LogDirectoryOptions given, boolean needsRoom) throws IOException {
     LogDirectoryOptions options = given.withBudgets();
@@ -258,14 +258,14 @@ public final class LogDirectory implements Closeable {
     return path;
   }
 
-  /// The broker epoch under which the directory was closed in order the last time; -1 if it was
-  /// not. After an orderly close every replica in it is complete (KIP-966).
+  /// The broker epoch of the directory's last clean shutdown; -1 if the last shutdown was unclean.
+  /// After a clean shutdown every replica in it is complete (KIP-966).
   public long cleanShutdownEpoch() {
     return cleanShutdownEpoch;
   }
 
-  /// Sets the broker epoch under which [#close] closes the directory. Before that, it is the one of
-  /// the last time.
+  /// Sets the broker epoch that [#close] records in the directory. Until then it is the epoch of
+  /// the last shutdown.
   public void closeUnder(long brokerEpoch) {
     closingEpoch = brokerEpoch;
   }
@@ -280,12 +280,12 @@ public final class LogDirectory implements Closeable {
     return stamp.recorded();
   }
 
-  /// Deletes nothing for its age or size from now on, until the next start.
+  /// Disables time-based and size-based retention until the next start.
   public void suspendRetention() {
     housekeeping.suspendRetention();
   }
 
-  /// Whether the directory can take records, as [DiskMonitor] found last.
+  /// Whether the directory can accept records, as of the last check by [DiskMonitor].
   public DirectoryState state() {
     return home.health().state();
   }
@@ -299,7 +299,7 @@ public final class LogDirectory implements Closeable {
     return watch;
   }
 
-  /// The directories with records that followers have cut off ([TruncatedRecords]).
+  /// The directories with records that followers have truncated ([TruncatedRecords]).
   public List<Path> truncatedRecords() {
     return home.truncated().paths();
   }
@@ -318,17 +318,17 @@ public final class LogDirectory implements Closeable {
     }
   }
 
-  /// Begins to compact the logs whose topics ask for it, or goes on with other options.
+  /// Starts compacting the logs of compacted topics, or applies new options.
   public void compactWith(CompactionOptions options) {
     compactor.configure(options);
   }
 
-  /// Begins to check the data in the background, or goes on with other options. Called by one task.
+  /// Starts checking the data in the background, or applies new options. Called by one task.
   public void scrubWith(ScrubOptions options) {
     scrubber.configure(options);
   }
 
-  /// Begins to repair logs in use. To be called once.
+  /// Starts repairing logs that are in use. Call once.
   public void repairFrom(OtherReplicas others) {
     repairs.start(others);
   }
@@ -337,7 +337,7 @@ public final class LogDirectory implements Closeable {
     return home;
   }
 
-  /// The logs that are being moved here, and those that were when the node ended.
+  /// The logs that are being moved here, including moves interrupted when the node stopped.
   FutureLogs futures() {
     return futures;
   }
@@ -347,7 +347,7 @@ public final class LogDirectory implements Closeable {
     return futures.open();
   }
 
-  /// What was done in this directory in the background.
+  /// Counters of the background work in this directory.
   public DirectoryWork work() {
     return home.flusher().work().plus(compactor.work()).plus(scrubber.work());
   }
@@ -465,18 +465,18 @@ public final class LogDirectory implements Closeable {
         home.deletions()
             .addDirectory(renamed, log == null ? 0 : log.config().retention().fileDeleteDelayMs());
       } catch (DiskFullException e) {
-        // There is no room even for another name.
+        // There is no space even for a rename.
         Deletions.remove(disk, path.resolve(partition.toString()));
       }
     }
     home.truncated().remove(partition, home.deletions());
-    // After the renaming, which the next checkpoint makes durable: a directory that came back would
-    // be taken for that of the next log with this name.
+    // Must follow the rename, which the next checkpoint makes durable: a directory that reappeared
+    // would be mistaken for the next log with this name.
     checkpoints.noteGone(partition);
   }
 
-  /// Renames the directories of partitions that `known` does not accept. So they are kept, but not
-  /// in the way.
+  /// Renames the directories of partitions that `known` does not accept. This keeps their data and
+  /// frees their names.
   public void setAsideStrays(Predicate<TopicPartition> known) throws IOException {
     boolean hasStrays = false;
     for (String name : disk.list(path)) {
@@ -510,9 +510,9 @@ public final class LogDirectory implements Closeable {
     }
   }
 
-  /// Closes all logs in order: they are flushed, and a last checkpoint says so. Then the next start
-  /// need not read them. A directory that has failed is only unlocked. If its disk is full, the
-  /// logs are flushed, and the next start is like one after a crash.
+  /// Closes all logs cleanly: they are flushed, and a final checkpoint records that, so the next
+  /// start need not scan them. A failed directory is only unlocked. If the disk is full, the logs
+  /// are flushed, and the next start recovers as after a crash.
   @Override
   public void close() throws IOException {
     lock.lock();
@@ -538,7 +538,7 @@ public final class LogDirectory implements Closeable {
 
   private void closeLogs() throws IOException {
     Checkpoints.Next last = checkpoints.beginLast();
-    home.deletions().runAll(); // which makes room
+    home.deletions().runAll(); // frees space
     boolean isComplete = true;
     for (PartitionLog log : logs()) {
       if (isFailed()) {

@@ -43,8 +43,8 @@ final class LogLoader {
   private final DirectoryPreparation preparation;
   private final Strays strays;
 
-  /// The logs that a crash has interrupted in a truncation or a swap. The last checkpoint does not
-  /// fit them, and a mark in their directories says so.
+  /// The logs whose truncation or swap was interrupted by a crash. The last checkpoint does not
+  /// match them, and a marker file in their directories says so.
   private final Set<TopicPartition> marked = ConcurrentHashMap.newKeySet();
 
   LogLoader(
@@ -143,7 +143,7 @@ final class LogLoader {
     return new PartitionLog(home, partition, found, path, config, opened, !isThere, highWatermark);
   }
 
-  /// Puts a stray in the place of its partition, where there may be a log without records.
+  /// Restores a stray as its partition's directory, replacing an empty log if there is one.
   private @Nullable CheckpointedLog bringBack(TopicPartition partition, Path stray, boolean isThere)
       throws IOException {
     Path path = directory.resolve(partition.toString());
@@ -156,8 +156,8 @@ final class LogLoader {
     return strays.bringBack(stray, path);
   }
 
-  /// Makes the directory of a log. If there is no room for it, nothing is left of it, so that the
-  /// next attempt starts from scratch.
+  /// Creates the directory of a log. If the disk is full, nothing is left behind, so that the next
+  /// attempt starts from scratch.
   private LogRecovery.Opened create(
       TopicPartition partition,
       Path path,
@@ -184,8 +184,8 @@ final class LogLoader {
     }
   }
 
-  /// Creates the empty copy of a log from another directory, under a temporary name. If there is no
-  /// room for it, nothing is left of it: the next start would take it for a move to go on with.
+  /// Creates the empty copy of a log from another directory, under a temporary name. If the disk is
+  /// full, nothing is left behind: the next start would mistake it for a move to resume.
   PartitionLog createFuture(TopicPartition partition, Uuid topicId, LogConfig config)
       throws IOException {
     prepare();
@@ -224,8 +224,8 @@ final class LogLoader {
     if (wasBeingCut || wasSwapping) {
       marked.add(partition);
     }
-    // The state of a log that was being truncated is older than the truncation. So all of the log
-    // is read.
+    // The checkpointed state of a log that was being truncated predates the truncation, so the
+    // whole log is scanned.
     CheckpointedLog trusted = wasBeingCut ? null : known;
     LogRecovery.Opened opened =
         new LogRecovery(
@@ -252,8 +252,8 @@ final class LogLoader {
     return opened;
   }
 
-  /// To be called when a log that was loaded is part of the directory. If its directory has a mark,
-  /// this writes a checkpoint that fits, and removes the mark.
+  /// Called once a loaded log is part of the directory. If the log has a marker file, this writes a
+  /// matching checkpoint and removes the marker.
   void settle(TopicPartition partition) throws IOException {
     if (marked.remove(partition)) {
       LogMarks.settle(home, directory.resolve(partition.toString()));
@@ -294,7 +294,7 @@ final class LogLoader {
     return rename(directory.resolve(partition.toString()), partition, suffix);
   }
 
-  /// Gives a directory of a partition that has another name a unique name with this suffix.
+  /// Renames a partition's directory, currently at `path`, to a unique name with this suffix.
   Path rename(Path path, TopicPartition partition, String suffix) throws IOException {
     Path renamed = departing(partition, suffix);
     disk.rename(path, renamed);

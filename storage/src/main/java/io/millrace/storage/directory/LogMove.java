@@ -13,11 +13,11 @@ import org.slf4j.LoggerFactory;
 
 /// Moves the log of a replica to another directory of the node (KIP-113), while it is in use.
 ///
-/// The copy is written batch by batch, like the log of a follower, so it makes its own indexes,
-/// leader epochs and producer states. Once it has caught up, the role of the replica rests,
-/// [#finish] copies the rest, and the copy takes the place of the log. Until then the old log
-/// counts, and afterwards the new one. So after a crash there is always one complete log under the
-/// name of the partition. An old log beside it is set aside at the next start.
+/// The copy is written batch by batch, like a follower's log, so it builds its own indexes, leader
+/// epochs and producer states. Once it has caught up, the replica's role is suspended, [#finish]
+/// copies the remainder, and the copy replaces the log. The old log is authoritative until then,
+/// and the new one afterwards. So after a crash there is always one complete log under the
+/// partition's name. A leftover old log is set aside at the next start.
 ///
 /// Used by one task at a time.
 public final class LogMove {
@@ -59,7 +59,7 @@ public final class LogMove {
     return from;
   }
 
-  /// Whether the copy had everything once, and lacks at most what came since.
+  /// Whether the copy has reached the end of the source at least once.
   public boolean hasCaughtUp() {
     return hasCaughtUp && source.truncations() == truncations;
   }
@@ -70,7 +70,7 @@ public final class LogMove {
       try {
         return copyNext(maxBytes);
       } catch (OffsetOutOfRangeException e) {
-        // Retention or a truncation was quicker. The next attempt takes that into account.
+        // Retention or a truncation got there first. The next attempt accounts for that.
       }
     }
   }
@@ -114,11 +114,11 @@ public final class LogMove {
     }
   }
 
-  /// Replaces the log by its copy, and deletes the old log. Nobody may append to the log or
-  /// truncate it meanwhile. Returns the new log, open.
+  /// Replaces the log by its copy, and deletes the old log. The caller must prevent appends and
+  /// truncations meanwhile. Returns the new log, open.
   public PartitionLog finish() throws IOException {
     while (copy(PIECE_BYTES) > 0) {
-      // Little is missing: only what came after the copy had caught up.
+      // Only the records appended since the copy caught up are missing.
     }
     PartitionLog moved = target.adopt(copy, source.config());
     moved.inheritUndecided(copy);
@@ -137,7 +137,7 @@ public final class LogMove {
     return moved;
   }
 
-  /// Gives up the move. The log stays where it is.
+  /// Cancels the move. The log stays where it is.
   public void cancel() throws IOException {
     target.futures().discard(source.partition());
   }

@@ -22,7 +22,7 @@ public final class LogOpenings {
   private static final Logger LOG = LoggerFactory.getLogger(LogOpenings.class);
   private static final int MAX_HELPERS = 15;
 
-  /// Fewer logs are opened sooner than a thread is started for them.
+  /// Opening fewer logs takes less time than starting a thread for them.
   private static final int LOGS_PER_HELPER = 16;
 
   private final List<Helpers.Job> jobs = new ArrayList<>();
@@ -36,8 +36,8 @@ public final class LogOpenings {
     jobs.add(() -> opened.put(partition, directory.openLog(partition, topicId, config)));
   }
 
-  /// Returns the logs that were opened, in the order of their partitions. The caller opens the
-  /// others one by one, and so learns of their errors. That is all of them if they are few.
+  /// Returns the opened logs in partition order. The caller opens the remaining ones one by one,
+  /// and so sees their errors. If there are only a few logs, all are left to the caller.
   public Collection<PartitionLog> run() throws IOException {
     int count = Math.min(MAX_HELPERS, jobs.size() / LOGS_PER_HELPER);
     if (tasks != null && count > 0) {

@@ -18,9 +18,9 @@ import java.util.Optional;
 public record MetaProperties(int nodeId, String clusterId, Uuid directoryId) {
   public static final String FILE = "meta.properties";
 
-  /// Reads the file. A new directory gets an identity, which is still to be written. Refuses a file
-  /// that does not fit, with the way out, and never changes it: a wrong identity would mix the data
-  /// of two clusters.
+  /// Reads the file. A new directory gets an identity, which is still to be written. Rejects a
+  /// mismatching file, with advice for the operator, and never changes it: a wrong identity would
+  /// mix the data of two clusters.
   static MetaProperties readOrMake(
       Disk disk, Entropy entropy, Path directory, LogDirectoryOptions options) throws IOException {
     Path path = directory.resolve(FILE);
@@ -91,7 +91,7 @@ public record MetaProperties(int nodeId, String clusterId, Uuid directoryId) {
         randomId(entropy));
   }
 
-  /// A random id of type 4 whose text does not begin with a dash, which tools would take for an
+  /// A random id of type 4 whose text does not begin with a dash, which tools would mistake for an
   /// option.
   private static Uuid randomId(Entropy entropy) {
     while (true) {

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// `<topic> <partition> <offset>` for each. They are written for Kafka and its tools. Millrace
 /// reads them only where its own [DirectoryCheckpoint] is missing or damaged.
 public final class OffsetCheckpoint {
-  /// How far each log is on stable storage.
+  /// The offset up to which each log is on stable storage.
   static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
 
   /// The start offsets of the logs whose first segment begins before them.

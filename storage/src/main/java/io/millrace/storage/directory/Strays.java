@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The directories of partitions that were set aside as `-stray` because no topic owned them. A
-/// stray comes back when its topic does: the metadata may have been wrong for a while.
+/// The partition directories that were set aside as `-stray` because no topic owned them. A stray
+/// is restored if its topic reappears: the metadata may have been wrong for a while.
 ///
-/// A stray has a checkpoint of its own, so that it comes back with its log start offset.
+/// A stray has its own checkpoint, so that it keeps its log start offset.
 final class Strays {
   private static final Logger LOG = LoggerFactory.getLogger(Strays.class);
 
   private final Disk disk;
   private final Path directory;
 
-  /// The names of the strays, by the partition in them.
+  /// The directory names of the strays, by partition.
   private final Map<TopicPartition, List<String>> names = new ConcurrentHashMap<>();
 
   Strays(Disk disk, Path directory) {
@@ -69,7 +69,7 @@ final class Strays {
     long largest = 0;
     for (String name : names.getOrDefault(named, List.of())) {
       Path stray = directory.resolve(name);
-      // A stray that has come back, or that somebody has deleted, has no topic id.
+      // A stray that was restored, or deleted by an operator, has no topic id.
       if (PartitionMetadata.read(disk, stray).filter(topicId::equals).isPresent()) {
         long bytes = segmentBytes(disk, stray);
         found = bytes > largest ? Optional.of(stray) : found;
@@ -94,7 +94,8 @@ final class Strays {
     return bytes;
   }
 
-  /// Gives a stray the name `path` of its partition again. Returns its state, if it has one.
+  /// Renames a stray back to `path`, the directory of its partition. Returns its state, if it has
+  /// one.
   @Nullable CheckpointedLog bringBack(Path stray, Path path) throws IOException {
     Optional<DirectoryCheckpoint.Content> kept = DirectoryCheckpoint.read(disk, stray);
     disk.rename(stray, path);

@@ -4,9 +4,9 @@ import io.millrace.protocol.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Reads the header of a record batch (magic 2). Scans and look-ups in segment files use it, since
-/// they often have read no more than the header. `at` is the absolute position of the batch in the
-/// buffer, which holds at least [#SIZE] bytes from there on.
+/// Reads the header of a record batch (magic 2). Used by scans and lookups in segment files, which
+/// often read only the header. `at` is the absolute position of the batch in the buffer, which
+/// holds at least [#SIZE] bytes from there on.
 public final class BatchHeader {
   public static final int SIZE = RecordBatches.HEADER_SIZE;
 
@@ -29,7 +29,7 @@ public final class BatchHeader {
 
   private BatchHeader() {}
 
-  /// A batch without records that takes the offsets from `first` to `last`.
+  /// Creates an empty batch that covers the offsets from `first` to `last`.
   public static ByteBuffer empty(long first, long last, int leaderEpoch) {
     ByteBuffer bytes = ByteBuffer.allocate(SIZE);
     bytes.putLong(0, first).putInt(LENGTH, SIZE - RecordBatches.LOG_OVERHEAD);
@@ -66,7 +66,7 @@ public final class BatchHeader {
     return buffer.getInt(at + CRC);
   }
 
-  /// The time of the first record, or with a delete horizon (KIP-534) that horizon.
+  /// The timestamp of the first record, or the delete horizon if the batch has one (KIP-534).
   public static long baseTimestamp(ByteBuffer buffer, int at) {
     return buffer.getLong(at + BASE_TIMESTAMP);
   }
@@ -111,7 +111,7 @@ public final class BatchHeader {
   }
 
   /// Whether the bytes could be the header of a batch that begins at or after `expectedOffset`. If
-  /// not, they are certainly no batch. If so, the batch may still fail its checksum.
+  /// not, they are certainly not a batch. If so, the batch may still fail its checksum.
   public static boolean isPlausible(ByteBuffer buffer, int at, long expectedOffset) {
     return buffer.get(at + MAGIC) == RecordBatches.MAGIC
         && buffer.getInt(at + LENGTH) >= SIZE - RecordBatches.LOG_OVERHEAD

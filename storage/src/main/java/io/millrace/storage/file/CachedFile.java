@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A segment file that holds a descriptor only while [OpenFiles] lets it. Each operation pins the
-/// descriptor, and opens the file again if it was evicted.
+/// A segment file that holds a descriptor only while [OpenFiles] allows it. Each operation pins the
+/// descriptor, and reopens the file if it was evicted.
 ///
-/// An fsync through a new descriptor also covers what was written through an earlier one. Linux
-/// reports a write-back error to the new descriptor, unless another one has seen it.
+/// An fsync through a new descriptor also covers writes through an earlier one. Linux reports a
+/// write-back error to the new descriptor, unless another one has seen it.
 final class CachedFile implements Disk.File {
   private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
 
@@ -27,7 +27,7 @@ final class CachedFile implements Disk.File {
   private final OpenFiles cache;
   private final AtomicInteger pins = new AtomicInteger(1);
 
-  /// Held to open the file again, and to close it.
+  /// Held while reopening or closing the file.
   private final ReentrantLock lock = new ReentrantLock();
 
   /// Null while the file is evicted.
@@ -39,7 +39,7 @@ final class CachedFile implements Disk.File {
   /// Null once the file is deleted or replaced. Changed by [CachingDisk], under its lock.
   volatile @Nullable Path path;
 
-  /// Begins with one pin, which [#publish] releases.
+  /// Starts with one pin, which [#publish] releases.
   CachedFile(CachingDisk disk, OpenFiles cache, Path path, Disk.File file) {
     this.disk = disk;
     this.cache = cache;
@@ -52,14 +52,14 @@ final class CachedFile implements Disk.File {
     unpin();
   }
 
-  /// Gives up the descriptor and returns it. Returns null if the file is in use, was used since the
-  /// last call, or has no name by which to open it again.
+  /// Evicts the descriptor and returns it. Returns null if the file is in use, was used since the
+  /// last call, or has no name to reopen it by.
   Disk.@Nullable File evictIfIdle() {
     if (wasUsed) {
       wasUsed = false;
       return null;
     }
-    // A file that is being opened again has its lock held, so `file` cannot change here.
+    // Reopening holds the lock, so `file` cannot change here.
     if (path == null || !lock.tryLock()) {
       return null;
     }
@@ -79,7 +79,7 @@ final class CachedFile implements Disk.File {
     try {
       evicted.close();
     } catch (IOException e) {
-      // The next fsync of the file reports what could not be written.
+      // The next fsync of the file reports any write error.
       LOG.debug("closing {}", evicted, e);
     }
   }

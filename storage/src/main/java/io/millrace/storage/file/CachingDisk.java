@@ -14,10 +14,9 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The disk of a log directory, whose segment files take part in [OpenFiles]. It follows renames
-/// and deletions, so that an evicted file is opened again under its current name and is never
-/// mistaken for a later file of the same name. A file that is deleted while it is evicted cannot be
-/// read any more.
+/// The disk of a log directory, whose segment files are managed by [OpenFiles]. It tracks renames
+/// and deletions, so that an evicted file is reopened under its current name and is never mistaken
+/// for a later file of the same name. A file that is deleted while evicted can no longer be read.
 public final class CachingDisk extends ForwardingDisk {
   private final OpenFiles cache;
   private final ReentrantLock lock = new ReentrantLock();
@@ -35,7 +34,7 @@ public final class CachingDisk extends ForwardingDisk {
     this.cache = cache;
   }
 
-  /// Other files are closed again at once, or are few.
+  /// Only segment files are cached: other files are short-lived or few.
   @Override
   public File open(Path path, OpenMode mode) throws IOException {
     File file = super.open(path, mode);
@@ -59,8 +58,8 @@ public final class CachingDisk extends ForwardingDisk {
     byPath.computeIfAbsent(path, _ -> new ArrayList<>(1)).add(file);
   }
 
-  /// Opens an evicted file. No lock is held during the call of the disk, which may hang, so the
-  /// name is checked afterwards.
+  /// Reopens an evicted file. No lock is held during the disk call, which may hang, so the name is
+  /// checked afterwards.
   File reopen(CachedFile cached) throws IOException {
     while (true) {
       Path path = settledPath(cached);

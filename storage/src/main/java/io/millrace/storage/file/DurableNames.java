@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Makes the names of the partitions' directories durable. One force covers all directories that
-/// were made before it.
+/// Makes the names of partition directories durable. One force covers all directories created
+/// before it.
 public final class DurableNames {
   private final Disk disk;
   private final Path path;
   private final AtomicLong made = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// The number of directories that had been made when the names were last forced.
+  /// The number of directories that had been created when the names were last forced.
   @GuardedBy("lock")
   private long forced;
 
@@ -24,12 +24,12 @@ public final class DurableNames {
     this.path = path;
   }
 
-  /// Notes that a directory was made. Its name is not durable yet.
+  /// Notes that a directory was created. Its name is not durable yet.
   public void noteMade() {
     made.incrementAndGet();
   }
 
-  /// Makes the names of all directories durable that were made before the call.
+  /// Makes the names of all directories created before the call durable.
   public void force() throws IOException {
     long wanted = made.get();
     lock.lock();

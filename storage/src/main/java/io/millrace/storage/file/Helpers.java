@@ -9,10 +9,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// Tasks that run jobs at the same time for another task. They are started when they are first
-/// needed. One task at a time uses this object.
+/// A pool of tasks that run jobs in parallel for another task. They start on first use. Only one
+/// task at a time may use this object.
 public final class Helpers {
-  /// A job that may fail without harm to the others.
+  /// A job whose failure does not affect the others.
   public interface Job {
     void run() throws IOException;
   }
@@ -23,14 +23,14 @@ public final class Helpers {
   private final Mailbox<Work> shared = new Mailbox<>();
   private final List<Tasks.Task> started = new ArrayList<>();
 
-  /// @param onFailure is told of each job that fails, on the task that ran it
+  /// @param onFailure called for each failed job, on the task that ran it
   public Helpers(Tasks tasks, String name, Consumer<IOException> onFailure) {
     this.tasks = tasks;
     this.name = name;
     this.onFailure = onFailure;
   }
 
-  /// Jobs of which each task takes the next one until none is left.
+  /// A queue of jobs, from which each task takes the next until none is left.
   public final class Work {
     private final List<Job> jobs;
     private final AtomicInteger taken = new AtomicInteger();
@@ -56,7 +56,8 @@ public final class Helpers {
       }
     }
 
-    /// Takes part until all jobs are done. Like the jobs, this cannot be interrupted.
+    /// Runs jobs on the calling task too, until all are done. Like the jobs, this cannot be
+    /// interrupted.
     public void finish() {
       takePart();
       if (!isDone()) {
@@ -69,7 +70,7 @@ public final class Helpers {
     }
   }
 
-  /// Begins to run jobs, with at most `most` helpers.
+  /// Starts running jobs, with at most `most` helpers.
   public Work begin(List<Job> jobs, int most) {
     Work work = new Work(jobs);
     int count = Math.min(jobs.size(), most);

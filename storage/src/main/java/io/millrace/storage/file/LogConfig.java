@@ -1,6 +1,6 @@
 package io.millrace.storage.file;
 
-/// The configuration of a partition log, as the settings of its topic say it.
+/// The configuration of a partition log, derived from its topic's settings.
 public record LogConfig(
     Segments segments,
     Retention retention,
@@ -23,7 +23,7 @@ public record LogConfig(
   ///
   /// @param bytes `segment.bytes`
   /// @param ms `segment.ms`
-  /// @param jitterMs `segment.jitter.ms`: spreads the time over the logs of a topic
+  /// @param jitterMs `segment.jitter.ms`: staggers the rolls of a topic's logs
   /// @param indexBytes `segment.index.bytes`: the size of an index at which its segment is rolled
   /// @param indexIntervalBytes `index.interval.bytes`: the bytes between two entries of an index
   public record Segments(
@@ -37,13 +37,13 @@ public record LogConfig(
     }
   }
 
-  /// When old records go.
+  /// When old records are deleted.
   ///
   /// @param isDeleting whether `cleanup.policy` has `delete`: without it, `ms` and `bytes` do not
   ///   apply
   /// @param isCompacting whether `cleanup.policy` has `compact`: then every record needs a key
-  /// @param isEarly `retention.early`: whether old segments may go before their time when the disk
-  ///   is short of room; only together with `isDeleting`
+  /// @param isEarly `retention.early`: whether old segments may be deleted before they expire when
+  ///   the disk is short of space; only together with `isDeleting`
   /// @param ms `retention.ms`; -1 for no limit
   /// @param bytes `retention.bytes`; -1 for no limit
   /// @param fileDeleteDelayMs `file.delete.delay.ms`
@@ -63,9 +63,9 @@ public record LogConfig(
   /// The compaction settings of a log with `cleanup.policy=compact`.
   ///
   /// @param minDirtyRatio `min.cleanable.dirty.ratio`: the share of the log that has to be dirty
-  /// @param minLagMs `min.compaction.lag.ms`: how long a record stays in any case
+  /// @param minLagMs `min.compaction.lag.ms`: the minimum time before a record may be compacted
   /// @param maxLagMs `max.compaction.lag.ms`: the age of a dirty record at which the log is
-  ///   compacted whatever the share is
+  ///   compacted regardless of the dirty ratio
   /// @param deleteRetentionMs `delete.retention.ms`: how long tombstones stay after that
   public record Compaction(
       double minDirtyRatio, long minLagMs, long maxLagMs, long deleteRetentionMs) {
@@ -88,7 +88,7 @@ public record LogConfig(
     }
   }
 
-  /// How large the batches of producers may be, and how they are stored.
+  /// The size limits for producer batches, and their compression on disk.
   ///
   /// @param maxBytes `max.message.bytes`
   /// @param maxDecompressedRecordBytes `max.decompressed.message.bytes`
@@ -103,7 +103,7 @@ public record LogConfig(
     }
   }
 
-  /// Which timestamps records have.
+  /// The timestamp type of records, and the allowed clock skew.
   ///
   /// @param isLogAppendTime whether `message.timestamp.type` is `LogAppendTime`
   /// @param beforeMaxMs `message.timestamp.before.max.ms`: how far a producer's timestamps may be

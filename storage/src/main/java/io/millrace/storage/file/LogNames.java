@@ -16,26 +16,27 @@ public final class LogNames {
   public static final String SNAPSHOT = ".snapshot";
   public static final String DELETED = ".deleted";
 
-  /// The suffix of the files of a segment that another one has replaced. Unlike [#DELETED], it does
-  /// not say that the log lacks the segment on purpose.
+  /// The suffix of a replaced segment's files. Unlike [#DELETED], it does not mean that the
+  /// segment's offsets were removed on purpose.
   public static final String REPLACED = ".replaced" + DELETED;
 
   /// The suffix of files that recovery sets aside instead of deleting them.
   public static final String QUARANTINED = ".quarantined";
 
-  /// The suffix of a segment that somebody has put back, for [RestoredSegments].
+  /// The suffix of a segment that an operator has put back, for [RestoredSegments].
   public static final String RESTORED = ".restored";
 
   /// The file of a [DamageMark].
   public static final String DAMAGED = "damaged";
 
-  /// The file that says that the first segments are missing, until somebody has dealt with that.
+  /// The marker file for a log whose first segments are missing. It stays until the loss is dealt
+  /// with.
   public static final String BEGINNING_LOST = "beginning-lost";
 
   /// The file that exists while the log is being truncated.
   public static final String BEING_CUT = "being-cut";
 
-  /// The suffix of what could be read of a damaged segment, until it replaces that segment.
+  /// The suffix of the data salvaged from a damaged segment, until it replaces that segment.
   public static final String SALVAGED = ".salvaged";
 
   /// The file that says which segments are [LinkedSegments].
@@ -63,7 +64,7 @@ public final class LogNames {
     return "0".repeat(OFFSET_DIGITS - digits.length()) + digits + suffix;
   }
 
-  /// The offset in a name that [#file] makes for this suffix; empty for any other name.
+  /// Parses the offset from a name that [#file] builds with this suffix; empty for any other name.
   public static Optional<Long> offset(String name, String suffix) {
     if (name.length() != OFFSET_DIGITS + suffix.length() || !name.endsWith(suffix)) {
       return Optional.empty();
@@ -79,8 +80,7 @@ public final class LogNames {
     }
   }
 
-  /// The offset at the beginning of the name of a segment's file or a snapshot; -1 for any other
-  /// name.
+  /// Parses the offset that starts the name of a segment file or snapshot; -1 for any other name.
   public static long offsetIn(String name) {
     return name.length() > OFFSET_DIGITS && name.charAt(OFFSET_DIGITS) == '.'
         ? offset(name.substring(0, OFFSET_DIGITS), "").orElse(-1L)
@@ -115,8 +115,8 @@ public final class LogNames {
     return departed(directoryName, FUTURE_DIRECTORY);
   }
 
-  /// The partition in a name that [#departing] makes for this suffix; empty for any other name. A
-  /// long topic name is cut off there.
+  /// Parses the partition from a name that [#departing] builds with this suffix; empty for any
+  /// other name. A long topic name is shortened in such names.
   public static Optional<TopicPartition> departed(String directoryName, String suffix) {
     int dot = directoryName.length() - suffix.length() - UNIQUE_DIGITS - 1;
     return dot > 0
@@ -131,7 +131,7 @@ public final class LogNames {
         : Optional.empty();
   }
 
-  /// Whether [#departing] may have made this name for the partition.
+  /// Whether [#departing] may have built this name for the partition.
   public static boolean isDeparting(String directoryName, TopicPartition partition, String suffix) {
     return departed(directoryName, suffix)
         .equals(departed(departing(partition, 0, 0, suffix), suffix));
@@ -144,7 +144,7 @@ public final class LogNames {
   }
 
   /// The name of a partition's directory that is being deleted, set aside or moved here:
-  /// `<topic>-<partition>.<unique><suffix>`. The topic is cut off where the name would be too long.
+  /// `<topic>-<partition>.<unique><suffix>`. The topic is shortened if the name would be too long.
   public static String departing(
       TopicPartition partition, long unique1, long unique2, String suffix) {
     String tail = "-" + partition.partition() + "." + hex(unique1) + hex(unique2) + suffix;

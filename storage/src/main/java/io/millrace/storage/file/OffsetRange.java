@@ -1,6 +1,6 @@
 package io.millrace.storage.file;
 
-/// The offsets from `from` up to `to`, which is not among them.
+/// The offsets from `from` (inclusive) to `to` (exclusive).
 public record OffsetRange(long from, long to) {
   public boolean isEmpty() {
     return from >= to;

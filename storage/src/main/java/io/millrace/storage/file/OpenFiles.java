@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
 
-/// The segment files that a node keeps open, in all of its log directories. When there are more
-/// than the limit allows, idle ones are closed, and opened again by their next use ([CachedFile]).
+/// The segment files that a node keeps open, across all its log directories. Above the limit, idle
+/// files are closed, and reopened on their next use ([CachedFile]).
 ///
-/// The choice is the clock algorithm: a file that was used since the hand last passed it gets a
-/// second chance. So a use costs no lock.
+/// Eviction uses the clock algorithm: a file that was used since the hand last passed it gets a
+/// second chance. So using a file takes no lock.
 public final class OpenFiles {
-  /// With fewer, the files of one flush would close each other.
+  /// With fewer, the files of one flush would evict each other.
   private static final int MIN_LIMIT = 16;
 
   private final IntSupplier limit;
@@ -24,7 +24,7 @@ public final class OpenFiles {
   @GuardedBy("lock")
   private final LinkedHashSet<CachedFile> open = new LinkedHashSet<>();
 
-  /// @param limit asked whenever a file is opened, since connections may take descriptors away
+  /// @param limit queried whenever a file is opened, since connections may use up descriptors
   public OpenFiles(IntSupplier limit) {
     this.limit = limit;
   }
@@ -39,12 +39,12 @@ public final class OpenFiles {
     }
   }
 
-  /// Closes idle files until the limit holds. Files that are in use stay open.
+  /// Closes idle files until the count is within the limit. Files that are in use stay open.
   public void trim() {
     trimTo(Math.max(MIN_LIMIT, limit.getAsInt()));
   }
 
-  /// Closes half of the files, because the process is out of descriptors although the limit holds.
+  /// Closes half of the files, because the process is out of descriptors despite the limit.
   public void shed() {
     trimTo(count() / 2);
   }

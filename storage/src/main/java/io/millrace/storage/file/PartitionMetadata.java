@@ -16,8 +16,8 @@ public final class PartitionMetadata {
   private PartitionMetadata() {}
 
   /// Writes the file of a new directory. It becomes durable with the first flush of the log
-  /// ([#force]): an unreadable file says the same as a missing one, that the log may be of any
-  /// topic.
+  /// ([#force]): an unreadable file, like a missing one, means that the log may belong to any topic
+  /// id.
   public static void write(Disk disk, Path directory, Uuid topicId) throws IOException {
     byte[] text = (PREFIX + topicId + "\n").getBytes(StandardCharsets.UTF_8);
     try (Disk.File file =

@@ -4,9 +4,10 @@ import io.millrace.host.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A file of which some parts cannot be read. They read as zeros, which are no valid batch.
+/// A file with unreadable parts. They read as zeros, which are not a valid batch.
 ///
-/// A disk may take seconds for each attempt. So after some of them the rest counts as unreadable.
+/// A disk may take seconds for each failing read, so after several failures the rest counts as
+/// unreadable.
 public final class PatchyFile implements Disk.File {
   private static final int MOST_FAILURES = 100;
 

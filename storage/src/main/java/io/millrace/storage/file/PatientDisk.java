@@ -13,9 +13,9 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A disk that waits out a lack of file descriptors. The budgets of a node leave a reserve, so the
-/// cause is outside of them and passes: the system's table is full, or the limit was lowered. To
-/// its callers the lack looks like a slow disk, never like a failed one.
+/// A disk that waits out a shortage of file descriptors. The node's budgets leave a reserve, so the
+/// cause is external and temporary: the system's file table is full, or the limit was lowered.
+/// Callers see a slow disk, never a failed one.
 public final class PatientDisk extends ForwardingDisk {
   private static final Logger LOG = LoggerFactory.getLogger(PatientDisk.class);
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -29,7 +29,7 @@ public final class PatientDisk extends ForwardingDisk {
     T run() throws IOException;
   }
 
-  /// @param openFiles gives up descriptors when there are none
+  /// @param openFiles releases descriptors when the process runs out
   public PatientDisk(Disk disk, Clock clock, OpenFiles openFiles) {
     super(disk);
     this.clock = clock;

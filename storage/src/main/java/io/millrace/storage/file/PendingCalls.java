@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Counts the calls of a disk that have not returned yet, by the tick of
-/// [io.millrace.storage.directory.DirectoryWatch] in which they began. So a call reads no clock,
-/// and a pause of the whole process makes no call look old.
+/// Counts pending disk calls, by the tick of [io.millrace.storage.directory.DirectoryWatch] in
+/// which they began. So a call reads no clock, and a pause of the whole process makes no call look
+/// old.
 public final class PendingCalls {
   /// A task may count its call a moment after the tick has ended.
   private static final int GRACE_TICKS = 4;
@@ -23,7 +23,7 @@ public final class PendingCalls {
 
   private volatile Tick current = new Tick();
 
-  /// The oldest first. Used by the watching task only.
+  /// Oldest first. Used only by the monitoring task.
   private final List<Tick> earlier = new ArrayList<>();
 
   /// Counts a call until [Tick#end].
@@ -40,7 +40,7 @@ public final class PendingCalls {
     current = new Tick();
   }
 
-  /// For how many whole ticks the oldest call has been pending.
+  /// The age of the oldest pending call, in whole ticks.
   public int oldestAge() {
     for (Tick each : earlier) {
       if (each.pending.get() > 0) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Files that are read and written whole: checkpoints, snapshots, properties.
 public final class SmallFile {
-  /// No file of ours is nearly as large. Larger files are not read.
+  /// Far above the size of any such file. Larger files are not read.
   private static final long MAX_BYTES = 1L << 30;
 
   private SmallFile() {}
@@ -28,8 +28,8 @@ public final class SmallFile {
     replace(disk, path, bytes(content));
   }
 
-  /// Replaces a file without an fsync. After a crash of the machine it may have any content. So
-  /// this is only for files that can be done without, and whose damage is noticed.
+  /// Replaces a file without an fsync. After a machine crash it may have any content, so this is
+  /// only for dispensable files whose corruption is detected.
   public static void replaceLazily(Disk disk, Path path, ByteBuffer content) throws IOException {
     replace(disk, path, content, false);
   }
@@ -51,7 +51,7 @@ public final class SmallFile {
       }
       disk.rename(temporary, path);
     } catch (DiskFullException e) {
-      disk.delete(temporary); // others can use its space
+      disk.delete(temporary); // frees its space
       throw e;
     }
   }
@@ -62,7 +62,7 @@ public final class SmallFile {
 
   /// The content of a file, empty if there is no such file.
   public static Optional<ByteBuffer> read(Disk disk, Path path) throws IOException {
-    // Most marks of a log are absent, and an exception for each slows the start down.
+    // Most marker files of a log are absent, and an exception for each would slow startup.
     if (!disk.exists(path)) {
       return Optional.empty();
     }

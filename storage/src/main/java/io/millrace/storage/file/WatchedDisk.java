@@ -7,9 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// The disk of a log directory, with a count of the calls that have not returned. An fsync is
-/// counted apart: no lock of a log is held during one, so a hanging fsync holds up less than a
-/// hanging read or write.
+/// The disk of a log directory, with a count of pending calls. Fsyncs are counted separately: no
+/// log lock is held during one, so a hanging fsync blocks less than a hanging read or write.
 public final class WatchedDisk extends ForwardingDisk {
   private final PendingCalls forces = new PendingCalls();
   private final PendingCalls others = new PendingCalls();

@@ -1,4 +1,4 @@
 package io.millrace.storage.flush;
 
-/// A flush of a log that was begun.
+/// A flush of one log that is in progress.
 public record Flush(FlushedLog log, Unflushed unflushed) {}

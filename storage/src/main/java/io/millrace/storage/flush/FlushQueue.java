@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The logs that wait for a flush, and the turn to flush them. One task at a time has the turn: the
-/// task of the [Flusher], or a writer that has found it idle.
+/// The logs that wait for a flush, and the exclusive right to flush them, called the turn. One task
+/// at a time has the turn: the task of the [Flusher], or a writer that found it idle.
 final class FlushQueue {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition due = lock.newCondition();

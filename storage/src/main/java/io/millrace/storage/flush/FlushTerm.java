@@ -1,7 +1,7 @@
 package io.millrace.storage.flush;
 
-/// The time between two truncations of a log. The result of a flush from an earlier term says
-/// nothing about the log.
+/// The period between two truncations of a log. The result of a flush from an earlier term no
+/// longer applies to the log.
 public final class FlushTerm {
   private volatile boolean isOver;
 

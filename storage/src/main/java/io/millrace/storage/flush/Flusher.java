@@ -21,23 +21,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Group commit for a log directory. One task flushes the logs that have something to flush, in
-/// rounds: all that is appended while a round runs becomes durable with the next. So the number of
-/// flushes follows the speed of the disk, and no append waits for an idle disk. A log sees to it
-/// that it is queued only once. A writer that finds the flusher idle may run a round itself
-/// ([DeferredFlushes]).
+/// Group commit for a log directory. One task flushes the logs with unflushed data, in rounds:
+/// everything appended during one round becomes durable in the next. So the flush rate adapts to
+/// the speed of the disk, and no append waits for an idle disk. Each log ensures that it is queued
+/// only once. A writer that finds the flusher idle may run a round itself ([DeferredFlushes]).
 ///
 /// The small flushes of a round go to the [Journal] together. For the others the segments are
-/// forced, several at the same time: file systems write one commit of their own journal for all
-/// that wait for it. The segments of small flushes are forced, too, while the disk has no room for
-/// the journal.
+/// forced in parallel, because a file system serves all waiting forces with one commit of its own
+/// journal. While the disk has no space for the journal, small flushes force their segments too.
 public final class Flusher {
   private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
 
-  /// The most tasks that help to force the segments of a round. More of them gain nothing.
+  /// The maximum number of tasks that help to force the segments of a round. More gain nothing.
   private static final int MOST_HELPERS = 7;
 
-  /// The most tasks that force the segments which the journal has made durable.
+  /// The maximum number of tasks that force segments whose data is already in the journal.
   private static final int MOST_SETTLING = 2;
 
   private final Disk disk;
@@ -54,7 +52,7 @@ public final class Flusher {
   /// Written by the task that has the turn.
   private volatile DirectoryWork work = DirectoryWork.NONE;
 
-  /// Forces the segments that have to be durable before the journal goes on in its other file.
+  /// Forces the segments that must be durable before the journal switches to its other file.
   private Helpers.@Nullable Work settling;
 
   /// @param journal empty if all flushes force the segments
@@ -69,7 +67,7 @@ public final class Flusher {
     this.task = host.tasks().startDedicated("log-flusher", this::run);
   }
 
-  /// Queues a log to be flushed soon. May be called under the lock of the log.
+  /// Queues a log to be flushed soon. May be called under the log's lock.
   void enqueue(FlushedLog log) {
     queue.put(log);
   }
@@ -151,8 +149,8 @@ public final class Flusher {
     }
   }
 
-  /// Whether the journal has room. If its file is full it goes on in the other one, unless the
-  /// segments are not forced yet that have bytes there.
+  /// Returns whether the journal has space. If its current file is full, switches to the other one,
+  /// unless segments with data in that file are not forced yet.
   private boolean mayJournal() {
     if (journal.isEmpty() || journal.get().hasRoom()) {
       return journal.isPresent();
@@ -176,7 +174,7 @@ public final class Flusher {
   }
 
   /// Erases the older half of the journal. Without this, records that retention or compaction has
-  /// deleted would stay in the journal of a quiet node. Returns false if it has to be tried again.
+  /// deleted would stay in the journal of a quiet node. Returns false if the caller must retry.
   public boolean eraseJournal() throws IOException {
     if (journal.isEmpty() || !journal.get().isUsed()) {
       return true;
@@ -188,7 +186,7 @@ public final class Flusher {
       if (settling != null && !settling.isDone()) {
         return false;
       }
-      // A force that has failed leaves the journal as the only durable copy.
+      // After a failed force, the journal holds the only durable copy.
       failure.throwIfHappened();
       settle(journal.get().eraseAndTurn());
       return true;
@@ -197,7 +195,7 @@ public final class Flusher {
     }
   }
 
-  /// Returns the jobs for what the journal has not taken.
+  /// Writes flushes to the journal. Returns force jobs for those that it did not accept.
   private List<Helpers.Job> journal(List<Flush> flushes) {
     List<Flush> written = List.of();
     long begin = clock.nanos();
@@ -228,7 +226,7 @@ public final class Flusher {
     return left;
   }
 
-  /// Makes durable what a log holds, in its segments, on the calling task.
+  /// Forces the segments of a log, on the calling task.
   public void flush(FlushedLog log) throws IOException {
     Optional<Unflushed> begun = log.beginFlush(true);
     while (begun.isPresent() && !force(new Flush(log, begun.get()))) {
@@ -268,30 +266,30 @@ public final class Flusher {
     }
   }
 
-  /// Makes what the journal has of a log void: the log was cut, or its directory is about to get
-  /// another one. May be called under the lock of the log.
+  /// Invalidates the journal entries of a log, because the log was truncated or its directory name
+  /// is about to be reused. May be called under the log's lock.
   public void forget(Path log) throws IOException {
     if (journal.isPresent()) {
       journal.get().forget(log);
     }
   }
 
-  /// Does the same for the segments of a log that begin below `offset`. They are durable and
-  /// sealed, and others are about to take their place.
+  /// Invalidates the journal entries for the segments of a log that begin below `offset`. These are
+  /// durable and sealed, and about to be replaced.
   public void forgetBelow(Path log, long offset) throws IOException {
     if (journal.isPresent()) {
       journal.get().forgetBelow(log, offset);
     }
   }
 
-  /// Flushes what is queued, and ends.
+  /// Flushes the queued logs, and stops.
   public void stop() throws IOException {
     queue.finish();
     task.joinOnClose();
     helpers.stop();
   }
 
-  /// Removes the journal. To be called when all logs are closed, and their segments forced.
+  /// Deletes the journal. Call after all logs are closed and their segments forced.
   public void deleteJournal() throws IOException {
     if (journal.isPresent()) {
       journal.get().delete();

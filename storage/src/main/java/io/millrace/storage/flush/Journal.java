@@ -16,27 +16,26 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes small appends to many logs durable with one write and one force. They are in the segments
-/// as well, which are forced later. After a crash, [JournalReplay] writes them to the segments
-/// again.
+/// Makes small appends to many logs durable with one write and one force. The data is also in the
+/// segments, which are forced later. After a crash, [JournalReplay] rewrites it to the segments.
 ///
-/// Two files are written in turn, each from its beginning. Since their bytes are overwritten, the
-/// file system has nothing of its own to write when they are forced. Before a file is written
-/// again, the segments that have bytes in it have to be forced: see [#turn].
+/// Two files are written alternately, each from its beginning. Since their bytes are overwritten, a
+/// force has no file system metadata to write. Before a file is reused, the segments that have data
+/// in it must be forced: see [#turn].
 public final class Journal {
   public static final String FILE = "millrace-journal-";
   public static final int FILES = 2;
 
-  /// By how much a file grows when it is written for the first time.
+  /// The step by which a file grows on its first pass.
   private static final int GROWTH = 1 << 20;
 
-  /// The part of a file that is kept for [#forget]. It has room for hundreds of logs, so that logs
-  /// can be cut and deleted when the disk is full.
+  /// The part of a file reserved for [#forget]. It has space for hundreds of logs, so that logs can
+  /// be truncated and deleted when the disk is full.
   private static final int MOST_SPARE_BYTES = 64 << 10;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(64 << 10).asReadOnlyBuffer();
 
-  /// The most that is written at once.
+  /// The maximum size of one write.
   private static final int MOST_FRAME_BYTES = 512 << 10;
 
   private final Disk disk;
@@ -61,16 +60,16 @@ public final class Journal {
   @GuardedBy("lock")
   private long sequence;
 
-  /// One of the files.
+  /// One of the two files.
   private static final class Half {
     private final Disk.File file;
     private long size;
     private long position;
 
-    /// Up to where the file may hold records, of this pass or an earlier one.
+    /// The position up to which the file may hold records, from this pass or an earlier one.
     private long used;
 
-    /// The logs whose segments have to be forced before the file is written again.
+    /// The logs whose segments have to be forced before the file is reused.
     private final Set<FlushedLog> logs = new LinkedHashSet<>();
 
     /// The directories of the logs that have entries in it.
@@ -86,13 +85,13 @@ public final class Journal {
       file.write(bytes, position);
       file.force();
       if (position == 0) {
-        directories.clear(); // what the file held before cannot be read any more
+        directories.clear(); // the old content is no longer readable
       }
       position = end;
     }
 
-    /// The first frame goes first. With that one left and a later one gone, a crash would replay
-    /// entries that were made void.
+    /// Erases the first frame first. If it survived a crash and a later frame did not, invalidated
+    /// entries would be replayed.
     void erase() throws IOException {
       for (long from = 0; from < used; ) {
         long to = from == 0 ? Math.min(used, ZEROS.capacity() / 16) : used;
@@ -107,7 +106,7 @@ public final class Journal {
       directories.clear();
     }
 
-    /// Sees to it that there is room for `bytes` more, and grows by a large step if not.
+    /// Ensures space for `bytes` more, growing the file by a large step if necessary.
     void makeRoom(int bytes, int fileBytes) throws IOException {
       long end = position + bytes;
       if (end > size) {
@@ -125,7 +124,7 @@ public final class Journal {
   }
 
   /// @param fileBytes the size of each file
-  /// @param checkpointGeneration of the last checkpoint of the log directory
+  /// @param checkpointGeneration the generation of the last checkpoint of the log directory
   public Journal(Disk disk, Path directory, int fileBytes, LongSupplier checkpointGeneration) {
     this.disk = disk;
     this.directory = directory;
@@ -135,12 +134,12 @@ public final class Journal {
     this.checkpointGeneration = checkpointGeneration;
   }
 
-  /// The most bytes of logs that are written at once, as far as the names of the logs leave room.
+  /// The maximum number of log bytes in one write. The names of the logs take part of this space.
   int mostBytes() {
     return frameBytes;
   }
 
-  /// Whether the present file has room for another frame. If not, [#turn] is to be called first.
+  /// Whether the current file has space for another frame. If not, call [#turn] first.
   public boolean hasRoom() {
     lock.lock();
     try {
@@ -150,8 +149,8 @@ public final class Journal {
     }
   }
 
-  /// Goes on in the other file. Returns the logs whose segments have to be forced before the
-  /// present file is written again, that is, before the next call.
+  /// Switches to the other file. Returns the logs whose segments must be forced before the current
+  /// file is reused, that is, before the next call.
   public List<FlushedLog> turn() {
     lock.lock();
     try {
@@ -179,7 +178,7 @@ public final class Journal {
     }
   }
 
-  /// Like [#turn], and overwrites what the other file holds with zeros.
+  /// Like [#turn], but also overwrites the other file with zeros.
   List<FlushedLog> eraseAndTurn() throws IOException {
     lock.lock();
     try {
@@ -194,9 +193,9 @@ public final class Journal {
     }
   }
 
-  /// Makes the ends of logs durable. Returns those that are: others had no room, or were cut or
-  /// closed meanwhile. Throws a [DiskFullException] if the journal has to grow and cannot; then it
-  /// is as before.
+  /// Makes the tails of logs durable. Returns the flushes that were written: the others did not
+  /// fit, or their logs were truncated or closed meanwhile. Throws a [DiskFullException], leaving
+  /// the journal unchanged, if it must grow and cannot.
   public List<Flush> write(List<Flush> flushes) throws IOException {
     lock.lock();
     try {
@@ -222,9 +221,9 @@ public final class Journal {
     }
   }
 
-  /// Makes all entries of the log in a directory void, durably: the log was cut, or its directory
-  /// is about to get another one. Nothing of the log is written after this that was begun before
-  /// it.
+  /// Durably invalidates all entries of the log in a directory, because the log was truncated or
+  /// its directory name is about to be reused. No flush of the log that began before this call is
+  /// written after it.
   public void forget(Path log) throws IOException {
     lock.lock();
     try {
@@ -236,7 +235,7 @@ public final class Journal {
     }
   }
 
-  /// Does the same for the segments of a log that begin below `offset`.
+  /// Invalidates the entries for the segments of a log that begin below `offset`.
   void forgetBelow(Path log, long offset) throws IOException {
     lock.lock();
     try {
@@ -285,7 +284,7 @@ public final class Journal {
     return next.finish(sequence + 1, checkpointGeneration.getAsLong());
   }
 
-  /// The sequence number counts only what was written. Replay ends where one is missing.
+  /// The sequence number advances only after a successful write, because replay stops at a gap.
   @GuardedBy("lock")
   private Half append(ByteBuffer bytes) throws IOException {
     Half half = halves.get(current);
@@ -303,7 +302,7 @@ public final class Journal {
     return new IllegalStateException("the journal of " + directory + ": " + problem);
   }
 
-  /// Removes the files, durably: all segments have been forced.
+  /// Durably deletes the files. All segments must have been forced.
   void delete() throws IOException {
     lock.lock();
     try {
@@ -321,8 +320,8 @@ public final class Journal {
     }
   }
 
-  /// Removes the older file first. If a crash left only that one, entries that the newer one makes
-  /// void would be replayed over later records.
+  /// Removes the older file first. If a crash left only that one, entries that the newer one
+  /// invalidates would be replayed over later records.
   public static void delete(Disk disk, Path directory, int older) throws IOException {
     for (int i = 0; i < FILES; i++) {
       disk.delete(directory.resolve(FILE + (older + i) % FILES));

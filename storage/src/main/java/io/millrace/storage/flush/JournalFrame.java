@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// of the frame, generation of the last [DirectoryCheckpoint]; then the entries. An entry is the
 /// name of the log's directory (with its length in two bytes), the base offset of the segment, a
 /// position in its file, the number of bytes, and the bytes. With [#FORGOTTEN] for the number,
-/// there are no bytes, and all earlier entries are void that speak of segments of the log below the
-/// base offset.
+/// there are no bytes, and the entry invalidates all earlier entries for the log's segments below
+/// the base offset.
 public final class JournalFrame {
   static final int HEADER_BYTES = 4 + 4 + 4 + 8 + 8;
   private static final int MAGIC = 0x4d524a4c;
@@ -35,8 +35,8 @@ public final class JournalFrame {
     buffer.clear().position(HEADER_BYTES);
   }
 
-  /// Adds what is to become durable of a log. Returns false if there is no room, or if the log was
-  /// cut or closed meanwhile.
+  /// Adds the unflushed data of a log. Returns false if it does not fit, or if the log was
+  /// truncated or closed meanwhile.
   boolean put(Unflushed end) {
     int start = buffer.position();
     int size = end.sizeInBytes();
@@ -72,14 +72,13 @@ public final class JournalFrame {
       }
       return buffer.position() == end;
     } catch (IOException e) {
-      return false; // whoever forces the segment meets the same, and knows what it means
+      return false; // forcing the segment hits the same error, and handles it
     } finally {
       buffer.limit(buffer.capacity());
     }
   }
 
-  /// Adds that all earlier entries are void which speak of segments of a log that begin below
-  /// `end`.
+  /// Adds an entry that invalidates earlier entries for the log's segments below `end`.
   void putForgotten(Path directory, long end) {
     putEntry(name(directory), end, 0, FORGOTTEN);
   }
@@ -139,8 +138,8 @@ public final class JournalFrame {
   }
 
   /// @param log the name of the log's directory
-  /// @param isVoid whether it makes the earlier entries of segments below `baseOffset` void, and is
-  ///   nothing else
+  /// @param isVoid whether the entry only invalidates earlier entries for segments below
+  ///   `baseOffset`
   public record Entry(
       String log, long baseOffset, int position, ByteBuffer bytes, boolean isVoid) {}
 

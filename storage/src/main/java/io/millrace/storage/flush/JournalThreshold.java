@@ -1,17 +1,19 @@
 package io.millrace.storage.flush;
 
-/// The most bytes of one log that a round copies to the [Journal]. For more, it forces the segment.
+/// The maximum number of bytes per log that a round copies to the [Journal]. Above it, the round
+/// forces the segment.
 ///
-/// The copy saves a force of the segment, and costs writing the bytes twice. So the threshold is
-/// what the disk writes in the time of one force: the best rate of the last writes to the journal,
-/// times their shortest duration. The best values count because busy processors spoil the others.
+/// The copy saves a force of the segment, but writes the bytes twice. So the threshold is the
+/// amount that the disk writes in the time of one force: the best rate of the recent journal
+/// writes, times their shortest duration. The best values are used because busy CPUs distort the
+/// others.
 ///
 /// Used by the task that runs a round.
 final class JournalThreshold {
-  /// Pays even where a force takes only 0.1 ms.
+  /// Worthwhile even where a force takes only 0.1 ms.
   static final int LEAST_BYTES = 32 << 10;
 
-  /// Leaves room for other logs in a frame of the journal.
+  /// Leaves space for other logs in a journal frame.
   static final int MOST_BYTES = 256 << 10;
 
   /// A round up to this size goes to the journal whole. The disk is far from busy then, and a file
@@ -19,7 +21,7 @@ final class JournalThreshold {
   /// defaults fit.
   static final int SMALL_ROUND_BYTES = 128 << 10;
 
-  /// The number of writes from which the next threshold is taken.
+  /// The number of writes sampled for the next threshold.
   static final int WINDOW = 256;
 
   private int bytes = LEAST_BYTES;
@@ -27,7 +29,7 @@ final class JournalThreshold {
   private long shortestNanos = Long.MAX_VALUE;
   private double bestBytesPerNano;
 
-  /// The threshold in a round that has so many bytes of all logs.
+  /// Returns the threshold for a round with `roundBytes` across all logs.
   int bytesIn(long roundBytes) {
     return roundBytes <= SMALL_ROUND_BYTES ? SMALL_ROUND_BYTES : bytes;
   }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// How far a log is on stable storage, and whether it waits for its next flush. A part of
+/// Tracks how far a log is on stable storage, and whether it is queued for a flush. Part of
 /// [LogState].
 public final class LogFlush {
   private final Clock clock;
@@ -25,10 +25,11 @@ public final class LogFlush {
   private final Path path;
   private final TailCopy tail = new TailCopy();
 
-  /// Up to where the log is durable. Read without the lock.
+  /// The point up to which the log is durable. Read without the lock.
   private volatile FlushPoint point;
 
-  /// Up to where its segments are forced. What follows up to `point` is in the journal.
+  /// The point up to which the segments are forced. The data from here to `point` is in the
+  /// journal.
   private FlushPoint forced;
 
   /// Whether the log waits in the flusher's queue.
@@ -37,7 +38,7 @@ public final class LogFlush {
   /// Whether the name of the log's directory is not durable yet. The first flush makes it durable.
   private boolean isDirectoryNew;
 
-  /// Whether `flush.ms` count, from the moment in `unflushedSinceNanos` on.
+  /// Whether the `flush.ms` timer is running, since `unflushedSinceNanos`.
   private boolean isAging;
 
   /// When the oldest unflushed append was made.
@@ -68,7 +69,7 @@ public final class LogFlush {
     return point;
   }
 
-  /// How often the log was cut.
+  /// The number of times the log was truncated.
   public int truncations() {
     return truncations;
   }
@@ -82,7 +83,7 @@ public final class LogFlush {
     }
   }
 
-  /// Queues the log if its configuration wants a flush now.
+  /// Queues the log if its configuration requires a flush now.
   public void requestIfDue(LogConfig config, long endOffset) {
     if (isQueued) {
       return;
@@ -114,10 +115,11 @@ public final class LogFlush {
     }
   }
 
-  /// Begins a flush. Returns what is not durable of these segments; empty if all of it is.
+  /// Begins a flush. Returns the data of these segments that is not durable; empty if there is
+  /// none.
   ///
-  /// @param inSegments whether what only the journal has counts as not durable; if not, the flusher
-  ///   has taken the log from its queue
+  /// @param inSegments whether data that is only in the journal counts as not durable. If false,
+  ///   the flusher has dequeued the log
   public Optional<Unflushed> begin(LogSegments segments, boolean inSegments) {
     isQueued &= inSegments;
     isAging = false;
@@ -151,7 +153,7 @@ public final class LogFlush {
 
   /// Ends a successful flush: moves the flush point. Returns whether it has advanced.
   ///
-  /// @param inSegments whether the segments were forced; else the journal has it
+  /// @param inSegments true if the segments were forced, false if the data went to the journal
   public boolean end(Unflushed flushed, boolean inSegments) {
     FlushPoint end = flushed.end();
     if (flushed.term() != term || end.segment().isReplaced()) {
@@ -193,8 +195,8 @@ public final class LogFlush {
             && point.segment().baseOffset() > other.segment().baseOffset());
   }
 
-  /// Ends a failed flush. Returns true if that does no harm, because the log no longer consists of
-  /// the same segments. Then what has replaced them is flushed next.
+  /// Ends a failed flush. Returns true if the failure is harmless, because the log no longer has
+  /// the same segments. Their replacements are then flushed next.
   public boolean abandon(Unflushed unflushed, LogSegments segments) {
     if (isOver) {
       return true;
@@ -213,8 +215,8 @@ public final class LogFlush {
     term.end();
   }
 
-  /// Makes sealed segments durable that have not been flushed. A truncation needs that, since it
-  /// moves the flush point behind them.
+  /// Forces the sealed segments that are not flushed yet. A truncation needs this, since it moves
+  /// the flush point past them.
   public void forceSealed(List<Segment> segments) throws IOException {
     for (Segment segment : segments) {
       if (segment.baseOffset() >= forced.segment().baseOffset() && !segment.isDurable()) {

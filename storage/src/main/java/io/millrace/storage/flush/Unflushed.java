@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The pending work of a flush, which puts a log on stable storage up to one moment.
+/// The data that one flush must make durable: a log up to its end when the flush began.
 ///
 /// @param directory the directory of the log, with the names of its files
 /// @param isDirectoryNew whether the name of the directory is not durable yet
@@ -28,7 +28,7 @@ public record Unflushed(
     ByteBuffer tail,
     FlushTerm term) {
 
-  /// Whether all of it is bytes at the end of one segment, and no more than `mostBytes`.
+  /// Whether the data is only bytes at the end of one segment, and no more than `mostBytes`.
   boolean isSmall(int mostBytes) {
     return !isDirectoryNew
         && !hasNewFiles

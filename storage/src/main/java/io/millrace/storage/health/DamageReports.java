@@ -13,20 +13,20 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The places of a directory that could not be read as they were written. Readers and the
-/// [Scrubber] report them, and [LogRepairs] looks at them.
+/// The damaged locations in the logs of a directory. Readers and the [Scrubber] report them, and
+/// [LogRepairs] processes them.
 public final class DamageReports {
-  /// Whatever is beyond that is found again later.
+  /// The maximum number of pending reports. Further damage is found again later.
   private static final int MOST = 1_000;
 
-  /// The place in a log that holds `offset`, or comes next after it.
+  /// The location in a log that holds `offset`, or the next one after it.
   public record Place(TopicPartition partition, long offset) {}
 
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// The places, and when to look at each.
+  /// The reported locations, and when each is due.
   @GuardedBy("lock")
   private final Map<Place, Deadline> places = new LinkedHashMap<>();
 
@@ -37,13 +37,12 @@ public final class DamageReports {
     this.clock = clock;
   }
 
-  /// Reports a place. Nothing happens if it is reported already: clients ask for it again and
-  /// again.
+  /// Reports a location. Duplicates are ignored, because clients keep fetching it.
   public void add(TopicPartition partition, long offset) {
     addLater(new Place(partition, offset), Duration.ZERO);
   }
 
-  /// Reports a place that is to be looked at after a while.
+  /// Reports a location to be processed after a delay.
   public void addLater(Place place, Duration pause) {
     lock.lock();
     try {
@@ -55,7 +54,7 @@ public final class DamageReports {
     }
   }
 
-  /// Waits for a place to look at, and takes it. Returns null once the reports are closed.
+  /// Waits until a report is due, and takes it. Returns null once the reports are closed.
   public @Nullable Place take() throws InterruptedException {
     lock.lock();
     try {
@@ -78,7 +77,7 @@ public final class DamageReports {
     }
   }
 
-  /// Whether a place waits to be looked at.
+  /// Whether a report is pending.
   public boolean hasAny() {
     lock.lock();
     try {

@@ -2,7 +2,7 @@ package io.millrace.storage.health;
 
 import java.nio.file.Path;
 
-/// What is wrong with a log directory.
+/// The problems of a log directory.
 public final class DirectoryHealth {
   private final Path path;
   private final DirectoryFailure failure;

@@ -1,7 +1,7 @@
 package io.millrace.storage.health;
 
-/// Whether a log directory that has not failed can take records. Each state is worse than the one
-/// before it, and all of them pass when their cause does.
+/// Whether a log directory that has not failed can accept records. The states are in order of
+/// severity, and each clears when its cause does.
 public enum DirectoryState {
   HEALTHY(""),
   LOW_ON_SPACE("is low on space, and refuses the records of producers"),
@@ -16,7 +16,7 @@ public enum DirectoryState {
     this.description = description;
   }
 
-  /// What follows the path of the directory in a sentence for people.
+  /// The text that follows the directory's path in a message for the operator.
   public String description() {
     return description;
   }

@@ -2,12 +2,12 @@ package io.millrace.storage.health;
 
 /// Counters of the work in a log directory since it was opened.
 ///
-/// @param flushes rounds, each of which makes everything durable that was appended before it
-/// @param flushNanos how long they took altogether
-/// @param journalNanos how long writes to the journal took, which are a part of that
-/// @param compactedBytes what compaction has read
-/// @param freedBytes by how much it has made logs smaller
-/// @param checkedBytes what was read to find damage
+/// @param flushes flush rounds, each of which makes all earlier appends durable
+/// @param flushNanos the total time of these rounds
+/// @param journalNanos the part of that time spent in journal writes
+/// @param compactedBytes the bytes read by compaction
+/// @param freedBytes the bytes freed by compaction
+/// @param checkedBytes the bytes read to detect damage
 public record DirectoryWork(
     long flushes,
     long flushNanos,

@@ -12,33 +12,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The last part of a disk, which the records of producers may not take. So there is room for all
-/// that has to go on when a disk is nearly full: metadata, offsets of groups, ends of transactions,
-/// checkpoints, and whatever it takes to delete something.
+/// Reserves the last part of a disk, which produced records may not use. This leaves space for the
+/// work that must continue on a nearly full disk: metadata, consumer group offsets, transaction
+/// markers, checkpoints, and the writes needed to delete data.
 ///
-/// Producers are refused when less is free than the reserve. Copies of a leader's records are
-/// refused when less than half of it is free. So followers can copy the records that the leader has
-/// accepted, although their disks are not equally full. The last eighth is for the metadata and for
-/// deleting, and groups and transactions have to wait, too.
+/// Producers are rejected when less than the reserve is free. Replicated records are rejected when
+/// less than half of it is free, so followers can replicate what the leader has accepted even if
+/// their disks are fuller. The last eighth is only for metadata and deletion; groups and
+/// transactions must then wait too.
 ///
-/// The free space is looked at every second ([#review]), and after a number of appended bytes that
-/// gets smaller the closer the reserve is. So appends cannot use up the reserve between two checks,
-/// and make no system call for it in between.
+/// The free space is checked every second ([#review]), and after a number of appended bytes that
+/// shrinks as the reserve gets closer. So appends cannot use up the reserve between two checks, and
+/// need no system call for it in between.
 public final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
 
   private static final long MEGABYTE = 1L << 20;
 
-  /// Unless the settings say otherwise, the reserve is 2 % of the disk within these limits, but
-  /// never more than a tenth of the disk.
+  /// By default, the reserve is 2 % of the disk within these limits, but never more than a tenth of
+  /// the disk.
   private static final long LEAST = 32 * MEGABYTE;
 
   private static final long MOST = 1024 * MEGABYTE;
 
   private static final long LEAST_ALLOWANCE = 64 << 10;
 
-  /// After the system has refused a write although there seems to be space, as it does when a quota
-  /// is used up: how many reviews without another refusal it takes to count as over.
+  /// The number of reviews without a failed write after which a shortage counts as over, if the OS
+  /// rejected a write despite apparent free space (as with an exhausted quota).
   private static final int QUIET_REVIEWS = 10;
 
   private final Disk disk;
@@ -46,33 +46,33 @@ public final class DiskReserve {
   private final Optional<Long> configured;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// The bytes that may be appended before the next look.
+  /// The bytes that may be appended before the next check.
   private final AtomicLong allowance = new AtomicLong();
 
-  /// As of the last look.
+  /// As of the last check.
   private volatile Disk.Space space = new Disk.Space(0, 0);
 
-  /// Whether the log has a line that room is short, and none yet that this is over.
+  /// Whether a shortage was logged, and its end has not been logged yet.
   @GuardedBy("lock")
   private boolean isReported;
 
-  /// The reviews that are still to come until a refusal by the system is over.
+  /// The reviews left until a write rejected by the OS no longer counts.
   @GuardedBy("lock")
   private int quietReviewsLeft;
 
-  /// The last of the uses that are refused now; null if none is.
+  /// The last use, in enum order, that is currently rejected; null if none is.
   private volatile @Nullable Use refused;
 
-  /// Unlike [#refused], this stays while appends are tried after a refusal by the system.
+  /// Unlike [#refused], this stays set while appends are retried after the OS rejected a write.
   private volatile DirectoryState state = DirectoryState.HEALTHY;
 
-  /// The kinds of appends, in the order in which they are refused when space gets short.
+  /// The kinds of appends, in the order in which they are rejected as space runs out.
   public enum Use {
     /// Records of producers.
     PRODUCED,
-    /// Records that were appended elsewhere.
+    /// Records copied from another replica or directory.
     COPIED,
-    /// What groups and transactions need, here and as a copy.
+    /// Records of the group and transaction coordinators, written here or replicated.
     ESSENTIAL
   }
 
@@ -90,15 +90,15 @@ public final class DiskReserve {
         : Math.min(Math.clamp(diskBytes / 50, LEAST, MOST), diskBytes / 10);
   }
 
-  /// How many bytes have to become free so that producers can go on for a while: the free space is
-  /// to be one and a half times the reserve. Zero or less if there is enough.
+  /// Returns how many bytes must be freed so that producers can continue for a while: the target is
+  /// one and a half times the reserve. Zero or less if there is enough space.
   public long missingBytes() {
     Disk.Space known = space;
     long reserve = bytes(configured, known.totalBytes());
     long missing = reserve + reserve / 2 - known.usableBytes();
     lock.lock();
     try {
-      // If a quota is used up, nobody knows how much is missing.
+      // If a quota is exhausted, the missing amount is unknown.
       boolean wasRefused = quietReviewsLeft >= QUIET_REVIEWS - 1;
       return wasRefused ? Math.max(missing, 1) : missing;
     } finally {
@@ -119,22 +119,22 @@ public final class DiskReserve {
     return lastRefused == null || use.compareTo(lastRefused) > 0;
   }
 
-  /// The state of the directory as far as its space goes, as of the last look.
+  /// The state of the directory with respect to free space, as of the last check.
   public DirectoryState state() {
     return state;
   }
 
-  /// Counts what was appended.
+  /// Counts appended bytes.
   public void noteAppended(int bytes) {
     allowance.addAndGet(-bytes);
   }
 
-  /// Looks at the free space. Called every second.
+  /// Checks the free space. Called every second.
   public void review() {
     look(true);
   }
 
-  /// Notes that the system has refused a write. Returns the exception to throw for an append.
+  /// Notes that the OS has rejected a write. Returns the exception to throw for an append.
   public LogDirectoryFullException refuse(DiskFullException cause) {
     LOG.debug("no room in {}", path, cause);
     lock.lock();
@@ -155,7 +155,7 @@ public final class DiskReserve {
   }
 
   private void look(boolean isReview) {
-    // Whoever looks now looks for all.
+    // If another task is checking now, its result serves this one too.
     if (lock.tryLock()) {
       try {
         lookLocked(isReview);
@@ -171,18 +171,18 @@ public final class DiskReserve {
     try {
       now = disk.space(path);
     } catch (IOException e) {
-      // If the disk has failed, the next write tells.
+      // If the disk has failed, the next write detects it.
       LOG.debug("the free space of {} is unknown", path, e);
       allowance.set(LEAST_ALLOWANCE);
       return;
     }
     space = now;
     long reserve = bytes(configured, now.totalBytes());
-    // A little more than the reserve has to be free again, or producers would come and go.
+    // Hysteresis: require a little more than the reserve, or the state would flap.
     long wanted = isReported ? reserve + reserve / 8 : reserve;
     long left = now.usableBytes() - reserve;
-    // Other nodes and programs may write to the same disk, so what is left is not given out at
-    // once.
+    // Other nodes and programs may write to the same disk, so the remaining space is granted in
+    // parts.
     allowance.set(Math.max(left / 4, Math.max(reserve / 16, LEAST_ALLOWANCE)));
     long free = now.usableBytes();
     if (free < reserve / 8) {
@@ -194,7 +194,7 @@ public final class DiskReserve {
     } else if (quietReviewsLeft == 0) {
       enter(null);
     } else if (isReview) {
-      // The system alone knows whether there is room again, so appends are tried.
+      // Only the OS knows whether there is space again, so let appends try.
       quietReviewsLeft--;
       refused = null;
     }

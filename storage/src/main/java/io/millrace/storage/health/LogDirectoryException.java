@@ -16,7 +16,7 @@ public final class LogDirectoryException extends IOException {
     super(message, cause);
   }
 
-  /// Whether the disk is the reason, not what is on it.
+  /// Whether the cause is the disk itself rather than its content.
   public boolean isOfDisk() {
     return getCause() != null;
   }

@@ -5,7 +5,7 @@ package io.millrace.storage.log;
 /// `logAppendTimeMs` is -1 unless the topic's `message.timestamp.type` is `LogAppendTime`.
 /// `duplicate` says that the same idempotent producer had appended the batch before, at
 /// `baseOffset`, so that nothing was written now. If the log no longer knows where, `baseOffset` is
-/// [#FORGOTTEN], and the batch does not go beyond `lastOffset`.
+/// [#FORGOTTEN], and the batch ends at or before `lastOffset`.
 public record AppendResult(
     long baseOffset,
     long lastOffset,

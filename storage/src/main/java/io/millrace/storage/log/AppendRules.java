@@ -13,14 +13,14 @@ import io.millrace.storage.file.LogConfig;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The requirements of a log's configuration for producers' batches. Everything that a batch alone
-/// tells (checksum, records, compression, timestamps) is checked here, before the lock of the log
-/// is taken.
+/// Validates producer batches against a log's configuration. Everything that depends only on the
+/// batch (checksum, records, compression, timestamps) is checked here, before the log's lock is
+/// taken.
 ///
 /// @param maxStoredBytes the size of the largest batch that fits into a segment (`segment.bytes`)
 record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStoredBytes) {
-  /// The most that clients can put into a batch before they compress it. It limits the time for
-  /// checking a batch to about a second.
+  /// The maximum uncompressed size of a client's batch. It limits the time for validating a batch
+  /// to about a second.
   private static final long MAX_DECOMPRESSED_BATCH_BYTES = Integer.MAX_VALUE;
 
   static AppendRules of(LogConfig config) {
@@ -58,8 +58,8 @@ record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStor
     };
   }
 
-  /// Checks the batch of a client. Returns the batch to store: in the same bytes, unless the log
-  /// wants another compression.
+  /// Validates a client's batch. Returns the batch to store: the same bytes, unless the log
+  /// requires another compression type.
   BatchCursor accept(ByteBuffer entry, long nowMs) {
     BatchCursor batch = BatchValidator.single(entry);
     BatchValidator.validate(batch, rules, nowMs);
@@ -84,8 +84,8 @@ record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStor
     return batch;
   }
 
-  /// Checks batches of a coordinator or a leader. There has to be at least one, and each has to be
-  /// whole and have the right checksum.
+  /// Validates batches from a coordinator or a leader. There must be at least one, and each must be
+  /// complete and have a valid checksum.
   static BatchCursor acceptTrusted(ByteBuffer batches) {
     BatchCursor batch = RecordBatches.over(batches);
     while (batch.next()) {

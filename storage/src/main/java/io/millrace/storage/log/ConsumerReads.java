@@ -16,14 +16,15 @@ import java.util.List;
 /// Reads a log for consumers, without the batches that have no record for them.
 ///
 /// Compaction leaves headers without records, for producer state and leader epochs. Followers need
-/// them, but several clients cannot get past them: KafkaJS asks for the same offset for ever,
+/// them, but several clients cannot get past them: KafkaJS fetches the same offset forever,
 /// kafka-python 2.0 fails if a response has no record, and kafka-go if two such batches follow each
-/// other. So a response has a record wherever one follows, and no batch without one.
+/// other. So a response contains a record whenever one follows the fetch offset, and no empty
+/// batches.
 public final class ConsumerReads {
-  /// How much is read at a time to get past batches without records.
+  /// The read size for skipping batches without records.
   private static final int SKIP_BYTES = 64 << 10;
 
-  /// The most file ranges in a slice. Each takes a system call to send.
+  /// The maximum number of file ranges in a slice. Each takes a system call to send.
   private static final int MAX_RANGES = 1_000;
 
   /// The result of a read. The receiver closes the slice.
@@ -62,7 +63,7 @@ public final class ConsumerReads {
     }
   }
 
-  /// Returns the base offset of the first batch with records behind `passed`, or that of the last
+  /// Returns the base offset of the first batch with records after `passed`, or that of the last
   /// batch if none has records.
   private static long skip(PartitionLog log, Batches passed, long bound) throws IOException {
     long from = passed.nextOffset;
@@ -93,7 +94,7 @@ public final class ConsumerReads {
     /// The base offset of the first of these batches.
     private long firstOffset;
 
-    /// The last batch that was looked at, with or without records.
+    /// The last batch that was examined, with or without records.
     private LogSlice.Range last = new LogSlice.Range(0, 0);
 
     private long lastBaseOffset;
@@ -151,7 +152,7 @@ public final class ConsumerReads {
         }
         return false;
       } catch (InvalidBatchException e) {
-        return true; // The consumer reports it. To skip it would hide the damage.
+        return true; // The consumer reports the bad batch. Skipping it would hide the damage.
       }
     }
   }

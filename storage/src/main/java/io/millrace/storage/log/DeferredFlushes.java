@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /// The logs that one writer has appended to without waking their flusher. All its appends then
-/// share a round, and the writer can run that round itself, which saves two switches of threads.
+/// share a round, and the writer can run that round itself, which saves two thread switches.
 ///
 /// The writer has to call [#run] or [#handOver] soon, also after a failure. A stalled writer does
 /// not delay other writers: their appends queue the log as usual.
@@ -16,8 +16,8 @@ import java.util.Set;
 public final class DeferredFlushes {
   private final Set<PartitionLog> logs = new LinkedHashSet<>();
 
-  /// Notes a log before the append, so that a full heap cannot lose it. Returns false if its
-  /// records are committed without a flush.
+  /// Registers a log before the append, so that running out of heap cannot lose its flush. Returns
+  /// false if its records are committed without a flush.
   boolean defer(PartitionLog log) {
     if (log.config().flushing().durability() != Durability.FSYNC) {
       return false;

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// The lock of a log, and the only way to the state that it guards: operations on the state are
-/// given to this class, which runs them under the lock. They may take the locks of the flusher's
-/// queue, of deletions, of the directory's failure and of files, and no others.
+/// The lock of a log, and the only access to the state that it guards: callers pass operations to
+/// this class, which runs them under the lock. Operations may take only the locks of the flush
+/// queue, deletions, the directory failure and files.
 public final class GuardedState {
   /// Reads or changes the state.
   public interface Operation<T, E extends Exception> {
@@ -94,8 +94,8 @@ public final class GuardedState {
     }
   }
 
-  /// Like [#write], for batches that [AppendRules] has accepted. Each batch of a producer comes
-  /// this way, so it does without a lambda.
+  /// Like [#write], for batches that [AppendRules] has accepted. Every produced batch takes this
+  /// path, so it avoids a lambda.
   AppendResult append(
       BatchCursor batch,
       int leaderEpoch,
@@ -142,7 +142,7 @@ public final class GuardedState {
     }
   }
 
-  /// Refuses writes from now on. Those that have begun are done on return.
+  /// Rejects writes from now on. Writes in progress have finished on return.
   void close() {
     lock.lock();
     try {

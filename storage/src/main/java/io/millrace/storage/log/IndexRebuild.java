@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Rebuilds indexes of a log in use from its batches, after one turned out to be wrong. Called
+/// Rebuilds indexes of a log in use from its batches, after an index was found corrupt. Called
 /// under the lock of the log. Readers see either the old index of a segment or the complete new
 /// one.
 final class IndexRebuild {
@@ -40,7 +40,7 @@ final class IndexRebuild {
       try {
         stop = segment.rebuildIndexes(disk, directory, indexIntervalBytes, isSealed);
       } catch (NoSuchFileException e) {
-        stop = 0; // somebody has deleted it, and another replica may have it
+        stop = 0; // deleted externally; another replica may have it
       }
       if (stop < segment.sizeInBytes()) {
         throw new DamagedBatchException(segment, stop);

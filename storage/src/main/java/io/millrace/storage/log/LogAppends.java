@@ -95,14 +95,15 @@ final class LogAppends {
     return write(state, batches, BatchHeader.baseOffset(batches, batches.position()), -1, nowMs);
   }
 
-  /// Appends the marker that ends a transaction, unless the same one is the last of its producer.
+  /// Appends the marker that ends a transaction, unless the producer's last entry is the same
+  /// marker.
   static AppendResult ofMarker(
       LogState state, EndMarker marker, short transactionVersion, int leaderEpoch, long nowMs)
       throws IOException {
     state.leadership().check(leaderEpoch);
     long offset = state.endOffset();
     if (ProducerRules.checkMarker(state.producers(), marker, transactionVersion)) {
-      // The marker is not written, but the verification of the producer ends all the same.
+      // The marker is not written, but the producer's verification still ends.
       state.producers().verifications().end(marker.producerId());
       state.requestFlushIfDue(); // the caller waits for the whole log
       return new AppendResult(offset - 1, offset - 1, -1, state.startOffset(), true);
@@ -118,8 +119,8 @@ final class LogAppends {
     return result;
   }
 
-  /// Appends a batch without records that takes all offsets below `nextOffset`. Compaction leaves
-  /// such batches too, so clients go on behind it. Does nothing if the log has already reached
+  /// Appends an empty batch that covers all offsets below `nextOffset`. Compaction leaves such
+  /// batches too, so clients know to continue after it. Does nothing if the log has already reached
   /// `nextOffset`.
   static void skipTo(LogState state, long nextOffset, int leaderEpoch, long nowMs)
       throws IOException {

@@ -28,12 +28,12 @@ public final class LogDamage {
     this.isOpen = cases.stream().anyMatch(RecoveryCase::isDamage);
   }
 
-  /// The states in which the log was found.
+  /// The recovery cases found in the log.
   public Set<RecoveryCase> cases() {
     return cases;
   }
 
-  /// Whether acknowledged records may be missing and nobody has dealt with that.
+  /// Whether acknowledged records may be missing and the loss is still unresolved.
   public boolean isOpen() {
     return isOpen;
   }
@@ -57,7 +57,7 @@ public final class LogDamage {
     isOpen = true;
   }
 
-  /// Removes the mark, because nobody counts on this replica for the missing records any more.
+  /// Removes the mark, because this replica is no longer expected to have the missing records.
   public void accept() throws IOException {
     disk.delete(path.resolve(LogNames.BEGINNING_LOST));
     disk.delete(path.resolve(LogNames.DAMAGED));

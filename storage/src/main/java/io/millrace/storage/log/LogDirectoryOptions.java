@@ -16,8 +16,8 @@ import java.util.Optional;
 /// @param retentionCheckInterval `log.retention.check.interval.ms`
 /// @param producerExpiration `producer.id.expiration.ms`
 /// @param producerCheckInterval `producer.id.expiration.check.interval.ms`
-/// @param limits the bounds on memory, descriptors and the time of a call of the disk
-/// @param space what the directory takes of its disk, and what it leaves free
+/// @param limits the bounds on memory, descriptors and the duration of a disk call
+/// @param space the journal size and the disk reserve
 public record LogDirectoryOptions(
     int nodeId,
     Optional<String> clusterId,
@@ -35,16 +35,16 @@ public record LogDirectoryOptions(
   ///   the disk
   public record Space(int journalBytes, Optional<Long> reserveBytes) {}
 
-  /// The bounds on what a directory holds and on how long it waits.
+  /// The limits on a directory's resources and waiting times.
   ///
   /// @param producersPerPartition how many idempotent producers a partition remembers. Beyond that
-  ///   it forgets the one that has been silent longest
-  /// @param budgets empty for budgets of a usual size, which are made when a directory is opened
+  ///   it evicts the one that has been idle longest
+  /// @param budgets empty for default budgets, which are created when a directory is opened
   /// @param stallTimeout `disk.stall.timeout.ms`
   public record Limits(
       int producersPerPartition, Optional<Budgets> budgets, Duration stallTimeout) {}
 
-  /// What all directories of a node share.
+  /// The budgets that all directories of a node share.
   public record Budgets(ProducerBudget producers, SegmentBudget segments, OpenFiles openFiles) {}
 
   /// The defaults for a node.
@@ -134,7 +134,7 @@ public record LogDirectoryOptions(
             limits.stallTimeout()));
   }
 
-  /// These options, with budgets of a usual size if they have none.
+  /// Returns these options, with default budgets if they have none.
   public LogDirectoryOptions withBudgets() {
     return limits.budgets().isPresent()
         ? this
@@ -151,8 +151,8 @@ public record LogDirectoryOptions(
     return withLimits(new Limits(limits.producersPerPartition(), limits.budgets(), value));
   }
 
-  /// The most producers of one partition. No single log may exceed the budget of the node, which is
-  /// enforced only between logs that are loaded.
+  /// The maximum number of producers per partition. No single log may exceed the budget of the
+  /// node, which is enforced only between logs that are loaded.
   public int maxProducersPerPartition() {
     int budget =
         limits.budgets().map(shared -> shared.producers().maxEntries()).orElse(Integer.MAX_VALUE);

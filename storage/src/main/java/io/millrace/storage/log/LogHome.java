@@ -15,11 +15,11 @@ import io.millrace.storage.segment.SegmentBudget;
 /// The services of a directory that a log uses. All logs of the directory share it.
 ///
 /// @param names makes the names of the logs' directories durable
-/// @param deletions removes renamed files after a while
+/// @param deletions removes renamed files after a delay
 /// @param flusher makes appended records durable
-/// @param checkpoints say after a restart how far each log is durable
+/// @param checkpoints tell recovery how far each log is durable
 /// @param budgets bound the state of all logs of the node
-/// @param truncated keeps what followers cut off
+/// @param truncated keeps the records that followers truncate
 public record LogHome(
     Host host,
     DirectoryHealth health,
@@ -42,12 +42,12 @@ public record LogHome(
     return health.failure();
   }
 
-  /// Refuses records while the disk has little room.
+  /// Rejects records while the disk is short of space.
   public DiskReserve reserve() {
     return health.reserve();
   }
 
-  /// What could not be read as it was written.
+  /// The reports of damaged data.
   public DamageReports damages() {
     return health.damages();
   }

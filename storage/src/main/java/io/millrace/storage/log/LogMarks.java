@@ -10,16 +10,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The marks of a log that has changed in a way that the last checkpoint contradicts: it was
-/// truncated ([LogNames#BEING_CUT]), or segments were replaced ([SwapMark]). They stay until a
-/// checkpoint knows the change.
+/// The marker files of a log that no longer matches the last checkpoint: it was truncated
+/// ([LogNames#BEING_CUT]), or segments were replaced ([SwapMark]). They stay until a checkpoint
+/// reflects the change.
 public final class LogMarks {
   private static final Logger LOG = LoggerFactory.getLogger(LogMarks.class);
 
   private LogMarks() {}
 
-  /// Writes a checkpoint, and removes the marks of the log in `path`. Without room for a
-  /// checkpoint, a mark stays that has the next start read all of the log.
+  /// Writes a checkpoint, and removes the marks of the log in `path`. If there is no space for a
+  /// checkpoint, a mark stays that makes the next start scan the whole log.
   public static void settle(LogHome home, Path path) throws IOException {
     Disk disk = home.host().disk();
     try {
@@ -39,7 +39,7 @@ public final class LogMarks {
     home.checkpoints().forgetMark(path);
   }
 
-  /// Tries again to remove a mark that stayed, if the log has one.
+  /// Retries removing a leftover mark, if the log has one.
   public static void settleLate(PartitionLog log) throws IOException {
     if (log.home().checkpoints().hasMark(log.path())) {
       ReentrantLock reshaping = log.reshaping().lock();

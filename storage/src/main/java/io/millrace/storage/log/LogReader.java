@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds offsets in the files of a log. Takes no lock, because it uses only what the writer has
 /// published.
 ///
-/// To find a position it looks into the index, and reads batch headers from there on. That takes a
-/// small read or two. The positions at which readers of the tail begin and end need no read: the
-/// end of a segment and the flushed point are known, and the last few results are remembered.
+/// To find a position it searches the index, and reads batch headers from there on. That takes a
+/// small read or two. Tail reads need no such search: the end of a segment and the flushed point
+/// are known, and the last few results are cached.
 public final class LogReader {
   private static final int HEADER_CHUNK = 2 << 10;
   private static final int REMEMBERED = 4;
@@ -33,7 +33,7 @@ public final class LogReader {
   private final LogView log;
   private final Clock clock;
 
-  /// Written without synchronisation: a lost or late entry costs a look-up, nothing else.
+  /// Written without synchronisation: a lost or late entry only costs a lookup.
   private final @Nullable Found[] found = new Found[REMEMBERED];
 
   private int nextFound;
@@ -43,9 +43,9 @@ public final class LogReader {
     this.clock = clock;
   }
 
-  /// The batches from the one that holds `offset`, which has to be in the log, up to `bound`. They
-  /// come from one segment, and are at most `maxBytes`. With `atLeastOneBatch` the first one is
-  /// returned even if it is larger.
+  /// Reads the batches from the one that holds `offset`, which must be in the log, up to `bound`.
+  /// They come from one segment, and total at most `maxBytes`. With `atLeastOneBatch` the first one
+  /// is returned even if it is larger.
   LogSlice read(long offset, long bound, int maxBytes, boolean atLeastOneBatch) throws IOException {
     LogSegments segments = log.segments();
     FlushPoint flushPoint = log.flushPoint();
@@ -114,9 +114,9 @@ public final class LogReader {
         : LogSlice.of(owner, file, new LogSlice.Range(start, size), sliceEnd, isCut, isSparse);
   }
 
-  /// Checks the batches of a range, because they go from the file to the socket without another
-  /// look. Returns the part that is valid. Batches that were written a moment ago are not checked.
-  /// Throws [DamagedBatchException] if not even the first batch is valid.
+  /// Verifies the batches of a range, because they go from the file to the socket unexamined.
+  /// Returns the valid part. Recently written batches are not checked. Throws
+  /// [DamagedBatchException] if even the first batch is invalid.
   private Cut valid(
       Segment segment, Disk.File file, long offset, int start, Cut range, int recentFrom)
       throws IOException {
@@ -149,7 +149,7 @@ public final class LogReader {
     }
   }
 
-  /// Whether the header at `at` leaves open that its batch has no record at or after `offset`.
+  /// Whether, judging by the header at `at`, the batch may have no record at or after `offset`.
   static boolean mayLackRecords(ByteBuffer header, int at, long offset) {
     int count = BatchHeader.recordCount(header, at);
     return count == 0
@@ -266,8 +266,8 @@ public final class LogReader {
     return size;
   }
 
-  /// An offset that no batch has is in a gap, or in a batch whose damaged header leads past it. So
-  /// the way to the batch behind the gap is checked, and that one, too.
+  /// An offset that no batch covers is either in a gap, or in a batch whose damaged header skips
+  /// it. So this verifies the batches leading up to the gap, and the one after it.
   private static void ensureGap(Segment segment, Disk.File file, int from, int to, int size)
       throws IOException {
     boolean[] isThere = {to == size};

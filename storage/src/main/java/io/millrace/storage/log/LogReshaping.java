@@ -15,8 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Changes which segments a log has: deletes old ones, begins new ones, and truncates the log. One
-/// task does that at a time.
+/// Changes the set of segments of a log: deletes old ones, rolls new ones, and truncates the log.
+/// Only one task at a time does so.
 public final class LogReshaping {
   private static final Logger LOG = LoggerFactory.getLogger(LogReshaping.class);
 
@@ -31,11 +31,11 @@ public final class LogReshaping {
   /// Taken before all other locks.
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// See [CompactedOffset]; [#UNKNOWN] until somebody has asked.
+  /// See [CompactedOffset]; [#UNKNOWN] until first requested.
   @GuardedBy("lock")
   private long compactedTo = UNKNOWN;
 
-  /// Counts how often the log may have got records below that offset that are not compacted.
+  /// Incremented whenever the log may have gained uncompacted records below that offset.
   @GuardedBy("lock")
   private int revision;
 
@@ -48,7 +48,7 @@ public final class LogReshaping {
     this.lookUps = lookUps;
   }
 
-  /// Held by whoever replaces segments of the log, as a [SegmentSwap] does.
+  /// The lock to hold while replacing segments of the log, as a [SegmentSwap] does.
   ReentrantLock lock() {
     return lock;
   }
@@ -67,7 +67,7 @@ public final class LogReshaping {
     }
   }
 
-  /// Deletes the first segment before its time, if that is `first` and its topic allows it.
+  /// Deletes the first segment before it expires, if that is `first` and its topic allows it.
   public boolean deleteEarly(Segment first) throws IOException {
     lock.lock();
     try {
@@ -82,7 +82,7 @@ public final class LogReshaping {
     }
   }
 
-  /// Begins another segment, so that compaction may have the present one.
+  /// Rolls the active segment, so that it can be compacted.
   public void roll(long nowMs) throws IOException {
     guarded.write(
         state -> {
@@ -104,7 +104,7 @@ public final class LogReshaping {
     }
   }
 
-  /// To be asked before a compaction, for [#noteCompacted].
+  /// Read this before a compaction, and pass it to [#noteCompacted].
   public int revision() {
     lock.lock();
     try {
@@ -115,14 +115,14 @@ public final class LogReshaping {
   }
 
   /// Notes that the log is compacted up to `offset`. Does nothing if it was closed, or if it was
-  /// truncated or got records from another replica since it had the revision `compacted`.
+  /// truncated or received records from another replica since revision `compacted`.
   public void noteCompacted(long offset, int compacted) throws IOException {
     lock.lock();
     try {
       if (revision != compacted) {
         return;
       }
-      // Under the lock of the log, its directory is not that of another log yet.
+      // The log's lock ensures that its directory does not belong to another log yet.
       boolean isNoted =
           guarded
               .ifOpen(
@@ -137,9 +137,9 @@ public final class LogReshaping {
     }
   }
 
-  /// Has all of the log count as new. To be called before records of another replica take the place
-  /// of damaged ones: that replica may have old values that were compacted away here. Durable with
-  /// the next change of names.
+  /// Marks the whole log as dirty. Call before records from another replica replace damaged ones:
+  /// that replica may have old values that were compacted away here. Becomes durable with the next
+  /// force of the directory.
   public void forgetCompacted() throws IOException {
     lock.lock();
     try {
@@ -182,7 +182,7 @@ public final class LogReshaping {
   void truncate(long offset, boolean isReset) throws IOException {
     lock.lock();
     try {
-      // 0 may mean that the file cannot be read. Its offset may be above the cut, so it goes.
+      // 0 may mean an unreadable file, whose offset may be above the truncation point: drop it.
       boolean staysCompacted = !isReset && compactedTo() > 0 && compactedTo() <= offset;
       compactedTo = staysCompacted ? compactedTo : 0;
       revision++;

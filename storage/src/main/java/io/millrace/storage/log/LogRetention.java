@@ -10,19 +10,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Deletes the oldest segments of a log, by `retention.ms`, `retention.bytes` and the log start
-/// offset. Segments with records that are not committed stay. Also begins another segment when the
-/// active one is old, so that the records of a log without traffic do not stay forever.
+/// offset. Segments with records that are not committed stay. Also rolls the active segment when it
+/// is old, so that the records of a log without traffic do not stay forever.
 public final class LogRetention {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
 
-  /// The least age of a segment that is rolled because its records were old when they came. A copy
-  /// of old data would else be compacted over and over.
+  /// The minimum age of a segment that is rolled because its records were already old on arrival.
+  /// Otherwise a copy of old data would be compacted over and over.
   private static final long LEAST_MS_TO_ROLL = 60_000;
 
   private LogRetention() {}
 
   /// Deletes the segments that have outlived their retention. Returns how many. The active one
-  /// stays if there is no room for another.
+  /// stays if there is no space for another.
   static int run(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
     rollIfOld(state, home, nowMs);
     LogConfig.Retention config = state.config().retention();
@@ -50,7 +50,7 @@ public final class LogRetention {
     }
   }
 
-  /// Whether the first segment may be deleted before its time.
+  /// Whether the first segment may be deleted before it expires.
   public static boolean mayGoEarly(LogView log) {
     LogConfig.Retention config = log.config().retention();
     LogSegments segments = log.segments();
@@ -60,7 +60,7 @@ public final class LogRetention {
         && segments.get(1).baseOffset() <= log.committedOffset();
   }
 
-  /// Deletes `first` before its time, and gives its space back at once. Returns false if it is no
+  /// Deletes `first` before it expires, and frees its space immediately. Returns false if it is no
   /// longer the first segment, or may not be deleted.
   static boolean deleteEarly(LogState state, LogHome home, Segment first)
       throws LogDirectoryFailedException {
@@ -75,8 +75,8 @@ public final class LogRetention {
     }
   }
 
-  /// Appends do this too, by the timestamps of the records. Without appends, the time counts that
-  /// the segment has been there: records may have been old when they came.
+  /// Appends also roll, by record timestamps. Without appends, the age of the segment itself
+  /// counts, because records may have been old on arrival.
   private static void rollIfOld(LogState state, LogHome home, long nowMs)
       throws LogDirectoryFailedException {
     Segment active = state.segments().active();
@@ -86,9 +86,9 @@ public final class LogRetention {
     }
   }
 
-  /// Whether the active segment has to be sealed to keep `max.compaction.lag.ms`. That happens
-  /// early enough for its last record to wait out `min.compaction.lag.ms`, as far as the two leave
-  /// room.
+  /// Whether the active segment must be rolled to meet `max.compaction.lag.ms`. That happens early
+  /// enough for its last record to wait out `min.compaction.lag.ms`, as far as the two settings
+  /// allow.
   public static boolean isLagging(Segment active, LogConfig config, long nowMs) {
     if (!config.retention().isCompacting() || active.sizeInBytes() == 0) {
       return false;
@@ -99,7 +99,7 @@ public final class LogRetention {
         && nowMs - active.createdMs() > Math.min(ms, LEAST_MS_TO_ROLL);
   }
 
-  /// Begins another segment if the active one has records and there is room.
+  /// Rolls the active segment if it has records and there is space.
   static void roll(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
     try {
       if (state.segments().active().sizeInBytes() > 0
@@ -141,7 +141,7 @@ public final class LogRetention {
     return count;
   }
 
-  /// By how much the log is larger than `retention.bytes`; negative if it is not.
+  /// The number of bytes by which the log exceeds `retention.bytes`; negative if it does not.
   private static long excessBytes(LogSegments segments, LogConfig.Retention config) {
     return config.isDeleting() && config.bytes() >= 0
         ? segments.sizeInBytes() - config.bytes()

@@ -38,12 +38,12 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The segments of a log, and everything that follows from their records: offsets, leader epochs,
+/// The segments of a log, and the state derived from their records: offsets, leader epochs,
 /// producers, transactions, and how far the log is on stable storage. Each method keeps these
 /// consistent with the segments.
 ///
-/// This is plain sequential code, which [GuardedState] runs under the lock of the log. Only what
-/// [LogView] offers may be read without the lock.
+/// This is plain sequential code, which [GuardedState] runs under the lock of the log. Only the
+/// values in [LogView] may be read without the lock.
 public final class LogState implements LogView {
   private final Host host;
   private final DirectoryFailure failure;
@@ -63,7 +63,7 @@ public final class LogState implements LogView {
   private volatile long startOffset;
   private volatile long endOffset;
 
-  /// Offsets below this one may have been given to records that are lost.
+  /// Offsets below this one may have been assigned to records that are lost.
   private volatile long nextOffsetAfterLoss;
 
   /// Returns the high watermark of the replica; null while there is no replica.
@@ -180,10 +180,10 @@ public final class LogState implements LogView {
     highWatermark = replica;
   }
 
-  /// Appends whole batches, whose offsets follow those of the log. Throws a
-  /// [LogDirectoryFullException] if there is no room; then the log is as before. If the append
-  /// fails half way for another reason, either the directory has failed, or the process has to end
-  /// because going on would endanger data. The caller sees to [#requestFlushIfDue].
+  /// Appends whole batches whose offsets continue the log. Throws a [LogDirectoryFullException],
+  /// leaving the log unchanged, if there is no space. If the append fails halfway for another
+  /// reason, either the directory has failed, or the process must exit because continuing would
+  /// endanger data. The caller must call [#requestFlushIfDue].
   void append(ByteBuffer batches, long nowMs)
       throws LogDirectoryFailedException, LogDirectoryFullException {
     int bytes = batches.remaining();
@@ -224,7 +224,7 @@ public final class LogState implements LogView {
     }
     Segment active = segments.active();
     active.write(batches, host.clock().nanos());
-    // What follows needs no room on the disk, so the append is whole from here on.
+    // The remaining steps need no disk space, so the append cannot fail for lack of it.
     flush.noteWritten(config, batches);
     for (int at = begin; at < end; at += (int) BatchHeader.sizeInBytes(batches, at)) {
       add(active, batches, at, nowMs);
@@ -232,7 +232,7 @@ public final class LogState implements LogView {
     endOffset = lastOffset + 1;
   }
 
-  /// Queues the log for the flusher if its configuration wants a flush of what was appended.
+  /// Queues the log for the flusher if its configuration requires a flush of the appended data.
   void requestFlushIfDue() {
     try {
       flush.requestIfDue(config, endOffset);
@@ -263,8 +263,8 @@ public final class LogState implements LogView {
     undecided.noteEnded(ended, committedOffset());
   }
 
-  /// Seals the active segment and creates the next one at `baseOffset`. If there is no room for
-  /// that, the segment stays active, and this can be tried again.
+  /// Seals the active segment and creates the next one at `baseOffset`. If there is no space, the
+  /// segment stays active, and the roll can be retried.
   void roll(long baseOffset, long nowMs) throws IOException {
     Segment sealed = segments.active();
     sealed.seal();
@@ -294,7 +294,7 @@ public final class LogState implements LogView {
   }
 
   /// Hides the records below `offset` from readers; their segments stay. Does nothing if the log
-  /// already starts there or later. Returns the start offset before the call.
+  /// already starts there or later. Returns the previous start offset.
   long raiseStart(long offset) {
     long before = startOffset;
     if (offset > before) {
@@ -309,8 +309,8 @@ public final class LogState implements LogView {
   }
 
   /// Replaces the segments from index `from` up to `to` by others, or by none, and returns the
-  /// replaced ones. Readers that use them go on with them. If the log started before its first
-  /// segment, it now starts there.
+  /// replaced ones. Current readers keep using them. If the log started before its first segment,
+  /// it now starts there.
   List<Segment> replace(int from, int to, Segment... others) {
     List<Segment> replaced = segments.subList(from, to);
     segments = segments.replace(from, to, others);
@@ -333,7 +333,7 @@ public final class LogState implements LogView {
     restore(empty.baseOffset(), empty.baseOffset(), snapshotFiles);
   }
 
-  /// Brings the rest of the state in line with a log that was truncated, durably, at `end`.
+  /// Updates the rest of the state after the log was durably truncated at `end`.
   private void restore(long start, long end, LogFiles snapshotFiles) throws IOException {
     endOffset = end;
     flush.noteTruncated(segments.active());
@@ -392,8 +392,9 @@ public final class LogState implements LogView {
 
   // --- What a checkpoint keeps
 
-  /// The state for a checkpoint, after writing the files that it refers to. A log that is being
-  /// closed also writes a snapshot of its producers, so that it can be opened without being read.
+  /// Returns the state for a checkpoint, after writing the files that it refers to. A log that is
+  /// being closed also writes a snapshot of its producers, so that it can be opened without being
+  /// read.
   CheckpointedLog checkpoint(TopicPartition partition, Uuid topicId, boolean isClosing)
       throws IOException {
     Segment active = segments.active();

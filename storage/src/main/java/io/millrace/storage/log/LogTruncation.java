@@ -24,16 +24,17 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Truncates a log at an offset, or resets it. A follower does that when its log differs from its
-/// leader's. One object does it once.
+/// Truncates a log at an offset, or resets it. A follower does so when its log diverges from the
+/// leader's. Each instance is used once.
 ///
-/// Until the next checkpoint, the last one says that more is on stable storage than there is, which
-/// would look like damage after a crash. So the truncation makes a mark before it changes anything,
-/// and removes the mark once there is a checkpoint. Recovery reads all of a log that has the mark.
+/// Until the next checkpoint, the last one claims more durable data than exists, which would look
+/// like damage after a crash. So the truncation writes a marker file before it changes anything,
+/// and removes it once there is a new checkpoint. Recovery scans the whole log if it finds the
+/// marker.
 final class LogTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
-  /// What has to be free beside a copy, for indexes and a checkpoint.
+  /// The space needed in addition to a copy, for indexes and a checkpoint.
   private static final long LEAST_FREE_BYTES = 8 << 20;
 
   private final LogHome home;
@@ -41,12 +42,12 @@ final class LogTruncation {
   private final Path path;
   private final LogState state;
 
-  /// Whether the log has changed. Whatever may find no room on the disk comes before that.
+  /// Whether the log has changed. Every step that may hit a full disk comes before that.
   private boolean hasBegun;
 
   /// A planned truncation or reset.
   ///
-  /// @param offset what holds it and all after it is removed
+  /// @param offset the batch that holds it and all later ones are removed
   /// @param isReset whether everything is removed; the log then starts and ends at `offset`
   /// @param staysCompacted whether the [CompactedOffset] still holds afterwards
   record Cut(long offset, boolean isReset, boolean staysCompacted) {}
@@ -60,8 +61,8 @@ final class LogTruncation {
 
   /// Removes the batch that holds the offset and all after it. If the log begins there, everything
   /// is removed, as for a reset. The caller then releases the lock and calls [#end]. Throws a
-  /// [LogDirectoryFullException] if there is no room for that, and a [DamagedBatchException] if
-  /// what would be left has to be repaired first; then the log is as before.
+  /// [LogDirectoryFullException] if there is no space, and a [DamagedBatchException] if the
+  /// remaining part must be repaired first; in both cases the log is unchanged.
   static LogTruncation run(LogHome home, Path path, LogState state, Cut cut, LookUps lookUps)
       throws LogDirectoryFailedException, LogDirectoryFullException, DamagedBatchException {
     LogTruncation truncation = new LogTruncation(home, path, state);
@@ -97,8 +98,8 @@ final class LogTruncation {
     disk.forceDirectory(path);
   }
 
-  /// Writes the checkpoint that goes with the truncation. It takes the locks of all logs to ask for
-  /// their states.
+  /// Writes the checkpoint that reflects the truncation. Takes the locks of all logs to read their
+  /// states.
   void end() throws IOException {
     LogMarks.settle(home, path);
   }
@@ -110,7 +111,7 @@ final class LogTruncation {
     state.flush().forceSealed(segments.subList(0, index));
     Segment last = segments.get(index);
     int position = lookUps.positionOf(last, offset);
-    // At position 0, nothing stays of the segment.
+    // At position 0, the whole segment is removed.
     ensureProducersReadable(position > 0 ? ensureReadable(last, position) : last.baseOffset());
     TransactionIndex transactions = checkedTransactionIndex(last);
     transactions.file().writePending();
@@ -118,7 +119,7 @@ final class LogTruncation {
     hasBegun = true;
     deleteLater(state.replace(index + 1, segments.count()));
     if (index + 1 < segments.count()) {
-      // If these segments came back after a crash, the end before them would look lost.
+      // If these segments reappeared after a crash, the gap before them would look like data loss.
       disk.forceDirectory(path);
     }
     transactions.truncateTo(offset);
@@ -127,7 +128,7 @@ final class LogTruncation {
     last.file().retire();
   }
 
-  /// A segment whose file belongs to another directory too is cut by copying what stays.
+  /// A segment that is hard-linked from another directory is truncated by copying the part to keep.
   private void requireRoomToCopy(Segment segment, int size) throws IOException {
     if (LinkedSegments.contains(disk, path, segment.baseOffset())
         && disk.space(path).usableBytes() < size + LEAST_FREE_BYTES) {
@@ -135,8 +136,8 @@ final class LogTruncation {
     }
   }
 
-  /// The end of the log will be where its batches end, one leading to the next. One with a damaged
-  /// header would end it too early, and so would the first one that goes. Returns that end.
+  /// Returns the new log end offset, found by following the batch headers. A damaged header,
+  /// including that of the first batch to remove, would end the log too early, so all are verified.
   private static long ensureReadable(Segment segment, int size) throws IOException {
     Disk.File file = segment.file().acquire();
     try {
@@ -165,7 +166,7 @@ final class LogTruncation {
     }
   }
 
-  /// The producers are collected again after the cut, when it is too late to wait for a repair.
+  /// The producer state is rebuilt after the truncation, when it is too late to wait for a repair.
   private void ensureProducersReadable(long end) throws IOException {
     new ProducerReplay(
             disk,
@@ -229,7 +230,7 @@ final class LogTruncation {
     state.restartWith(empty, removeSnapshotsAbove(-1));
   }
 
-  /// Creates the new segment. If there is no room for it, the old ones make some at once.
+  /// Creates the new segment. If there is no space, the old segments are deleted immediately.
   private Segment create(long offset, List<Segment> old) throws IOException {
     long nowMs = home.host().clock().wallMs();
     try {
@@ -242,15 +243,15 @@ final class LogTruncation {
     }
   }
 
-  /// The last segment goes first, so that a crash leaves no gap.
+  /// Deletes the last segment first, so that a crash leaves no gap.
   private void deleteLater(List<Segment> segments) throws IOException {
     home.deletions()
         .addSegments(segments.reversed(), state.config().retention().fileDeleteDelayMs());
   }
 
-  /// Removes the producer snapshots above `endOffset`, and makes all changes of names durable
-  /// before the next checkpoint counts on them. A snapshot that came back after a crash would be
-  /// taken for one of later records.
+  /// Removes the producer snapshots above `endOffset`, and makes all renames and deletions durable
+  /// before the next checkpoint relies on them. A snapshot that reappeared after a crash would be
+  /// mistaken for one of later records.
   private LogFiles removeSnapshotsAbove(long endOffset) throws IOException {
     LogFiles files = LogFiles.listed(disk, path);
     files.removeSnapshotsAbove(endOffset);

@@ -29,7 +29,7 @@ public interface LogView {
   FlushPoint flushPoint();
 
   /// The high watermark of the replica. Without a replica, it is the offset up to which records are
-  /// acknowledged in the topic's durability mode. Retention ends there, and ends of transactions
+  /// acknowledged in the topic's durability mode. Retention ends there, and transaction markers
   /// below it are committed.
   long committedOffset();
 

@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The reading side of a log. Checks the requested offset, looks it up, and has an index rebuilt
-/// that turns out to be wrong. Only the rebuilding takes the lock of the log.
+/// The read side of a log. Validates the requested offset, looks it up, and triggers a rebuild of
+/// any index found corrupt. Only the rebuild takes the log's lock.
 final class LookUps {
   private static final Logger LOG = LoggerFactory.getLogger(LookUps.class);
 
@@ -67,7 +67,7 @@ final class LookUps {
     }
   }
 
-  /// Logs a damaged place only once, because clients ask for it again and again.
+  /// Logs a damaged location only once, because clients keep fetching it.
   private void report(long offset, DamagedBatchException damage) {
     String found = String.valueOf(damage.getMessage());
     if (!found.equals(reportedDamage)) {
@@ -101,7 +101,7 @@ final class LookUps {
   private List<AbortedTransaction> collectAborted(long fetchOffset, long upperBound)
       throws IOException {
     LogSegments segments = log.segments();
-    // Without the index of a deleted segment, aborted records of it would count as committed.
+    // Without the index of a deleted segment, its aborted records would count as committed.
     checkRange(fetchOffset, segments.first().baseOffset(), Long.MAX_VALUE);
     List<AbortedTransaction> found = NONE_ABORTED;
     for (int i = segments.indexOf(fetchOffset); i < segments.count(); i++) {
@@ -139,8 +139,8 @@ final class LookUps {
     T run() throws IOException;
   }
 
-  /// Runs a look-up. If a file is gone because segments were deleted or replaced meanwhile, runs it
-  /// again. If an index turns out to be wrong or missing, has the indexes rebuilt first.
+  /// Runs a lookup. Retries if a file is gone because segments were deleted or replaced meanwhile.
+  /// If an index is corrupt or missing, rebuilds the indexes first.
   private <T> T run(long offset, boolean ofTransactions, LookUp<T> lookUp) throws IOException {
     boolean isRebuilt = false;
     while (true) {

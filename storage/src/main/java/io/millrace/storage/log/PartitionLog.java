@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A batch is first checked by itself, without the lock of the log ([AppendRules]). Under the lock,
 /// operations read and change the state of the log ([GuardedState]). Listeners are called and
-/// checkpoints are written after that. Reads take no lock: they use what [LogView] offers.
+/// checkpoints are written after that. Reads take no lock: they use [LogView].
 public final class PartitionLog {
   private final LogHome home;
   private final Clock clock;
@@ -145,7 +145,7 @@ public final class PartitionLog {
     guarded.change(state -> state.configure(newConfig));
   }
 
-  /// What was wrong with the log when it was opened.
+  /// The damage found when the log was opened.
   public LogDamage damage() {
     return damage;
   }
@@ -174,8 +174,8 @@ public final class PartitionLog {
   }
 
   /// The first offset of a transaction that is open or whose end is not committed yet;
-  /// `Long.MAX_VALUE` if there is none. The last stable offset is the lower one of this and the
-  /// high watermark, which has to be read first.
+  /// `Long.MAX_VALUE` if there is none. The last stable offset is the minimum of this and the high
+  /// watermark, which has to be read first.
   public long firstUnstableOffset() {
     long first = view.firstUndecidedOffset();
     return first == UndecidedTransactions.NONE ? first : Math.max(first, view.startOffset());
@@ -203,18 +203,19 @@ public final class PartitionLog {
 
   // --- Appending
 
-  /// Whether the disk has enough room for what a follower copies from its leader.
+  /// Whether the disk has enough space for records replicated from the leader.
   ///
-  /// @param areEssential whether groups or transactions need it
+  /// @param areEssential whether they are records of the group or transaction coordinator
   public boolean admitsCopies(boolean areEssential) {
     return home.reserve().admits(areEssential ? DiskReserve.Use.ESSENTIAL : DiskReserve.Use.COPIED);
   }
 
-  /// Begins to lead in `leaderEpoch`, and refuses appends of earlier epochs from now on. Returns
-  /// the log end offset, at which the epoch begins. If records were lost, an empty batch takes the
-  /// offsets that they may have had, so that no other record gets them.
+  /// Starts leading in `leaderEpoch`, and rejects appends of earlier epochs from now on. Returns
+  /// the log end offset, at which the epoch begins. If records were lost, an empty batch covers the
+  /// offsets that they may have had, so that these are never reused.
   ///
-  /// @param isTakenOver whether another node may have led before, and may still owe clients answers
+  /// @param isTakenOver whether another node may have led before, and may still owe clients
+  ///   responses
   public long beginLeading(int leaderEpoch, boolean isTakenOver) throws IOException {
     return guarded.write(
         state -> {
@@ -226,28 +227,28 @@ public final class PartitionLog {
         });
   }
 
-  /// Refuses appends of `leaderEpoch` and earlier epochs from now on. Those that have begun are
-  /// done on return.
+  /// Rejects appends of `leaderEpoch` and earlier epochs from now on. Appends in progress have
+  /// finished on return.
   public void endLeading(int leaderEpoch) {
     guarded.change(state -> state.leadership().end(leaderEpoch));
   }
 
-  /// Appends the batches between position and limit of `batches`, without moving these. Changes the
-  /// bytes in place: offsets, leader epoch, and what the topic's timestamp type asks for.
-  /// `leaderEpoch` is that of the partition. It is ignored for [AppendOrigin#REPLICATION], where
-  /// the batches already have their epochs.
+  /// Appends the batches between position and limit of `batches`, without moving either. Changes
+  /// the bytes in place: offsets, leader epoch, and timestamps if the topic's timestamp type
+  /// requires it. `leaderEpoch` is the partition's. It is ignored for [AppendOrigin#REPLICATION],
+  /// where the batches already have their epochs.
   ///
-  /// Throws [InvalidBatchException] for batches that may not be appended; then nothing was. Throws
-  /// [LogDirectoryFullException] if there is too little room, and the same append may succeed
-  /// later, as after a [LogDirectoryHangsException]. Throws [LogDirectoryFailedException] if the
-  /// directory has failed, perhaps by this very write.
+  /// Throws [InvalidBatchException] for invalid batches; then nothing is appended. Throws
+  /// [LogDirectoryFullException] if the disk is short of space; as after a
+  /// [LogDirectoryHangsException], the same append may succeed later. Throws
+  /// [LogDirectoryFailedException] if the directory has failed, possibly in this write.
   public AppendResult append(ByteBuffer batches, int leaderEpoch, AppendOrigin origin)
       throws IOException {
     return append(batches, leaderEpoch, origin, VerificationGuard.NONE);
   }
 
-  /// Appends batches with proof that their transaction was verified. A batch of a producer needs it
-  /// to open a transaction; a coordinator of this node may do without.
+  /// Appends batches with proof that their transaction was verified. A producer's batch needs it to
+  /// open a transaction; a local coordinator does not.
   public AppendResult append(
       ByteBuffer batches, int leaderEpoch, AppendOrigin origin, VerificationGuard guard)
       throws IOException {
@@ -308,8 +309,8 @@ public final class PartitionLog {
             LogAppends.ofMarker(state, marker, transactionVersion, leaderEpoch, clock.wallMs()));
   }
 
-  /// Whether [#appendMarker] would find the marker in the log and not write it again. Throws what
-  /// that throws if the marker may not be written. For coordinators, which append theirs as
+  /// Whether [#appendMarker] would find the marker in the log and not write it again. Throws the
+  /// same exceptions if the marker is invalid. For coordinators, which append their markers as
   /// records.
   public boolean hasMarker(
       long producerId,
@@ -325,7 +326,7 @@ public final class PartitionLog {
   // --- Producers and transactions
 
   /// Whether a transactional batch of this producer would open a transaction here. Before that, the
-  /// transaction coordinator has to verify that the transaction is under way (KIP-890).
+  /// transaction coordinator has to verify that the transaction is ongoing (KIP-890).
   public boolean needsVerification(long producerId, short producerEpoch) {
     return guarded.ask(state -> !state.producers().isInTransaction(producerId, producerEpoch));
   }
@@ -351,7 +352,7 @@ public final class PartitionLog {
     return guarded.ask(state -> state.producers().active());
   }
 
-  /// Whether the log knows what the producer appended last.
+  /// Whether the log has state for this producer.
   public boolean hasProducer(long producerId) {
     return guarded.ask(state -> state.producers().get(producerId) != null);
   }
@@ -371,7 +372,7 @@ public final class PartitionLog {
     };
   }
 
-  /// Forgets producers that were silent for `expirationMs`. Returns how many.
+  /// Expires producers that were idle for `expirationMs`. Returns how many.
   public int expireProducers(long nowMs, long expirationMs) {
     return guarded.ask(state -> state.producers().expire(nowMs, expirationMs));
   }
@@ -382,7 +383,7 @@ public final class PartitionLog {
     guarded.change(state -> state.setHighWatermark(replica));
   }
 
-  /// Tells the log that everything below `highWatermark` is committed. Takes the lock only while
+  /// Notifies the log that everything below `highWatermark` is committed. Takes the lock only while
   /// there are transactions to decide.
   public void noteCommitted(long highWatermark) {
     home.checkpoints().noteChanged();
@@ -441,8 +442,8 @@ public final class PartitionLog {
   // --- Deleting
 
   /// Deletes the records below `offset`. Readers no longer see them, and retention removes their
-  /// files. Returns the log start offset, which is durable then. It is above `offset` if it was
-  /// before.
+  /// files. Returns the log start offset, which is then durable. It never decreases, so it may be
+  /// above `offset`.
   ///
   /// Throws [OffsetOutOfRangeException] if `offset` is beyond the log end offset.
   public long advanceLogStartOffset(long offset) throws IOException {
@@ -458,7 +459,7 @@ public final class PartitionLog {
               }
               return state.startOffset();
             });
-    // Even if the log began there before: whoever deleted the records may still be writing this.
+    // Even if the start offset was already there: the earlier caller may still be checkpointing it.
     home.checkpoints().writeIfChanged();
     return start;
   }
@@ -470,8 +471,8 @@ public final class PartitionLog {
     home.checkpoints().noteChanged();
   }
 
-  /// Removes the batch that holds `offset` and all after it, durably. A follower does that when its
-  /// log differs from its leader's.
+  /// Removes the batch that holds `offset` and all after it, durably. A follower does so when its
+  /// log diverges from the leader's.
   public void truncateTo(long offset) throws IOException {
     if (offset < view.endOffset()) {
       reshaping.truncate(offset, false);
@@ -493,8 +494,8 @@ public final class PartitionLog {
     reshaping.truncate(offset, true);
   }
 
-  /// How often the log was truncated. Waits for a truncation that is under way. So if two answers
-  /// are equal, no truncation has affected what was read between them.
+  /// Returns the number of truncations so far, after waiting for one in progress. So if two calls
+  /// return the same number, no truncation has affected the reads between them.
   public int truncations() {
     return guarded.ask(state -> state.flush().truncations());
   }
@@ -558,7 +559,7 @@ public final class PartitionLog {
     return home.health().state().hangs();
   }
 
-  /// Closes the log in order, so that all of it is durable. Returns the state from which to open
+  /// Closes the log cleanly, so that all of it is durable. Returns the state from which to reopen
   /// it.
   public CheckpointedLog close() throws IOException {
     guarded.close();
@@ -576,7 +577,7 @@ public final class PartitionLog {
     retireFiles();
   }
 
-  /// Closes the files as soon as nobody reads them any more.
+  /// Closes the files as soon as they have no more readers.
   private void retireFiles() {
     for (Segment segment : view.segments()) {
       segment.file().retire();

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes the producer snapshots of a log in use ([ProducerSnapshot]), and deletes old ones. A part
 /// of [LogState].
 final class ProducerSnapshots {
-  /// A snapshot is due when so much was appended since the last one. That limits what is read after
-  /// a crash to collect the producers.
+  /// The number of appended bytes after which a snapshot is due. This limits the scan that rebuilds
+  /// the producer state after a crash.
   private static final int BYTES_PER_SNAPSHOT = 64 << 20;
 
   private static final int KEPT = 3;
@@ -47,8 +47,8 @@ final class ProducerSnapshots {
     return active.sizeInBytes() - (segment == active ? position : 0) >= BYTES_PER_SNAPSHOT;
   }
 
-  /// Writes a snapshot as of the end of the log. It need not be durable: if a crash destroys it,
-  /// its checksum tells, and more batch headers are read instead.
+  /// Writes a snapshot as of the end of the log. It need not be durable: if a crash corrupts it,
+  /// its checksum fails, and more batch headers are read instead.
   void write(ProducerStates producers, long endOffset, Segment active) throws IOException {
     if (producers.isEmpty() || lastOffset == endOffset) {
       return;

@@ -11,20 +11,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Replaces sealed segments of a log in use by one with the same offsets. After a crash at any
-/// moment, either the old ones are there or the new one.
+/// Replaces sealed segments of a log in use by one segment with the same offsets. After a crash at
+/// any moment, either the old segments or the new one exist.
 ///
-/// Nothing else replaces segments of the log meanwhile ([LogReshaping#lock]). Appends and reads go
-/// on, except while files are renamed.
+/// Nothing else replaces segments of the log meanwhile ([LogReshaping#lock]). Appends and reads
+/// continue, except while files are renamed. The steps:
 ///
-/// - All that the old segments hold is made durable, and a checkpoint knows it. The journal forgets
-///   them, because it would write the old bytes into the new segment after a crash.
-/// - A [SwapMark] says what is to be done. From here on a start finishes the swap.
-/// - The files get their names, and the log its new segment.
-/// - After a checkpoint that knows the new segment, the mark goes. Without room for a checkpoint,
-///   the next start reads all of the log.
+/// - The old segments are made durable, and a checkpoint records that. Their journal entries are
+///   invalidated, because a replay would write the old bytes into the new segment.
+/// - A [SwapMark] describes the swap. From here on, recovery finishes it.
+/// - The files are renamed, and the log switches to the new segment.
+/// - After a checkpoint with the new segment, the mark is removed. If there is no space for a
+///   checkpoint, the next start scans the whole log.
 public final class SegmentSwap {
-  /// A swap begins only with so much free space, because it cannot be left half done.
+  /// The free space required to begin a swap, because it cannot be left half done.
   private static final long LEAST_FREE_BYTES = 8 << 20;
 
   private final PartitionLog log;
@@ -40,8 +40,8 @@ public final class SegmentSwap {
     this.path = log.path();
   }
 
-  /// Returns false, and changes nothing, if the log does not consist of `old` any more because it
-  /// was cut, closed, or has deleted them.
+  /// Returns false, and changes nothing, if the log no longer contains `old` because it was
+  /// truncated or closed, or has deleted these segments.
   ///
   /// @param old consecutive sealed segments
   /// @param replacement a complete, durable segment that begins where they do
@@ -49,7 +49,7 @@ public final class SegmentSwap {
     return run(old, replacement, false);
   }
 
-  /// The same for damaged segments.
+  /// Swaps segments as above, when the old ones are damaged.
   ///
   /// @param isKept whether the old files are kept, as `.quarantined`
   public boolean run(List<Segment> old, Segment replacement, boolean isKept) throws IOException {
@@ -89,7 +89,7 @@ public final class SegmentSwap {
         throw e;
       }
       if (log.isOffline()) {
-        return false; // deleted or moved: its files are gone, or nobody needs them
+        return false; // deleted or moved: its files are gone or no longer needed
       }
       throw home.failure().happen(e);
     } finally {
@@ -97,14 +97,14 @@ public final class SegmentSwap {
     }
   }
 
-  /// Whether the files of the replacement belong to the log now, whatever became of the swap: if it
+  /// Whether the replacement's files now belong to the log, regardless of the swap's outcome: if it
   /// was interrupted, the next start finishes it with them.
   public boolean hasBegun() {
     return hasBegun;
   }
 
   private void mark(SwapMark mark) throws IOException {
-    hasBegun = true; // after an error, the mark may be there
+    hasBegun = true; // the mark may exist even after an error
     try {
       mark.write(disk, path);
     } catch (DiskFullException e) {

@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Keeps the records that a follower cuts off because its leader lacks them. As a rule they were
+/// Keeps the records that a follower truncates because its leader lacks them. Usually they were
 /// never acknowledged: the previous leader died before they were replicated. But a follower cannot
-/// tell that from a leader that has lost records unnoticed, so it destroys nothing.
+/// distinguish that from a leader that has silently lost records, so it destroys nothing.
 ///
-/// Each cut gets a directory `<topic>-<partition>.<time and a random number>-truncated` with one
-/// segment file, which `millrace log dump` and Kafka's tools read. It is removed with its
+/// Each truncation gets a directory `<topic>-<partition>.<time and a random number>-truncated` with
+/// one segment file, which `millrace log dump` and Kafka's tools read. It is removed with its
 /// partition, after the retention time of its topic, or after [#MAX_AGE].
 public final class TruncatedRecords {
   static final Duration MAX_AGE = Duration.ofDays(30);
@@ -41,7 +41,7 @@ public final class TruncatedRecords {
     this.directory = directory;
   }
 
-  /// Notes a directory that was here at the start.
+  /// Notes a directory that was found at startup.
   public void noteLeft(String name) {
     names.add(name);
   }
@@ -52,7 +52,7 @@ public final class TruncatedRecords {
   }
 
   /// Copies segments, the first one from `position` on. Returns the new file; empty if there are no
-  /// bytes. Nothing is left after a failure.
+  /// bytes. A failure leaves nothing behind.
   Optional<Path> keep(TopicPartition partition, long offset, List<Segment> segments, int position)
       throws IOException {
     if (segments.stream().mapToLong(Segment::sizeInBytes).sum() <= position) {
@@ -93,7 +93,7 @@ public final class TruncatedRecords {
         buffer.clear().limit(Math.min(buffer.capacity(), bytes - copied));
         int count = source.read(buffer, from + copied);
         if (count <= 0) {
-          break; // the file is damaged, and has no more
+          break; // the file is damaged and ends early
         }
         target.write(buffer.flip(), at + copied);
         copied += count;
@@ -104,13 +104,13 @@ public final class TruncatedRecords {
     }
   }
 
-  /// Removes what was kept of a partition that is deleted.
+  /// Removes the kept records of a deleted partition.
   public void remove(TopicPartition partition, Deletions deletions) {
     removeIf(
         name -> LogNames.isDeparting(name, partition, LogNames.TRUNCATED_DIRECTORY), deletions);
   }
 
-  /// Removes what is older than the retention time of its log, or than [#MAX_AGE].
+  /// Removes kept records that are older than the retention time of their log, or than [#MAX_AGE].
   public void expire(
       long nowMs, Function<TopicPartition, Optional<LogConfig>> configs, Deletions deletions) {
     removeIf(

@@ -4,14 +4,14 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.recovery.RecoveryCase;
 import java.util.Set;
 
-/// A log that [LogImport] has taken over.
+/// A log that [LogImport] has imported.
 ///
-/// @param found what could be read of it where it was
-/// @param foundEnd the offset after the last batch there
-/// @param records the records that it has now
+/// @param found the readable content of the source log
+/// @param foundEnd the offset after the source's last batch
+/// @param records the number of records after the import
 /// @param endOffset the offset of the next record
 /// @param linkedBytes the size of the segments that both directories share
-/// @param cases what was wrong with it
+/// @param cases the problems found in the log
 public record ImportedLog(
     TopicPartition partition,
     LogReport.Content found,
@@ -21,12 +21,12 @@ public record ImportedLog(
     long linkedBytes,
     Set<RecoveryCase> cases) {
 
-  /// Whether everything that could be read has arrived.
+  /// Whether all readable records were imported.
   public boolean isComplete() {
     return records == found.records() && endOffset == foundEnd;
   }
 
-  /// Whether the log was damaged where it was.
+  /// Whether the source log was damaged.
   public boolean wasDamaged() {
     return cases.stream().anyMatch(RecoveryCase::isDamage);
   }

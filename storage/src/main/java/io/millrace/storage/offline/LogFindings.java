@@ -19,15 +19,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Collects what a [LogScan] finds in a log, and compares it with the last checkpoint.
+/// Collects the results of a [LogScan], and compares them with the last checkpoint.
 final class LogFindings implements LogScan.Visitor {
-  /// A segment as it is.
+  /// A segment as found on disk.
   private record Found(long size, long endOffset) {}
 
   private final List<LogScan.Unreadable> unreadable = new ArrayList<>();
   private final TreeMap<Long, Found> segments = new TreeMap<>();
 
-  /// The names of all files, before anything was made of them.
+  /// The names of all files, before recovery changed anything.
   private List<String> names = List.of();
 
   private long segment;
@@ -102,7 +102,7 @@ final class LogFindings implements LogScan.Visitor {
     return unreadable.stream().anyMatch(LogScan.Unreadable::isOldFormat);
   }
 
-  /// What is wrong, now that `opened` has dealt with it.
+  /// Returns the defects of the log, after recovery has produced `opened`.
   ///
   /// @param known the log in the last checkpoint, null if it is not there
   List<Defect> defects(Disk disk, PartitionLog opened, @Nullable CheckpointedLog known)
@@ -124,7 +124,7 @@ final class LogFindings implements LogScan.Visitor {
       addMissing(defects, known, damage.isAtBeginning());
     }
     if (damage.isOpen() && defects.stream().noneMatch(defect -> defect.effect().isDamage())) {
-      // The mark of an earlier start, or names, tell that something is gone.
+      // A mark from an earlier start, or file names, show that records are missing.
       defects.add(
           new Defect("", 0, damage.lostFrom(), opened.logEndOffset(), Defect.Effect.MISSING));
     }
@@ -143,8 +143,8 @@ final class LogFindings implements LogScan.Visitor {
         : Defect.Effect.CUT_OFF;
   }
 
-  /// Adds segments that the start sets aside although all of their batches are valid, because they
-  /// contradict what is before them.
+  /// Adds segments that recovery quarantines although all their batches are valid, because they
+  /// contradict the preceding data.
   private void addSetAside(Disk disk, Path log, List<Defect> defects) throws IOException {
     for (Map.Entry<Long, Found> each : segments.entrySet()) {
       String file = LogNames.file(each.getKey(), LogNames.LOG);
@@ -163,7 +163,7 @@ final class LogFindings implements LogScan.Visitor {
         .anyMatch(name -> name.startsWith(setAside) && !names.contains(name));
   }
 
-  /// Adds the segments that the checkpoint knows and that are gone or too short.
+  /// Adds the checkpointed segments that are missing or too short.
   private void addMissing(List<Defect> defects, CheckpointedLog known, boolean isBeginningMissing) {
     TreeSet<Long> bases = new TreeSet<>();
     known.segments().forEach(each -> bases.add(each.baseOffset()));

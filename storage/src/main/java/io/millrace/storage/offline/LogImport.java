@@ -28,14 +28,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Brings logs from directories of Apache Kafka into a new log directory, and leaves the old ones
-/// as they are.
+/// Imports logs from Apache Kafka's directories into a new log directory, and leaves the sources
+/// unchanged.
 ///
 /// Sealed segments become hard links if possible ([LinkedSegments]); the active one is copied,
-/// since it is written to. Indexes are rebuilt when the log is opened, which checks every batch.
+/// since it will be written to. Indexes are rebuilt when the log is opened, which checks every
+/// batch.
 ///
-/// Until [#finish] a file in the new directory says that it is not complete. No broker starts
-/// there, and the next import to it starts over.
+/// Until [#finish], a marker file shows that the new directory is incomplete. No broker starts
+/// there, and the next import into it starts over.
 public final class LogImport implements Closeable {
   private final Disk disk;
   private final Path target;
@@ -74,7 +75,7 @@ public final class LogImport implements Closeable {
     return new LogImport(disk, target, LogDirectory.open(host, target, options));
   }
 
-  /// Removes what an interrupted import has made.
+  /// Removes the leftovers of an interrupted import.
   private static void clear(Disk disk, Path target) throws IOException {
     for (String name : disk.list(target)) {
       Path path = target.resolve(name);
@@ -92,7 +93,7 @@ public final class LogImport implements Closeable {
     }
   }
 
-  /// Kafka's checkpoints tell where logs start whose first segment begins earlier.
+  /// Kafka's checkpoints hold the start offsets of logs whose first segment begins earlier.
   private static void copyCheckpoints(Disk disk, List<Path> sources, Path target)
       throws IOException {
     for (String file : OffsetCheckpoint.ALL) {
@@ -109,8 +110,8 @@ public final class LogImport implements Closeable {
     return directory.directoryId();
   }
 
-  /// Takes over the log in the directory `source`. Throws [LogDirectoryException] if it is not one
-  /// that can be read.
+  /// Imports the log in the directory `source`. Throws [LogDirectoryException] if it is not a
+  /// readable log.
   public ImportedLog take(Path source, TopicPartition partition, Uuid topicId) throws IOException {
     List<String> names = disk.list(source);
     Optional<Uuid> foundId = PartitionMetadata.read(disk, source);
@@ -210,7 +211,7 @@ public final class LogImport implements Closeable {
     disk.forceDirectory(target);
   }
 
-  /// Gives up, if the import is not finished.
+  /// Aborts the import if it is not finished.
   @Override
   public void close() throws IOException {
     directory.close();

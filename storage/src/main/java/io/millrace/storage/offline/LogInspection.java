@@ -33,19 +33,19 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Looks into the log directory of a stopped broker, Millrace's or Apache Kafka's, and changes
-/// nothing there.
+/// Inspects the log directory of a stopped broker, Millrace's or Apache Kafka's, without changing
+/// it.
 ///
-/// It opens the directory and its logs with the very code of a start, on a [TrialDisk]. So it finds
-/// what a start finds, and can say what that does. A start reads only what may have suffered from a
-/// crash; the inspection also checks every batch.
+/// It opens the directory and its logs with the real startup code, on a [TrialDisk]. So it finds
+/// the same problems as a start, and can report how a start handles them. A start reads only the
+/// data that a crash may have affected; the inspection also checks every batch.
 public final class LogInspection implements Closeable {
   /// The lock file of a log directory. A running broker holds it.
   public static final String LOCK_FILE = DirectoryLock.LOCK_FILE;
 
   private static final Duration NEVER = Duration.ofDays(10_000);
 
-  /// With so few index entries that those of a large log do not fill the memory.
+  /// Uses very sparse indexes, so that those of a large log do not fill the memory.
   private static final LogConfig CONFIG =
       new LogConfig(
           new LogConfig.Segments(
@@ -62,16 +62,15 @@ public final class LogInspection implements Closeable {
   private final State state;
   private final LogDirectory directory;
 
-  /// A log directory as a whole.
+  /// The state of a log directory as a whole.
   ///
-  /// @param isKafkas whether Apache Kafka has written it, so that no broker of Millrace starts
-  ///   there
-  /// @param nodeId the id of its node; -1 if it is unknown
-  /// @param clusterId the id of its cluster; empty if it is unknown
-  /// @param wasClosed whether all of its logs were closed in order
-  /// @param hasJournal whether a journal has records that are to be written to the segments again.
-  ///   Everything else that the inspection says is meant with them
-  /// @param problems what else is wrong with it, in sentences for the operator
+  /// @param isKafkas whether Apache Kafka wrote it, so that no Millrace broker starts there
+  /// @param nodeId the id of its node; -1 if unknown
+  /// @param clusterId the id of its cluster; empty if unknown
+  /// @param wasClosed whether all its logs were closed cleanly
+  /// @param hasJournal whether a journal has records to replay. All other results of the inspection
+  ///   include these records
+  /// @param problems other problems, as messages for the operator
   public record State(
       boolean isKafkas,
       int nodeId,
@@ -82,11 +81,11 @@ public final class LogInspection implements Closeable {
 
   /// Receives the batches of a log.
   public interface Reader {
-    /// Receives a valid batch, which may be read until this returns.
+    /// Receives a valid batch, whose bytes are valid only until this returns.
     void batch(String file, BatchCursor batch) throws IOException;
 
-    /// Receives the offsets between two batches that cannot be read: from `fromOffset` on, and
-    /// below `toOffset`, which is -1 if nothing follows.
+    /// Receives an unreadable offset range between two batches: from `fromOffset` to `toOffset`
+    /// (exclusive), which is -1 if nothing follows.
     void unreadable(String file, long position, long fromOffset, long toOffset) throws IOException;
   }
 
@@ -109,8 +108,8 @@ public final class LogInspection implements Closeable {
                 .withReserveBytes(Optional.of(0L)));
   }
 
-  /// Opens a log directory that no broker uses. `isWhole` says whether it should have what belongs
-  /// to a log directory, and is not just the place of a copied partition.
+  /// Opens a log directory that no broker uses. `isWhole` says whether it should be a complete log
+  /// directory, rather than just the parent of a copied partition.
   public static LogInspection open(Host host, Path path, boolean isWhole) throws IOException {
     TrialDisk disk = new TrialDisk(host.disk());
     Host trial = host.with(disk);
@@ -124,7 +123,7 @@ public final class LogInspection implements Closeable {
             path.resolve(MetaProperties.FILE) + " is missing: no broker starts without it");
       }
     } catch (LogDirectoryException e) {
-      // Versions of Kafka before 3.7 left out the directory id, and do without it.
+      // Kafka before 3.7 neither writes nor needs a directory id.
       if (!isKafkas) {
         problems.add(String.valueOf(e.getMessage()));
       }
@@ -169,7 +168,7 @@ public final class LogInspection implements Closeable {
     return state;
   }
 
-  /// A host on whose disk the directory is open. What is changed there is kept in memory.
+  /// A host on whose disk the directory is open. Changes to that disk stay in memory.
   public Host trial() {
     return trial;
   }
@@ -193,8 +192,8 @@ public final class LogInspection implements Closeable {
     return found;
   }
 
-  /// Reads the whole log of a partition, and says what it holds and what is wrong with it. Called
-  /// once for each partition.
+  /// Reads the whole log of a partition, and reports its content and defects. Called once for each
+  /// partition.
   public LogReport examine(TopicPartition partition) throws IOException {
     CheckpointedLog known = directory.home().checkpoints().state(partition);
     LogFindings findings = LogFindings.in(disk, path.resolve(partition.toString()), known);
@@ -223,7 +222,7 @@ public final class LogInspection implements Closeable {
     LogScan.run(disk, log, Long.MAX_VALUE, new Range(segments, from, to, reader));
   }
 
-  /// Passes on what is between two offsets.
+  /// Forwards the batches between two offsets.
   private static final class Range implements LogScan.Visitor {
     private final List<Long> segments;
     private final long from;

@@ -12,9 +12,9 @@ import java.util.SortedMap;
 ///
 /// @param startOffset the log start offset after a start
 /// @param endOffset the log end offset after a start
-/// @param content what can be read now
+/// @param content the currently readable batches
 /// @param epochs the start offsets of the leader epochs
-/// @param cases what the start would find
+/// @param cases the recovery cases that a start would find
 public record LogReport(
     TopicPartition partition,
     Uuid topicId,
@@ -27,9 +27,9 @@ public record LogReport(
 
   /// The valid batches of a log.
   ///
-  /// @param records without the markers that end transactions
-  /// @param sizeInBytes of these batches
-  /// @param firstTimestamp in milliseconds since the epoch; -1 if no record has a time
+  /// @param records the number of records, excluding transaction markers
+  /// @param sizeInBytes the size of these batches
+  /// @param firstTimestamp in milliseconds since the epoch; -1 if no record has a timestamp
   /// @param lastTimestamp likewise
   public record Content(
       int segments,

@@ -11,13 +11,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads the segments of a log as they are, checks every batch, and goes on behind what cannot be
-/// read. Changes nothing.
+/// Reads the segments of a log as they are on disk, checks every batch, and continues after
+/// unreadable parts. Changes nothing.
 final class LogScan {
-  /// Bytes of a segment that are no valid batches.
+  /// Bytes of a segment that are not valid batches.
   ///
   /// @param fromOffset the offset after the batches before them
-  /// @param toOffset the offset of what follows; -1 if nothing does
+  /// @param toOffset the next readable offset; -1 if there is none
   /// @param isOldFormat whether they look like the messages that Kafka wrote before version 0.11
   record Unreadable(
       long segment, int position, long fromOffset, long toOffset, boolean isOldFormat) {}
@@ -68,7 +68,7 @@ final class LogScan {
   }
 
   /// Reads a segment whose offsets are below `end`. The checksum does not cover the offset of a
-  /// batch, so one that is above may have been damaged.
+  /// batch, so a higher offset may be corrupt.
   private void read(long segment, Disk.File file, int size, long end) throws IOException {
     SegmentScanner scanner = new SegmentScanner(file, size);
     int position = 0;
@@ -108,7 +108,7 @@ final class LogScan {
     return bytes.getLong(0);
   }
 
-  /// The messages of formats 0 and 1 have offset, size and magic at the same places.
+  /// The messages of formats 0 and 1 have offset, size and magic at the same positions.
   private static boolean isOldFormat(Disk.File file, int position, int size) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(RecordBatches.LOG_OVERHEAD + 6);
     if (file.read(bytes, position) < bytes.capacity()) {

@@ -16,10 +16,10 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A disk on which everything can be tried, and nothing happens: it shows the files of another
-/// disk, and keeps all changes in memory. The other disk is only read.
+/// A dry-run disk: it shows the files of another disk, and keeps all changes in memory. The other
+/// disk is only read.
 ///
-/// So a log directory can be opened as a broker would open it, to see what would come of that.
+/// So a log directory can be opened as a broker would open it, to see the outcome.
 final class TrialDisk implements Disk {
   private static final Space SPACE = new Space(1L << 50, 1L << 50);
 

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// A file of a [TrialDisk]: a sequence of pieces, each of which is a range of an unchanged file,
-/// bytes that were written on trial, or zeros. Closing it does nothing.
+/// bytes written in memory, or zeros. Closing it does nothing.
 final class TrialFile implements Disk.File {
   /// The content of the file from one position up to the next piece.
   private sealed interface Piece {
@@ -126,7 +126,7 @@ final class TrialFile implements Disk.File {
     }
   }
 
-  /// Makes a piece begin at `position`, if that is in the file.
+  /// Ensures that a piece begins at `position`, if that is inside the file.
   private void splitAt(long position) {
     if (position < size && !pieces.containsKey(position)) {
       Map.Entry<Long, Piece> piece = pieces.floorEntry(position);

@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the files below a [TrialDisk], and keeps a few of them open. The owner sees to it that one
-/// task at a time uses it.
+/// Reads the real files behind a [TrialDisk], and keeps a few of them open. The owner ensures that
+/// only one task at a time uses it.
 final class UnchangedFiles {
   private static final int MOST_OPEN = 32;
 
@@ -37,8 +37,8 @@ final class UnchangedFiles {
     lastRead = range;
   }
 
-  /// The range that `bytes` were just read from, null if they were not. So a copy of a large file
-  /// takes no memory.
+  /// Returns the range that `bytes` were just read from, or null. This lets a copy of a large file
+  /// take no memory.
   @Nullable Range origin(ByteBuffer bytes) throws IOException {
     Range range = lastRead;
     if (range == null || bytes.remaining() < LEAST_TO_RECOGNISE) {

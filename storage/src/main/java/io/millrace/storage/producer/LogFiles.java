@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The files in a partition's directory, and what recovery does to them.
+/// The files in a partition's directory, and the operations that recovery applies to them.
 public final class LogFiles {
   private final Disk disk;
   private final Path directory;
@@ -34,7 +34,7 @@ public final class LogFiles {
     this.directory = directory;
   }
 
-  /// Lists a directory, and removes what interrupted deletions and replacements left behind. The
+  /// Lists a directory, and removes the leftovers of interrupted deletions and replacements. The
   /// names of deleted segments stay for now, since the checkpoint may still contain these segments.
   public static LogFiles in(Disk disk, Path directory) throws IOException {
     LogFiles files = new LogFiles(disk, directory);
@@ -118,7 +118,7 @@ public final class LogFiles {
     }
   }
 
-  /// The offset after the last one in an index, as far as its last entry tells.
+  /// The offset after the last one in an index, according to its last entry.
   private long endOfIndex(String name, long baseOffset, String suffix) throws IOException {
     int entry =
         switch (suffix) {
@@ -143,7 +143,7 @@ public final class LogFiles {
     return Collections.binarySearch(segments, baseOffset) >= 0;
   }
 
-  /// Notes a segment that was made.
+  /// Notes a newly created segment.
   public void add(long baseOffset) {
     segments.add(baseOffset);
     Collections.sort(segments);
@@ -195,7 +195,7 @@ public final class LogFiles {
   /// The size of a file, 0 if it is missing.
   public static int sizeOf(Disk disk, Path path) throws IOException {
     try {
-      // Small segments have no index files, and an exception for each slows the start down.
+      // Small segments have no index files, and an exception for each would slow startup.
       return disk.exists(path) ? (int) Math.min(Integer.MAX_VALUE, disk.size(path)) : 0;
     } catch (NoSuchFileException e) {
       return 0;
@@ -206,8 +206,7 @@ public final class LogFiles {
     return sizeOf(disk, directory.resolve(LogNames.file(baseOffset, LogNames.LOG)));
   }
 
-  /// Renames the files of a segment, so that nothing uses them any more. Returns the new path of
-  /// its data.
+  /// Quarantines the files of a segment by renaming them. Returns the new path of its data file.
   public Path quarantine(long baseOffset) throws IOException {
     for (String suffix :
         List.of(LogNames.OFFSET_INDEX, LogNames.TIME_INDEX, LogNames.TRANSACTION_INDEX)) {

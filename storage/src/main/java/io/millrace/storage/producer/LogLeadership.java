@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// it also holds back batches that would overtake earlier ones of the same producer. Guarded by the
 /// lock of the log.
 public final class LogLeadership {
-  /// How long a client may wait for answers of the previous leader: twice the default of the Java
-  /// client. Only then does it send the unanswered batches again.
+  /// How long a client may wait for responses from the previous leader: twice the Java client's
+  /// default. Only then does it retry the unacknowledged batches.
   private static final Duration LATECOMERS = Duration.ofSeconds(60);
 
   /// If more batches are held back, the oldest one is forgotten, and then held back once more.
@@ -30,8 +30,8 @@ public final class LogLeadership {
   /// Appends of earlier leader epochs are refused.
   private int firstEpoch;
 
-  /// When the batches that the previous leader left unanswered have all been sent again; null if
-  /// there was no previous leader.
+  /// The time by which clients have retried all batches that the previous leader left
+  /// unacknowledged; null if there was no previous leader.
   private @Nullable Deadline settledAt;
 
   private final LinkedHashSet<FirstBatch> heldBack = new LinkedHashSet<>();
@@ -51,11 +51,11 @@ public final class LogLeadership {
     firstEpoch = Math.max(firstEpoch, leaderEpoch + 1);
   }
 
-  /// Whether to refuse this batch, the first one of a producer that is unknown here. Earlier
-  /// batches may have been sent to the previous leader and still have to come.
+  /// Whether to reject this batch, the first of a producer that is unknown here. Earlier batches
+  /// may have been sent to the previous leader and may still be retried here.
   ///
-  /// A batch is refused only once. Clients send it again only when all batches before it are
-  /// answered, so the second time it overtakes none.
+  /// A batch is rejected only once. Clients retry it only after all earlier batches have a
+  /// response, so the second time it overtakes none.
   boolean holdsBack(BatchCursor batch) {
     if (settledAt == null) {
       return false;

@@ -10,8 +10,8 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The transactions of a log, while its batches are read in order: which batches belong to aborted
-/// ones, and which markers have no more data before them.
+/// Tracks the transactions of a log while its batches are read in order: which batches belong to
+/// aborted transactions, and which markers have no data left before them.
 public final class PassingTransactions {
   private final PriorityQueue<AbortedTransaction> upcoming =
       new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
@@ -43,7 +43,8 @@ public final class PassingTransactions {
     return withData.remove(producerId);
   }
 
-  /// The aborted transaction that the marker at this offset has ended; null if that was committed.
+  /// Returns the aborted transaction that the marker at this offset ended; null if the marker is a
+  /// commit.
   public @Nullable AbortedTransaction abortedBy(long producerId, long markerOffset) {
     AbortedTransaction last = aborted.get(producerId);
     return last != null && last.lastOffset() == markerOffset ? last : null;

@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Bounds the producer state of all logs of a node (`producer.state.max.bytes`). An entry is one
-/// producer in one partition. At the bound the entries that have been silent longest are forgotten,
-/// in whichever logs they are, as they would be after `producer.id.expiration.ms`. Producers in a
-/// transaction stay.
+/// producer in one partition. At the limit, the entries that have been idle longest are evicted,
+/// across all logs, as they would be after `producer.id.expiration.ms`. Producers in a transaction
+/// stay.
 ///
-/// Logs only count the entries that they add. When the sum may be above the bound, the task that
-/// added last counts exactly and forgets an eighth. So the cost per new entry is constant.
+/// Logs only count the entries that they add. When the sum may exceed the limit, the task that
+/// added last counts exactly and evicts an eighth. So the amortised cost per new entry is constant.
 public final class ProducerBudget {
   /// The heap that an entry takes.
   static final int ENTRY_BYTES = 240;
@@ -57,12 +57,12 @@ public final class ProducerBudget {
     this.sweepAt = maxEntries;
   }
 
-  /// The most entries of all logs together.
+  /// The maximum number of entries across all logs.
   public int maxEntries() {
     return maxEntries;
   }
 
-  /// How many entries were forgotten before they expired.
+  /// The number of entries evicted before they expired.
   public long forgotten() {
     return forgotten.get();
   }
@@ -76,7 +76,7 @@ public final class ProducerBudget {
     upperBound.addAndGet(entries);
   }
 
-  /// Forgets entries if there are too many. The caller holds no lock of a log.
+  /// Evicts entries if there are too many. The caller must not hold any log's lock.
   public void enforce(Clock clock) {
     if (upperBound.get() <= sweepAt) {
       return;
@@ -91,7 +91,7 @@ public final class ProducerBudget {
     }
   }
 
-  /// Passes over logs whose lock is taken: their disk may hang.
+  /// Skips logs whose lock is held: their disk may hang.
   @GuardedBy("sweeping")
   private void sweep(long nowMs) {
     long counted = upperBound.get();
@@ -115,12 +115,12 @@ public final class ProducerBudget {
       warn(nowMs, cutoff);
     }
     upperBound.addAndGet(entries - counted);
-    // Open transactions may keep the state above the bound. Then not every append sweeps.
+    // Open transactions may keep the state above the limit. Avoid sweeping on every append then.
     sweepAt = Math.max(maxEntries, entries + maxEntries / 16);
   }
 
-  /// Takes the entries before a time, and an even share of those at that time. All entries that a
-  /// start has loaded have nearly the same one.
+  /// Selects the entries older than a time, and an even share of those at exactly that time. All
+  /// entries loaded at startup have nearly the same time.
   private static final class Cutoff {
     private final long timeMs;
     private final int ties;

@@ -13,11 +13,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Collects the producer states as of the end of a log, from a snapshot and the batch headers after
+/// Rebuilds the producer states as of the end of a log, from a snapshot and the batch headers after
 /// it. Passes the aborted transactions among these batches to a [Sink].
 ///
 /// A damaged header could invent a producer, or a transaction that never ends. So the checksum of a
-/// batch is verified unless the batch merely continues what is known. Most batches do.
+/// batch is verified unless the batch merely continues a known producer state. Most batches do.
 public final class ProducerReplay {
   /// Receives an aborted transaction whose marker is in `segment`.
   public interface Sink {

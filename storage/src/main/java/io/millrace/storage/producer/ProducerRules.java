@@ -6,30 +6,31 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.segment.EndMarker;
 import org.jspecify.annotations.Nullable;
 
-/// The rules by which a producer's next batch, and the marker that ends its transaction, may be
-/// appended. They are those of Kafka's brokers, and stricter where Kafka lets records be written
-/// twice or out of order. Called under the lock of the log, and changes nothing.
+/// The rules for appending a producer's next batch, and the marker that ends its transaction. They
+/// are Kafka's, but stricter where Kafka allows duplicates or reordering. Called under the log's
+/// lock, and changes nothing.
 public final class ProducerRules {
-  /// From this version of transactions on, a marker has a higher epoch than the data it ends
-  /// (KIP-890), so that it cannot end the next transaction too.
+  /// From this transaction version on, a marker has a higher epoch than the data it ends (KIP-890),
+  /// so that it cannot end the next transaction too.
   private static final short FIRST_VERSION_WITH_NEW_EPOCH = 2;
 
   /// Returned in place of a slot: the batch is new.
   public static final int NEW = -1;
 
-  /// Returned in place of a slot: the batch was appended before those that are remembered.
+  /// Returned in place of a slot: the batch is a duplicate that is older than the remembered
+  /// batches.
   public static final int BEFORE_WINDOW = -2;
 
   private ProducerRules() {}
 
   /// Checks that a client's batch follows the last one of its producer, and that a transaction
-  /// which it opens was verified. Returns [#NEW] for a new batch. For one that was appended before,
-  /// returns its slot in the state of the producer, or [#BEFORE_WINDOW].
+  /// which it opens was verified. Returns [#NEW] for a new batch. For a duplicate, returns its slot
+  /// in the producer's state, or [#BEFORE_WINDOW].
   ///
-  /// A new epoch begins with sequence 0. A producer without state may begin with any sequence,
-  /// because it was silent for long or its records are deleted. After a change of leadership,
-  /// however, its earlier batches may still have to come: see [LogLeadership#holdsBack]. In a
-  /// transaction, the verification knows the first sequence.
+  /// A new epoch begins with sequence number 0. A producer without state may begin with any
+  /// sequence number, because it was idle for long or its records are deleted. After a leader
+  /// change, however, its earlier batches may still be retried: see [LogLeadership#holdsBack]. In a
+  /// transaction, the verification knows the first sequence number.
   public static int checkClient(
       ProducerStates producers,
       BatchCursor batch,
@@ -50,7 +51,7 @@ public final class ProducerRules {
     checkTransaction(producers, state, batch, guard);
     if (state == null) {
       if (batch.baseSequence() != 0 && !batch.isTransactional() && leadership.holdsBack(batch)) {
-        // Not OUT_OF_ORDER_SEQUENCE_NUMBER, which clients take for lost records.
+        // Not OUT_OF_ORDER_SEQUENCE_NUMBER, which clients interpret as lost records.
         throw new InvalidBatchException(
             ErrorCode.NOT_ENOUGH_REPLICAS,
             "the leader has changed, and producer "
@@ -78,9 +79,9 @@ public final class ProducerRules {
     return NEW;
   }
 
-  /// Checks a batch that a coordinator appends for a producer: offsets in a transaction, which have
-  /// no sequence. With [VerificationGuard#NONE] the coordinator is trusted to have verified the
-  /// transaction.
+  /// Checks a batch that a coordinator appends for a producer: transactional offset commits, which
+  /// have no sequence number. With [VerificationGuard#NONE] the coordinator is trusted to have
+  /// verified the transaction.
   public static void checkCoordinator(
       ProducerStates producers, BatchCursor batch, VerificationGuard guard) {
     ProducerState state = producers.get(batch.producerId());

@@ -14,10 +14,10 @@ import java.util.zip.CRC32C;
 /// Writes and reads the producer states of a log as of one offset, in Kafka's `<offset>.snapshot`
 /// format (version 1): version, CRC32C of the rest, and for each producer its last batch.
 ///
-/// Kafka keeps only the last batch of a producer there. If the producer sends an earlier one again
-/// after a restart, Kafka neither recognises nor accepts it. So a section of our own follows, which
-/// Kafka's reader ignores. It has the earlier batches of each window, in the order of the
-/// producers, and whether the sequences before them were appended.
+/// Kafka keeps only the last batch of a producer there. If the producer retries an earlier one
+/// after a restart, Kafka neither recognises nor accepts it. So a Millrace-specific section
+/// follows, which Kafka's reader ignores. It has the earlier batches of each window, in the order
+/// of the producers, and whether the sequences before them were appended.
 public final class ProducerSnapshot {
   private static final short VERSION = 1;
   private static final int CHECKED_FROM = 6;

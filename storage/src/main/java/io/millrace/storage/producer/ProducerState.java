@@ -5,7 +5,7 @@ import io.millrace.storage.segment.EndMarker;
 import java.util.Arrays;
 
 /// The state of one idempotent producer in a log: its epoch, its transaction, and its last batches.
-/// The batches serve to recognise duplicates. Guarded by the lock of the log.
+/// The batches are used to detect duplicates. Guarded by the lock of the log.
 public final class ProducerState {
   /// The number of batches that are remembered: as many as an idempotent producer has in flight
   /// (KIP-98).
@@ -29,7 +29,7 @@ public final class ProducerState {
 
   /// The window is a ring of `count` batches, with the youngest at `youngest`. A batch takes three
   /// elements: last offset, timestamp, and last sequence with offset delta. The ring begins with
-  /// room for one batch, which is all that a short-lived producer may ever write.
+  /// space for one batch, which is all that a short-lived producer may ever write.
   private long[] window = new long[BATCH_ELEMENTS];
 
   private int count;
@@ -101,8 +101,8 @@ public final class ProducerState {
     return count;
   }
 
-  /// The last sequence. -1 if no batch is known, or the last one had no sequence, as those of
-  /// coordinators.
+  /// The last sequence number; -1 if no batch is known, or if the last batch had none, like those
+  /// of coordinators.
   int lastSequence() {
     return count == 0 ? NO_SEQUENCE : lastSequenceAt(youngest);
   }
@@ -152,16 +152,16 @@ public final class ProducerState {
     return -1;
   }
 
-  /// Whether a batch with these sequences was certainly appended before those that are remembered.
-  /// After a change of leadership, a client sends new batches to the new leader while the old one
-  /// still owes it answers. What it sends again after that may be any number of batches behind.
+  /// Whether a batch with these sequence numbers was certainly appended before the remembered ones.
+  /// After a leader change, a client sends new batches to the new leader while responses from the
+  /// old one are outstanding. Its later retries may be any number of batches old.
   boolean isBeforeWindow(short batchEpoch, int baseSequence, int lastSequence) {
     if (batchEpoch != epoch || !isGapless || count == 0) {
       return false;
     }
     int oldest = slot(0);
     int first = lastSequenceAt(oldest) - offsetDeltaAt(oldest);
-    // Sequences beyond the point where they start at 0 again do not count: they may be new.
+    // Sequence numbers past the wrap-around to 0 do not count: they may be new.
     return baseSequence <= lastSequence && lastSequence < first;
   }
 
@@ -174,7 +174,7 @@ public final class ProducerState {
   }
 
   /// Whether a batch with this epoch and `baseSequence` follows the last one. As in Kafka, a
-  /// producer whose epoch is unknown may go on with any sequence.
+  /// producer whose epoch is unknown may continue with any sequence number.
   boolean isNext(short batchEpoch, int baseSequence) {
     if (epoch == NO_EPOCH) {
       return true;
@@ -186,7 +186,7 @@ public final class ProducerState {
     return baseSequence == (last == NO_SEQUENCE ? 0 : RecordBatches.incrementSequence(last, 1));
   }
 
-  /// Takes in a batch. A new epoch starts with an empty window.
+  /// Adds a batch. A new epoch starts with an empty window.
   void add(short batchEpoch, int lastSequence, long lastOffset, int offsetDelta, long timestamp) {
     moveTo(batchEpoch);
     if (count == 0) {

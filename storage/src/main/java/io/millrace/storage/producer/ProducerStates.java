@@ -16,17 +16,17 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The idempotent producers of a log, in the order of their last use, and their open transactions.
-/// Guarded by the lock of the log.
+/// The idempotent producers of a log, in order of last use, and their open transactions. Guarded by
+/// the log's lock.
 ///
-/// If there are more than `maxProducers`, the one that has been silent longest is forgotten, so
-/// that a client that makes up producer ids cannot fill the memory. Producers in a transaction
-/// stay, because their records would count as committed otherwise. A client cannot make these up,
-/// since a transaction is verified before it is opened.
+/// Above `maxProducers`, the producer that has been idle longest is evicted, so that a client that
+/// invents producer ids cannot fill the memory. Producers in a transaction stay, because their
+/// records would otherwise count as committed. A client cannot invent these, since a transaction is
+/// verified before it is opened.
 public final class ProducerStates {
   private static final float LOAD_FACTOR = 0.75f;
 
-  /// How many producers in transactions are skipped in search of one to forget.
+  /// The maximum number of producers in transactions to skip when looking for one to evict.
   private static final int MAX_PASSED_OVER = 16;
 
   private final int maxProducers;
@@ -38,10 +38,10 @@ public final class ProducerStates {
   /// The producers of the open transactions by first offset. Created with the first transaction.
   private @Nullable TreeMap<Long, Long> open;
 
-  /// The producer that appended last. It mostly is the one that appends next.
+  /// The producer that appended last, and usually appends next.
   private @Nullable ProducerState last;
 
-  /// Told of added entries. Null while these states belong to no open log.
+  /// Notified of added entries. Null while these states belong to no open log.
   private @Nullable IntConsumer budget;
 
   /// The number of producers and verifications. Read without the lock.
@@ -52,7 +52,7 @@ public final class ProducerStates {
     this.verifications = new Verifications(maxProducers);
   }
 
-  /// No producers, with the same limit.
+  /// Returns empty states with the same limit.
   public ProducerStates emptyCopy() {
     return new ProducerStates(maxProducers);
   }
@@ -75,7 +75,7 @@ public final class ProducerStates {
     entries = now;
   }
 
-  /// Passes on when each entry that may be forgotten was last used.
+  /// Passes the last-use time of each evictable entry to the consumer.
   void forEachForgettable(LongConsumer lastSeenMs) {
     recount();
     verifications.forEachBegin(lastSeenMs);
@@ -86,8 +86,8 @@ public final class ProducerStates {
     }
   }
 
-  /// Forgets the entries whose time of last use `isOld` accepts, unless they are in a transaction.
-  /// Returns the number of forgotten producers.
+  /// Evicts the entries whose last-use time satisfies `isOld`, unless they are in a transaction.
+  /// Returns the number of evicted producers.
   int forgetIf(LongPredicate isOld) {
     verifications.forgetIf(isOld);
     int before = all().size();
@@ -111,7 +111,7 @@ public final class ProducerStates {
     return states == null || states.isEmpty();
   }
 
-  /// All producers, from the one that has been silent longest to the one that was used last.
+  /// All producers, least recently used first.
   public Collection<ProducerState> all() {
     return states == null ? List.of() : states.values();
   }
@@ -160,7 +160,7 @@ public final class ProducerStates {
   }
 
   /// Whether a batch has no producer, or is the next one of a known producer and neither opens nor
-  /// ends a transaction. Damage to the header at `at` would hardly leave it so.
+  /// ends a transaction. A damaged header at `at` is unlikely to pass this test.
   boolean isContinuedBy(ByteBuffer batch, int at) {
     long producerId = BatchHeader.producerId(batch, at);
     if (producerId == RecordBatches.NO_PRODUCER_ID) {
@@ -180,9 +180,9 @@ public final class ProducerStates {
             == RecordBatches.incrementSequence(state.lastSequence(), count);
   }
 
-  /// Takes in a batch that was appended or is read again, and that has its offsets. Its header is
-  /// at `at`; a marker has to be there as a whole. Ignores a batch without a producer. Returns the
-  /// transaction that the batch has ended, or null.
+  /// Applies a batch that was appended or is being replayed, and already has its offsets. Its
+  /// header is at `at`; a marker must be in the buffer completely. Ignores a batch without a
+  /// producer. Returns the transaction that the batch ended, or null.
   public @Nullable EndedTransaction add(ByteBuffer batch, int at, long nowMs) {
     if (!BatchHeader.hasProducerId(batch, at)) {
       return null;
@@ -275,14 +275,14 @@ public final class ProducerStates {
       if (!eldest.getValue().isInTransaction()) {
         all.remove(eldest.getKey());
       } else {
-        // Moves the producer to the other end, so that the next search begins behind it.
+        // Moves the producer to the other end, so that the next search begins after it.
         all.put(eldest.getKey(), eldest.getValue());
       }
     }
   }
 
-  /// Forgets producers that were silent for `expirationMs`, unless they are in a transaction.
-  /// Returns how many.
+  /// Expires producers that were idle for `expirationMs`, unless they are in a transaction. Returns
+  /// how many.
   public int expire(long nowMs, long expirationMs) {
     return forgetIf(lastSeenMs -> nowMs - lastSeenMs >= expirationMs);
   }

@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The transactions that readers of committed data may not pass: open ones, and ended ones whose
-/// markers are not committed yet, so that a crash could open them again.
+/// The transactions that hold back the last stable offset: open ones, and ended ones whose markers
+/// are not committed yet, so that a crash could open them again.
 ///
 /// Changed under the lock of the log. [#firstOffset] is read without it, and is published before
 /// the log end offset passes the first record of a transaction. So a task that reads the high
@@ -63,7 +63,8 @@ public final class UndecidedTransactions {
     publish();
   }
 
-  /// Notes that the log was truncated at `endOffset`. The producers are already as they were then.
+  /// Notes that the log was truncated at `endOffset`. The producer states are already rolled back
+  /// to it.
   public void noteTruncated(long endOffset) {
     if (ended != null) {
       ended.removeIf(transaction -> transaction.markerOffset() >= endOffset);

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// There are at most `maxProducers`. Beyond that the oldest one is forgotten, and its batch is
 /// refused.
 public final class Verifications {
-  /// @param lowestSequence the lowest one of the batches that wait, so that the first batch is
-  ///   appended first
+  /// @param lowestSequence the lowest sequence number of the waiting batches, so that the first
+  ///   batch is appended first
   private record Verification(
       VerificationGuard guard, short epoch, int lowestSequence, long begunMs) {}
 
@@ -66,7 +66,7 @@ public final class Verifications {
     return all == null ? null : all.get(producerId);
   }
 
-  /// Makes the producer's guard invalid.
+  /// Invalidates the producer's guard.
   public void end(long producerId) {
     if (pending != null) {
       pending.remove(producerId);

@@ -16,8 +16,8 @@ final class IndexCheck {
   private IndexCheck() {}
 
   /// Whether both index files of a segment match the checkpoint. Indexes of sealed segments were
-  /// flushed before the checkpoint knew the segments as sealed, so their sizes tell. Those of the
-  /// last segment are read, and entries that came after the checkpoint are dropped.
+  /// flushed before the checkpoint recorded the segments as sealed, so comparing sizes is enough.
+  /// Those of the last segment are read, and entries that came after the checkpoint are dropped.
   static boolean isUsable(Disk disk, Segment segment, SegmentState expected, boolean isLast)
       throws IOException {
     IndexFile offsets = segment.offsetIndex().file();

@@ -23,21 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Replays the [Journal] into the segments, after a crash and before a log is opened. The segments
-/// then hold every acknowledged record again. If the disk is full, the same is done again later.
+/// then hold every acknowledged record again. If the disk is full, the replay is repeated later.
 public final class JournalReplay {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
-  /// The most segments that are open at the same time.
+  /// The maximum number of segments open at the same time.
   private static final int MOST_OPEN = 256;
 
   private final Host host;
   private final Disk disk;
   private final Path directory;
 
-  /// Says that all entries up to a frame are void which speak of segments below `end`.
+  /// Invalidates all entries up to a frame for segments below `end`.
   private record Cut(long sequence, long end) {}
 
-  /// The cuts of each log, by the name of its directory.
+  /// The invalidations of each log, by directory name.
   private final Map<String, List<Cut>> cuts = new TreeMap<>();
 
   /// The generation of the checkpoint before the last frame.
@@ -56,7 +56,7 @@ public final class JournalReplay {
   /// Brings the segments of a log directory up to date, durably, and removes the journal. Returns
   /// the segments that were written to.
   ///
-  /// @param generationWithoutJournal of the last checkpoint: see [DirectoryCheckpoint.Content]
+  /// @param generationWithoutJournal from the last checkpoint: see [DirectoryCheckpoint.Content]
   public static Set<Path> run(Host host, Path directory, long generationWithoutJournal)
       throws IOException {
     Disk disk = host.disk();
@@ -99,8 +99,8 @@ public final class JournalReplay {
 
   private void replay(List<Part> parts, long generationWithoutJournal) throws IOException {
     forEach(parts, this::note);
-    // A version that knows no journal may have written a checkpoint after the last frame. It may
-    // have cut logs, too.
+    // A version without journal support may have written a checkpoint after the last frame. It may
+    // also have truncated logs.
     if (generationWithoutJournal > lastGeneration) {
       LOG.warn(
           "{}: the journal is not used: an earlier version has written to the logs after it",
@@ -115,8 +115,8 @@ public final class JournalReplay {
     SegmentTails.forceAll(host, written);
   }
 
-  /// Visits the frames of all files in their order. After the last frame of a file there are frames
-  /// from when it was written before, which have lower sequence numbers.
+  /// Visits the frames of all files in order. A file's last frame is followed by stale frames from
+  /// an earlier pass, which have lower sequence numbers.
   private static void forEach(List<Part> parts, Visitor visitor) throws IOException {
     for (Part part : parts) {
       long position = 0;
@@ -155,7 +155,7 @@ public final class JournalReplay {
   }
 
   /// Writes the bytes of an entry to their segment. Nothing happens if the segment was deleted, or
-  /// ends before them: then the log was being cut.
+  /// ends before them: then the log was being truncated.
   private void write(JournalFrame.Entry entry) throws IOException {
     Path path =
         directory.resolve(entry.log()).resolve(LogNames.file(entry.baseOffset(), LogNames.LOG));
@@ -182,7 +182,7 @@ public final class JournalReplay {
     }
   }
 
-  /// Closes the segments that were not used for longest, until `count` are open.
+  /// Closes the least recently used segments until only `count` are open.
   private void close(int count) throws IOException {
     var files = open.values().iterator();
     while (open.size() > count) {

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the files of an existing log: at once if it was closed in order, otherwise after checking
-/// what follows its flushed point. [RecoveryCase] is the table of what it may find.
+/// Opens the files of an existing log: immediately if it was closed cleanly, otherwise after
+/// checking the data beyond its flushed point. [RecoveryCase] lists the states that it may find.
 ///
 /// One object opens one log. Nothing else uses the directory meanwhile.
 public final class LogRecovery {
@@ -56,7 +56,7 @@ public final class LogRecovery {
 
   /// The defects that recovery found in the log.
   ///
-  /// @param setAside the files that were renamed because they could not be read whole
+  /// @param setAside the files that were renamed because they could not be read completely
   public record Findings(Set<RecoveryCase> cases, DamageMark damage, List<String> setAside) {
     static final Findings NONE = new Findings(Set.of(), DamageMark.NONE, List.of());
   }
@@ -73,9 +73,8 @@ public final class LogRecovery {
       long reachedOffset,
       SegmentTails.State tail) {}
 
-  /// An upper limit for the records that a log gets after its last checkpoint. If the end of a log
-  /// is lost, the offset of its last record is unknown. The next record then gets an offset that is
-  /// so much higher.
+  /// An upper bound on the records appended to a log after its last checkpoint. If the end of a log
+  /// is lost, its last offset is unknown, so the next record's offset skips ahead by this much.
   static final long MOST_SINCE_CHECKPOINT = 10_000_000;
 
   private final Disk disk;
@@ -155,7 +154,7 @@ public final class LogRecovery {
     return finish(files);
   }
 
-  /// The lowest offset that certainly no record had, as far as the files that are left can tell.
+  /// The lowest offset that was certainly never assigned, judging by the remaining files.
   private long nextOffset(LogFiles files) throws IOException {
     long reached = Math.max(segments.endOffset(), files.highestKnown());
     reached = Math.max(reached, findings.nextOffset());
@@ -234,7 +233,7 @@ public final class LogRecovery {
     epochs.cutAt(end);
     epochs.startAt(start);
     if (files.removeSnapshotsAbove(end)) {
-      // A snapshot that came back after a crash would be taken for one of later records.
+      // A snapshot that reappeared after a crash would be mistaken for one of later records.
       disk.forceDirectory(directory);
     }
     RecoveredProducers.Collected collected;

@@ -23,8 +23,8 @@ final class RecoveredEpochs {
     return epochs;
   }
 
-  /// No checksum covers the epoch of a batch, and epochs never go back. So if one does, either it
-  /// or the one before is damaged. The next batch tells which.
+  /// No checksum covers the epoch of a batch, and epochs never decrease. So if one does, either
+  /// that batch or the previous one is damaged. The next batch shows which.
   void add(int epoch, long baseOffset) {
     LeaderEpochs higher = epochsBefore;
     epochsBefore = null;

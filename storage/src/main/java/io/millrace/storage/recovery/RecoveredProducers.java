@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The producers and aborted transactions of a log that is being opened. They are collected from a
-/// snapshot and the batches after it, once the segments are there. Used by one task.
+/// snapshot and the batches after it, once the segments are open. Used by one task.
 final class RecoveredProducers {
   private final Disk disk;
   private final Path directory;
@@ -29,7 +29,7 @@ final class RecoveredProducers {
   /// Whether there is any producer.
   private boolean areThere;
 
-  /// The offset from which on the transaction indexes are incomplete.
+  /// The first offset from which the transaction indexes are incomplete.
   private long unindexedFrom;
 
   /// The recovered states of the producers.
@@ -60,7 +60,7 @@ final class RecoveredProducers {
     areThere |= hasProducerId;
   }
 
-  /// Notes that the transaction indexes lack something from `offset` on.
+  /// Notes that the transaction indexes are incomplete from `offset` on.
   void noteUnindexed(long offset) {
     unindexedFrom = Math.min(unindexedFrom, offset);
   }
@@ -77,8 +77,8 @@ final class RecoveredProducers {
     }
   }
 
-  /// Collects the producers as of `endOffset`, and completes the transaction indexes. If these are
-  /// incomplete from before the snapshot on, an older snapshot is used for them. Throws a
+  /// Collects the producers as of `endOffset`, and completes the transaction indexes. If their gap
+  /// begins before the snapshot, an older snapshot is used for them. Throws a
   /// [DamagedBatchException] if a segment has to be salvaged first.
   Collected collect(LogFiles files, List<Segment> segments, long endOffset) throws IOException {
     ProducerStates states = new ProducerStates(maxProducers);

@@ -22,13 +22,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The segments of a log that is being opened. Checks one after the other, cuts off a torn end, and
-/// sets aside what is damaged. Used by one task.
+/// The segments of a log that is being opened. Checks them in order, truncates a torn tail, and
+/// quarantines damaged segments. Used by one task.
 final class RecoveredSegments {
-  /// No segment gets so many records.
+  /// More records than any segment holds.
   private static final int MOST_IN_A_SEGMENT = Integer.MAX_VALUE / 2;
 
-  /// If deleted files are kept at least this long, a checkpoint knows of the deletion before they
+  /// If deleted files are kept at least this long, a checkpoint records the deletion before they
   /// are gone.
   private static final long KEPT_MS = 30_000;
 
@@ -78,7 +78,7 @@ final class RecoveredSegments {
     return endOffset;
   }
 
-  /// Opens the segments of a log that was closed in order, without reading them.
+  /// Opens the segments of a log that was closed cleanly, without reading them.
   void openClosed(CheckpointedLog exact) {
     List<SegmentState> states = exact.segments();
     endOffset = exact.offsets().end();
@@ -88,7 +88,7 @@ final class RecoveredSegments {
     }
   }
 
-  /// Opens the segments that are there, and notes those that are missing.
+  /// Opens the existing segments, and notes the missing ones.
   void open(LogFiles files) throws IOException {
     TreeMap<Long, SegmentState> flushed = new TreeMap<>();
     long flushedEnd = 0;
@@ -130,8 +130,8 @@ final class RecoveredSegments {
     }
     boolean isBehindGap = base > endOffset && !findings.isAfterLoss();
     if (isBehindGap && base > known.reachedOffset() && !hasValid(files, base)) {
-      // The end of the segment before was lost, or the name of one between, but not this name. The
-      // log must not claim to have what is missing.
+      // The end of the previous segment, or a whole segment in between, was lost, but this file
+      // survived. The log must not claim to have the missing records.
       findings.add(RecoveryCase.TORN_TAIL);
       mustForce = true;
       files.remove(base);
@@ -149,10 +149,10 @@ final class RecoveredSegments {
     scan(files, segment, 0, 0);
   }
 
-  /// Whether a gap before a segment is known to have been there before the crash. Appends leave
-  /// none between two segments, unless it is too large for an index. But records may have been lost
-  /// earlier, and logs from Kafka have gaps. So do copies of compacted logs that an earlier version
-  /// made. Nothing tells these from a loss, so they are copied again from there on.
+  /// Whether a gap before a segment is known to predate the crash. Appends leave no gap between two
+  /// segments, unless it is too large for an index. But records may have been lost earlier, and
+  /// logs from Kafka have gaps. So do replicas of compacted logs that an earlier version wrote.
+  /// These cannot be distinguished from a loss, so they are replicated again from the gap on.
   private boolean isOldGap(LogFiles files, long base) throws IOException {
     if (state != null || files.hadIndexOfMissing(endOffset, base)) {
       return false;
@@ -164,7 +164,7 @@ final class RecoveredSegments {
   }
 
   /// Whether a missing segment was lost rather than deleted. The files of deleted segments are kept
-  /// until a checkpoint knows of the deletion, unless the topic says that they go sooner.
+  /// until a checkpoint records the deletion, unless the topic configures a shorter delay.
   private boolean isLost(LogFiles files, SegmentState missing) {
     return missing.sizeInBytes() > 0
         && config.retention().fileDeleteDelayMs() >= KEPT_MS
@@ -314,7 +314,7 @@ final class RecoveredSegments {
     }
   }
 
-  /// Sets a damaged segment aside, and replaces it by its valid batches.
+  /// Quarantines a damaged segment, and replaces it by its valid batches.
   private void salvage(LogFiles files, long base, RecoveryCase why) throws IOException {
     findings.endLoss(endOffset, base);
     segments.removeIf(segment -> segment.baseOffset() == base);
@@ -343,7 +343,7 @@ final class RecoveredSegments {
     findings.widenDamage(endOffset);
   }
 
-  /// Sets a segment aside that turns out to be damaged after later ones were opened.
+  /// Quarantines a segment that turns out to be damaged after later ones were opened.
   void salvageAmong(LogFiles files, long base) throws IOException {
     int index = segments.stream().map(Segment::baseOffset).toList().indexOf(base);
     List<Segment> later = List.copyOf(segments.subList(index + 1, segments.size()));
@@ -392,7 +392,7 @@ final class RecoveredSegments {
     startAt(offset);
   }
 
-  /// Makes the accepted records durable before anybody sees them. Otherwise a reader could see
+  /// Makes the accepted records durable before they become visible. Otherwise a reader could see
   /// records that are lost in the next crash.
   void force() throws IOException {
     if (!mustForce) {

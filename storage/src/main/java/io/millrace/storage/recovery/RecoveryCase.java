@@ -7,25 +7,25 @@ import java.util.stream.Collectors;
 /// one may apply to a log. "Flushed" is what the last checkpoint says was on stable storage.
 ///
 /// The rule behind the table: a record that may have been acknowledged is never dropped silently.
-/// Only bytes beyond the flushed point with nothing valid after them are cut off; all else that
-/// cannot be read is set aside under another name and reported.
+/// Only bytes beyond the flushed point with nothing valid after them are truncated; all other
+/// unreadable data is set aside under another name and reported.
 public enum RecoveryCase {
-  /// Closed in order, and every segment has the size that was noted: opened without reading.
+  /// Closed cleanly, and every segment has its checkpointed size: opened without reading.
   CLEAN("was closed in order"),
 
-  /// Not closed in order, and nothing follows the flushed point.
+  /// Not closed cleanly, and nothing follows the flushed point.
   ENDS_AT_FLUSHED("ends where it was flushed"),
 
-  /// The journal had records of the last segment in the checkpoint. They were written to it again
-  /// before the other cases were looked for ([JournalReplay]).
+  /// The journal had records of the last segment in the checkpoint. They were replayed into it
+  /// before the other cases were checked ([JournalReplay]).
   JOURNAL_REPLAYED("had records in the journal, which were written to it again"),
 
   /// Valid batches follow the flushed point, up to the end of the file. They are accepted, and
-  /// flushed before anybody sees them.
+  /// flushed before they become visible.
   VALID_TAIL("has a valid unflushed tail, which was accepted and flushed"),
 
-  /// Beyond the flushed point there is a batch that is not whole or fails its checksum, and no
-  /// valid one after it. That is the write that a crash interrupted. It is cut off.
+  /// Beyond the flushed point there is a batch that is incomplete or fails its checksum, and no
+  /// valid one after it. That is the write that a crash interrupted. It is truncated.
   TORN_TAIL("has a torn tail, which was cut off"),
 
   /// As [#TORN_TAIL], with nothing but zeros: the file had grown and its bytes were not written.
@@ -47,18 +47,18 @@ public enum RecoveryCase {
   BEGINNING_MISSING("lacks its first segments"),
 
   /// The directory of a log that had records holds no segment any more. It starts empty beyond the
-  /// offset where it had ended, so that no offset is given twice.
+  /// offset where it had ended, so that no offset is reused.
   ALL_SEGMENTS_MISSING("has lost all its segments"),
 
-  /// The log was found damaged before, and nobody has dealt with that yet.
+  /// The log was found damaged earlier, and the loss is still unresolved.
   STILL_DAMAGED("was found damaged before"),
 
-  /// A sealed segment has more bytes than it was sealed with: they are cut off.
+  /// A sealed segment has more bytes than it was sealed with: the excess is truncated.
   SEALED_SEGMENT_LONGER("has a sealed segment with bytes behind its end, which were cut off"),
 
-  /// An index is missing, has another size than noted, does not ascend, or has entries beyond the
-  /// end of its segment: rebuilt from the segment. (An index that turns out wrong later, at a
-  /// look-up, is rebuilt then.)
+  /// An index is missing, differs in size from the checkpoint, does not ascend, or has entries
+  /// beyond the end of its segment: rebuilt from the segment. (An index that turns out wrong later,
+  /// at a look-up, is rebuilt then.)
   INDEX_REBUILT("had a missing or wrong index, which was rebuilt"),
 
   /// The producer snapshot is missing or damaged: producers are collected from an older one, or
@@ -75,8 +75,7 @@ public enum RecoveryCase {
   /// beyond the flushed point, and is read.
   NO_CHECKPOINT("is not in the checkpoint and was read in full"),
 
-  /// Records had been deleted up to an offset that the log does not reach any more: it starts empty
-  /// there.
+  /// The log start offset is beyond the recovered end of the log: the log restarts there, empty.
   START_BEYOND_END("ended before its start offset and was emptied");
 
   private final String text;
@@ -90,8 +89,8 @@ public enum RecoveryCase {
     return text;
   }
 
-  /// What is worth a line, for the operator: a text that follows the name of the log. Empty if it
-  /// was found in order.
+  /// Returns the cases worth logging, as a text for the operator that follows the name of the log.
+  /// Empty if the log was healthy.
   public static String textOf(Collection<RecoveryCase> cases) {
     return cases.stream()
         .filter(found -> !found.isOrdinary())
@@ -100,7 +99,7 @@ public enum RecoveryCase {
         .collect(Collectors.joining("; it "));
   }
 
-  /// Whether acknowledged records may be lost, so that somebody has to look.
+  /// Whether acknowledged records may be lost, which needs an operator's attention.
   public boolean isDamage() {
     return switch (this) {
       case DAMAGED_BELOW_FLUSHED,
@@ -127,7 +126,7 @@ public enum RecoveryCase {
     };
   }
 
-  /// Whether the case is part of ordinary operation and not worth a line.
+  /// Whether the case is part of ordinary operation and not worth logging.
   boolean isOrdinary() {
     return this == CLEAN
         || this == ENDS_AT_FLUSHED

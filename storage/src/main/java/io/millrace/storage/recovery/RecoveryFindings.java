@@ -26,7 +26,7 @@ final class RecoveryFindings {
   /// Whether records just before the next segment are known to be missing.
   private boolean isAfterLoss;
 
-  /// What is missing, as far as it is known.
+  /// The missing offsets, as far as they are known.
   private final List<OffsetRange> lost = new ArrayList<>();
 
   private RecoveryFindings(Disk disk, Path directory, DamageMark damage) {
@@ -35,7 +35,7 @@ final class RecoveryFindings {
     this.damage = damage;
   }
 
-  /// Begins with what earlier starts have found, and nobody has dealt with.
+  /// Starts with the unresolved findings of earlier starts.
   static RecoveryFindings begin(Disk disk, Path directory) throws IOException {
     Optional<DamageMark> mark = DamageMark.read(disk, directory);
     RecoveryFindings findings = new RecoveryFindings(disk, directory, mark.orElse(DamageMark.NONE));
@@ -55,8 +55,8 @@ final class RecoveryFindings {
     }
   }
 
-  /// Leaves a mark before anything is changed. Without it the log would look whole after another
-  /// crash.
+  /// Writes a damage mark before anything is changed. Without it the log would look complete after
+  /// another crash.
   void addDamage(RecoveryCase found, long lostFrom, long nextOffset) throws IOException {
     cases.add(found);
     DamageMark marked = damage.with(new DamageMark(lostFrom, nextOffset));
@@ -88,7 +88,7 @@ final class RecoveryFindings {
     return damage.nextOffset();
   }
 
-  /// Notes that offsets from the end of the log up to `nextOffset` may have been given.
+  /// Notes that offsets from the end of the log up to `nextOffset` may have been assigned.
   void reserve(long endOffset, long nextOffset) throws IOException {
     if (isEndLost || isAfterLoss) {
       lost.add(new OffsetRange(endOffset, nextOffset));
@@ -128,9 +128,9 @@ final class RecoveryFindings {
     lost.addAll(ranges);
   }
 
-  /// Completes the findings, and keeps for people which offsets are lost.
+  /// Completes the findings, and records the lost offsets for the operator.
   ///
-  /// @param setAside the files that were renamed because they could not be read whole
+  /// @param setAside the files that were renamed because they could not be read completely
   LogRecovery.Findings finish(List<String> setAside) throws IOException {
     if (!lost.isEmpty() || !setAside.isEmpty()) {
       LostOffsets.add(disk, directory, lost);

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Restores lost records to a log. An operator has put a file `<base offset>.log.restored` into its
-/// directory: a damaged segment that can be read by now, or one from a backup. Its batches are
-/// taken in where the log has none. Offsets that the log has skipped stay skipped.
+/// Restores lost records to a log from a file `<base offset>.log.restored` that an operator has put
+/// into its directory: a damaged segment that is readable again, or one from a backup. Its batches
+/// are merged in where the log has none. Offsets that the log has skipped stay skipped.
 ///
-/// Runs before the log is opened. A crash at any moment does no harm: the same is done again.
+/// Runs before the log is opened. A crash at any moment is harmless: the restore is repeated.
 public final class RestoredSegments {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredSegments.class);
 
@@ -34,7 +34,7 @@ public final class RestoredSegments {
   private final Disk disk;
   private final Path directory;
 
-  /// Batches that follow each other in a file and in their offsets.
+  /// Batches that are consecutive both in a file and by offset.
   private record Run(Disk.File file, int from, int to, OffsetRange offsets) {}
 
   private RestoredSegments(Disk disk, Path directory) {
@@ -42,8 +42,8 @@ public final class RestoredSegments {
     this.directory = directory;
   }
 
-  /// Takes in all such files of a log. It then has the mark [LogNames#BEING_CUT], so that all of it
-  /// is read.
+  /// Merges all such files into a log. The log then has the mark [LogNames#BEING_CUT], so that it
+  /// is scanned in full.
   public static void takeIn(Disk disk, Path directory) throws IOException {
     if (!disk.exists(directory.resolve(LostOffsets.FILE))) {
       return; // Nothing was lost, so the directory need not be listed.

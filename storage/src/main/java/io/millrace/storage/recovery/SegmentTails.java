@@ -21,10 +21,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /// After a crash, forces the active segments that have grown since the last checkpoint, several at
 /// a time. Otherwise the recovery of each log would wait for the disk, one after the other.
 public final class SegmentTails {
-  /// The most segments that are forced at the same time.
+  /// The maximum number of segments forced at the same time.
   private static final int MOST_FORCING = 8;
 
-  /// The state of the last segment that the checkpoint knows of a log.
+  /// The state of a log's last checkpointed segment.
   public enum State {
     /// Bytes beyond the flushed point may be in the page cache only.
     UNFORCED,
@@ -74,7 +74,7 @@ public final class SegmentTails {
     try (Disk.File file = host.disk().open(segment, Disk.OpenMode.EXISTING)) {
       return file.size() > flushedSize;
     } catch (IOException e) {
-      return false; // Recovery meets the same error, which then takes only this log offline.
+      return false; // Recovery hits the same error, which then takes only this log offline.
     }
   }
 

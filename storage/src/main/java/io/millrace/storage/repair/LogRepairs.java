@@ -20,18 +20,18 @@ import org.slf4j.LoggerFactory;
 public final class LogRepairs {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepairs.class);
 
-  /// The pause after a first attempt in vain. Each further one doubles it.
+  /// The backoff after the first failed attempt. Each further failure doubles it.
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
 
   private static final int MOST_DOUBLINGS = 8;
 
-  /// After so many attempts in vain, another replica may take over.
+  /// After this many failed attempts, another replica may take over.
   private static final int PATIENCE = 3;
 
   private final LogHome home;
   private final Function<TopicPartition, Optional<PartitionLog>> logs;
 
-  /// How often places were looked at in vain.
+  /// The number of failed repair attempts per location.
   private final Map<DamageReports.Place, Integer> failures = new HashMap<>();
 
   private Tasks.@Nullable Task task;
@@ -41,7 +41,7 @@ public final class LogRepairs {
     this.logs = logs;
   }
 
-  /// Begins to repair. To be called once.
+  /// Starts repairing. Call once.
   public void start(OtherReplicas others) {
     task = home.host().tasks().startDedicated("log-repairs", () -> run(others));
   }
@@ -73,7 +73,7 @@ public final class LogRepairs {
     }
   }
 
-  /// Returns false if the place is to be looked at again.
+  /// Attempts a repair. Returns false if it must be retried.
   private boolean isDone(PartitionLog log, DamageReports.Place place, OtherReplicas others)
       throws InterruptedException {
     try {

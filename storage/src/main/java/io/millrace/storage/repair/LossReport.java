@@ -55,7 +55,7 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
     return text.toString();
   }
 
-  /// Ranges that follow each other are one.
+  /// Adjacent ranges are merged.
   static String text(List<OffsetRange> ranges) {
     List<OffsetRange> merged = LostOffsets.merged(ranges);
     return merged.stream().map(OffsetRange::toString).collect(Collectors.joining(", "));
@@ -75,7 +75,7 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
       next = Math.max(range.from(), log.logStartOffset());
       long end = Math.min(range.to(), log.logEndOffset());
       while (next < end) {
-        // What is damaged here is reported by the read, and counts as lost once it is given up.
+        // The read reports any damage here. It counts as lost once the repair gives up.
         try (LogSlice slice = log.read(next, READ_BYTES, end, true)) {
           if (slice.sizeInBytes() == 0) {
             addUpTo(end);
@@ -93,7 +93,7 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
     @Override
     public boolean batch(ByteBuffer window, int at, int position, int sizeInBytes) {
       long lastOffset = BatchHeader.lastOffset(window, at);
-      // A batch without records only takes the offsets of what was lost.
+      // An empty batch only covers the offsets of lost records.
       addUpTo(
           BatchHeader.recordCount(window, at) > 0
               ? BatchHeader.baseOffset(window, at)

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// How far the [Scrubber] has come in a directory. The file `scrub-progress` keeps it across
+/// The progress of the [Scrubber] in a directory. The file `scrub-progress` keeps it across
 /// restarts. Without the file, a round starts over.
 ///
 /// @param startedMs when the round began, by the wall clock
@@ -66,7 +66,7 @@ record ScrubProgress(
     }
   }
 
-  /// Not durable: what a crash takes is read again.
+  /// Not durable: if a crash loses progress, that data is read again.
   void write(Disk disk, Path directory) throws IOException {
     SmallFile.replaceLazily(
         disk,

@@ -26,14 +26,14 @@ import org.slf4j.LoggerFactory;
 /// checks the checksums of its batches. So damage is found while other replicas still have the
 /// records, and not only when a reader asks for them.
 ///
-/// It reads past the page cache. There the data would look whole after the disk has lost it.
+/// It bypasses the page cache, where the data would look intact even after the disk has lost it.
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
-  /// How much is read between two pauses, if a batch is not larger.
+  /// The number of bytes read between two pauses, unless a batch is larger.
   private static final int PIECE_BYTES = 256 << 10;
 
-  /// How often it looks whether a round is due or the options have changed.
+  /// How often to check whether a round is due or the options have changed.
   private static final Duration TICK = Duration.ofMinutes(1);
 
   private final LogHome home;
@@ -45,7 +45,7 @@ public final class Scrubber {
   private Tasks.@Nullable Task task;
   private volatile ScrubOptions options = new ScrubOptions(0, Duration.ZERO);
 
-  /// When the data that was read last has taken its time.
+  /// The time at which the rate limit allows the next read.
   private Deadline paid;
 
   /// When the progress is written next.
@@ -65,7 +65,7 @@ public final class Scrubber {
     this.writeDue = paid;
   }
 
-  /// Begins to read, or goes on with other options. Called by one task.
+  /// Starts scrubbing, or applies new options. Called by one task.
   public void configure(ScrubOptions newOptions) {
     options = newOptions;
     if (task == null && newOptions.bytesPerSecond() > 0) {
@@ -106,15 +106,15 @@ public final class Scrubber {
     }
   }
 
-  /// How long to rest now. Zero if the next round is due, or the clock was set back.
+  /// Returns how long to wait. Zero if the next round is due, or the clock was set back.
   private Duration untilNext(ScrubProgress progress) {
     long age = clock.wallMs() - progress.startedMs();
     long left = age < 0 ? 0 : options.interval().toMillis() - age;
     return Duration.ofMillis(Math.clamp(left, 0, TICK.toMillis()));
   }
 
-  /// Reads what is left of a round. Returns how far it has come, which is less if the directory is
-  /// closed or the scrubber turned off.
+  /// Reads the rest of a round. Returns the progress, which is incomplete if the directory is
+  /// closed or the scrubber is turned off.
   private ScrubProgress round(ScrubProgress begin) throws IOException, InterruptedException {
     ScrubProgress progress = begin;
     List<PartitionLog> all = logs.get();
@@ -175,13 +175,13 @@ public final class Scrubber {
         }
       }
     } catch (IOException e) {
-      // The segment may have been deleted meanwhile, which whoever looks at the report will see.
+      // The segment may have been deleted meanwhile; the repair will notice that.
       home.damages().add(log.partition(), segment.baseOffset());
     }
     return true;
   }
 
-  /// Waits until as much time has passed as `bytes` may take. Returns false if the scrubber is to
+  /// Waits as long as the rate limit requires for `bytes`. Returns false if the scrubber is to
   /// pause.
   private boolean pay(int bytes) throws InterruptedException {
     long rate = options.bytesPerSecond();

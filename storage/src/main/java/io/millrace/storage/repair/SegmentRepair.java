@@ -26,14 +26,14 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Repairs a damaged segment of a log in use. Another segment takes its place, with all batches
-/// that can still be read, and in between those that another replica has.
+/// Repairs a damaged segment of a log in use. It is replaced by a segment with all batches that are
+/// still readable, with the gaps filled from another replica.
 ///
-/// Records that no replica has are lost. Then there is a jump in offsets, which readers pass, and
-/// the damaged file is kept under another name. As long as a replica may have them, nothing is
-/// given up.
+/// Records that no replica has are lost. They leave an offset gap, which readers skip, and the
+/// damaged file is kept under another name. The repair never gives up records that a replica may
+/// still have.
 ///
-/// One object does it once.
+/// Each instance is used once.
 final class SegmentRepair {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentRepair.class);
 
@@ -54,7 +54,7 @@ final class SegmentRepair {
   }
 
   /// Repairs the segment that holds `offset`, or comes next after it, if that is damaged. Returns
-  /// false if this has to be tried again.
+  /// false if the repair must be retried.
   boolean run(long offset) throws IOException, InterruptedException {
     int truncations = log.truncations();
     LogSegments segments = log.view().segments();
@@ -68,9 +68,9 @@ final class SegmentRepair {
       return true;
     }
     if (log.truncations() != truncations) {
-      return false; // It may only have looked damaged, since it was being cut.
+      return false; // It may only have looked damaged, because it was being truncated.
     }
-    // If somebody has removed the file, the rest still needs its name.
+    // If the file was deleted externally, the remaining steps still need it to exist.
     disk.open(damaged.file().path(), Disk.OpenMode.CREATE_IF_MISSING).close();
     if (damaged == log.view().segments().active()) {
       log.reshaping().roll(log.home().host().clock().wallMs());
@@ -131,8 +131,8 @@ final class SegmentRepair {
     }
   }
 
-  /// Writes all batches that there are. Returns false if others may have more, but cannot be asked
-  /// now.
+  /// Writes all obtainable batches. Returns false if other replicas may have more, but are not
+  /// available now.
   private boolean fill(CompactedSegment target, Segment damaged, long endOffset)
       throws IOException, InterruptedException {
     Disk.File file = damaged.file().acquire();
@@ -208,7 +208,7 @@ final class SegmentRepair {
     }
   }
 
-  /// Copies missing batches from other replicas. Returns false if these cannot be asked now.
+  /// Copies missing batches from other replicas. Returns false if these are not available now.
   private boolean copyMissing(CompactedSegment target, OffsetRange missing)
       throws IOException, InterruptedException {
     long next = missing.from();
@@ -247,11 +247,11 @@ final class SegmentRepair {
       copied.add(new OffsetRange(batch.baseOffset(), batch.nextOffset()));
       next = batch.nextOffset();
     }
-    // The replica goes on behind the missing offsets, so it has no more of them.
+    // The replica's batches continue after the missing offsets, so it has no more of them.
     return batch.status() == BatchStatus.COMPLETE ? missing.to() : next;
   }
 
-  /// The index of the aborted transactions is a file of its own, and may be whole.
+  /// The transaction index is a separate file, and may be intact.
   private void addAborted(CompactedSegment target, Segment damaged) throws IOException {
     try {
       TransactionIndex index = damaged.transactionIndex();

@@ -2,7 +2,7 @@ package io.millrace.storage.segment;
 
 import java.io.IOException;
 
-/// A batch in a file is not what was written there. It is not sent to anybody.
+/// A batch in a file differs from what was written. It is never sent to clients or replicas.
 public final class DamagedBatchException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 public final class Deletions {
   private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
 
-  /// How long renamed files stay at least. Whoever was about to read one has opened it then.
+  /// The minimum time that renamed files stay. By then, a reader that was about to open one has
+  /// done so.
   private static final long LEAST_DELAY_NANOS = 1_000_000_000L;
 
   private interface Removal {
@@ -40,8 +41,8 @@ public final class Deletions {
   }
 
   /// Deletes segments that are no longer part of their log. Their files are renamed at once, so
-  /// that a restart does not take them for segments of the log. If the directory has no room for
-  /// the new names, they are deleted at once.
+  /// that a restart does not mistake them for segments of the log. If the directory has no space
+  /// for the new names, they are deleted at once.
   public void addSegments(List<Segment> segments, long delayMs) throws IOException {
     addSegments(segments, LogNames.DELETED, delayMs);
   }
@@ -109,19 +110,19 @@ public final class Deletions {
     }
   }
 
-  /// Removes the files whose delay is over.
+  /// Removes the files whose delay has expired.
   public void runDue() {
     long now = host.clock().nanos();
     run(next -> now - next.dueNanos >= 0);
   }
 
-  /// Removes files before their delay is over, because the disk is short of room.
+  /// Removes files before their delay has expired, because the disk is short of space.
   public void runEarly() {
     long now = host.clock().nanos();
     run(next -> now - next.sinceNanos >= LEAST_DELAY_NANOS);
   }
 
-  /// Removes all files, because nobody reads them any more.
+  /// Removes all files, because they have no more readers.
   public void runAll() {
     run(_ -> true);
   }
@@ -144,7 +145,7 @@ public final class Deletions {
       try {
         next.removal.run();
       } catch (IOException e) {
-        // Lost disk space is no reason to stop. The next start tries again.
+        // Leaked disk space is no reason to stop. The next start retries.
         LOG.warn("could not remove deleted files: {}", e.toString());
       }
     }

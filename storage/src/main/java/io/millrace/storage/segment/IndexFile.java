@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// The entries of a sparse index: fixed-size, append-only, their keys ascending. The file holds
 /// them one after the other, as Kafka's index files do, without padding.
 ///
-/// The youngest entries are kept in memory and go to the file [#BLOCK_ENTRIES] at a time, so that
-/// an append costs no system call, and an index without entries costs neither file nor memory. The
+/// The newest entries are kept in memory and go to the file [#BLOCK_ENTRIES] at a time, so that an
+/// append costs no system call, and an index without entries costs neither file nor memory. The
 /// file may therefore lack entries after a crash; recovery adds them. No file stays open.
 ///
 /// There is one writer, under the lock of the log, and any number of readers without a lock. A
@@ -109,7 +109,7 @@ public final class IndexFile {
     return tail.first;
   }
 
-  /// Makes room for one more entry. Returns the buffer, in which the caller writes the entry at
+  /// Reserves space for one more entry. Returns the buffer, in which the caller writes the entry at
   /// [#nextPosition] before it calls [#appended]. If the disk is full, more entries stay in memory.
   ByteBuffer room() throws IOException {
     Tail current = tail;
@@ -181,7 +181,7 @@ public final class IndexFile {
     }
   }
 
-  /// Makes what is in the file durable.
+  /// Forces the file.
   void force() throws IOException {
     try (Disk.File file = disk.open(path(), Disk.OpenMode.EXISTING)) {
       file.force();

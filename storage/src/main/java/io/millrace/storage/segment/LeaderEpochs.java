@@ -41,7 +41,7 @@ public record LeaderEpochs(List<Entry> entries) {
   }
 
   /// The largest epoch at or below `epoch` and the offset after its last record, as
-  /// OffsetForLeaderEpoch answers it.
+  /// OffsetForLeaderEpoch returns it.
   public EpochEndOffset endOffset(int epoch, long logEndOffset) {
     if (epoch < 0 || epoch > latestEpoch()) {
       return EpochEndOffset.UNKNOWN;
@@ -69,12 +69,12 @@ public record LeaderEpochs(List<Entry> entries) {
     return epoch;
   }
 
-  /// Without the epochs after `epoch`.
+  /// Returns a copy without the epochs after `epoch`.
   public LeaderEpochs upToEpoch(int epoch) {
     return new LeaderEpochs(entries.stream().filter(entry -> entry.epoch() <= epoch).toList());
   }
 
-  /// Without the epochs that begin at or after `endOffset`.
+  /// Returns a copy without the epochs that begin at or after `endOffset`.
   public LeaderEpochs upTo(long endOffset) {
     return entries.isEmpty() || entries.getLast().startOffset() < endOffset
         ? this
@@ -82,7 +82,8 @@ public record LeaderEpochs(List<Entry> entries) {
             entries.stream().filter(entry -> entry.startOffset() < endOffset).toList());
   }
 
-  /// Without the epochs that end at or before `startOffset`; the one that spans it begins there.
+  /// Returns a copy without the epochs that end at or before `startOffset`; the one that spans it
+  /// begins there.
   public LeaderEpochs from(long startOffset) {
     int keep = 0;
     while (keep + 1 < entries.size() && entries.get(keep + 1).startOffset() <= startOffset) {
@@ -96,8 +97,8 @@ public record LeaderEpochs(List<Entry> entries) {
     return new LeaderEpochs(changed);
   }
 
-  /// The offset at which the last epoch began, according to the file in a log's directory; 0 if the
-  /// file does not tell.
+  /// The offset at which the last epoch began, according to the file in a log's directory; 0 if
+  /// unknown.
   public static long lastStart(Disk disk, Path directory) throws IOException {
     String text = SmallFile.readText(disk, directory.resolve(LogNames.LEADER_EPOCHS)).orElse("");
     String last = text.strip().substring(text.strip().lastIndexOf('\n') + 1);

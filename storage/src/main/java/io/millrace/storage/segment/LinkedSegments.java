@@ -9,9 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Segments whose files another directory has too, as hard links: [LogImport] has taken them over.
+/// Segments whose files are hard links shared with another directory, created by [LogImport].
 /// Writing to such a file, or truncating it, would change the other directory. So they are only
-/// read, renamed and deleted. One that has to be cut is replaced by a copy.
+/// read, renamed and deleted. One that must be truncated is replaced by a copy.
 ///
 /// The file `linked-below` of a log has the offset below which its segments may be links.
 public final class LinkedSegments {
@@ -30,7 +30,7 @@ public final class LinkedSegments {
     try {
       return text.isPresent() && baseOffset < Long.parseLong(text.get().strip());
     } catch (NumberFormatException damaged) {
-      return true; // a copy too many does no harm
+      return true; // an unnecessary copy is harmless
     }
   }
 

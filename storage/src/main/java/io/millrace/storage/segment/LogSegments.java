@@ -8,7 +8,7 @@ import java.util.List;
 /// is active, which means that records are appended to it; the others are sealed.
 ///
 /// A list never changes. A log that is rolled or truncated, or whose old segments are deleted, gets
-/// another list. So a reader goes on with the segments that it began with.
+/// another list. So a reader keeps the segments that it started with.
 public final class LogSegments implements Iterable<Segment> {
   private final Segment[] all;
 

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Whole batches in a segment's file, as the answer to a fetch. They are one range of the file,
-/// unless [ConsumerReads] has left some out. The receiver closes the slice. Until then the file
-/// stays open, even if the segment is deleted meanwhile.
+/// Whole batches in a segment's file, for a fetch response. They are one range of the file, unless
+/// [ConsumerReads] has left some out. The receiver closes the slice. Until then the file stays
+/// open, even if the segment is deleted meanwhile.
 public final class LogSlice implements RecordData, Closeable {
-  /// How much is read to look at the first batches.
+  /// The number of bytes read to examine the first batches.
   private static final int HEADS_BYTES = 4096;
 
   private static final LogSlice NONE = new LogSlice(null, null, List.of(), 0, false, false);
@@ -93,7 +93,7 @@ public final class LogSlice implements RecordData, Closeable {
     return ranges;
   }
 
-  /// Whether a batch may have no record at or after the offset that was asked for.
+  /// Whether a batch may have no record at or after the requested offset.
   public boolean isSparse() {
     return isSparse;
   }
@@ -110,13 +110,12 @@ public final class LogSlice implements RecordData, Closeable {
     }
   }
 
-  /// An offset that is above all records of the slice, but not always the lowest such.
+  /// An offset above all records of the slice, not necessarily the lowest one.
   public long endOffset() {
     return endOffset;
   }
 
-  /// Whether there is more to read behind the slice, because the size limit or the end of a segment
-  /// has ended it.
+  /// Whether more data follows the slice, because the size limit or the end of a segment ended it.
   public boolean isCut() {
     return isCut;
   }
@@ -132,12 +131,12 @@ public final class LogSlice implements RecordData, Closeable {
     }
   }
 
-  /// Reads the headers of the first batches: of one at least, and of more if they are small.
+  /// Reads the headers of the first batches: at least one, and more if they are small.
   public Heads heads() throws IOException {
     int firstBytes = ranges.isEmpty() ? 0 : ranges.getFirst().sizeInBytes();
     ByteBuffer start = ByteBuffer.allocate(Math.min(firstBytes, HEADS_BYTES));
     while (start.hasRemaining() && file().read(start, position() + start.position()) >= 0) {
-      // reads on
+      // keep reading
     }
     long firstTimestamp = -1;
     int batches = 0;

@@ -28,7 +28,7 @@ public final class OffsetIndex {
     return file;
   }
 
-  /// Whether an index of at most `maxBytes` has no room for another entry.
+  /// Whether an index of at most `maxBytes` has no space for another entry.
   boolean isFull(int maxBytes) {
     return file.count() >= maxBytes / ENTRY_SIZE;
   }

@@ -2,7 +2,7 @@ package io.millrace.storage.segment;
 
 import org.jspecify.annotations.Nullable;
 
-/// Knows which bytes of a segment were written a moment ago. Readers of the tail get them from the
+/// Tracks which bytes of a segment were written a moment ago. Readers of the tail get them from the
 /// page cache, so a disk cannot have changed them.
 ///
 /// Changed under the lock of the log, read without it.
@@ -13,8 +13,8 @@ final class RecentWrites {
   /// A position in the file, and when the bytes from there on began to be written.
   private record Mark(int position, long nanos) {}
 
-  /// Two marks that are at least half of the limit apart. While writing goes on, one of them is
-  /// always young enough.
+  /// Two marks that are at least half of the limit apart. During continuous writes, one of them is
+  /// always recent enough.
   private record Marks(Mark earlier, Mark later) {}
 
   private volatile @Nullable Marks marks;
@@ -30,7 +30,7 @@ final class RecentWrites {
     }
   }
 
-  /// The position from which on all bytes are recent.
+  /// The position from which all bytes are recent.
   int from(long nowNanos) {
     Marks known = marks;
     if (known == null || nowNanos - known.later.nanos > LIMIT_NANOS) {

@@ -36,7 +36,7 @@ public final class Segment {
   private volatile TransactionIndex transactionIndex;
 
   /// The next offset, relative to the base offset, in the upper half, and the size in bytes in the
-  /// lower half. As one value, readers see both of the same moment.
+  /// lower half. Packing them lets readers see a consistent pair.
   private volatile long end;
 
   private volatile long maxTimestamp;
@@ -62,8 +62,7 @@ public final class Segment {
 
   private boolean isNameDurable;
 
-  /// Whether the file has part of a write behind the end of the segment, for which there was no
-  /// room.
+  /// Whether a write that hit a full disk left partial data after the end of the segment.
   private boolean isTooLong;
 
   private Segment(Disk disk, Path directory, SegmentState state, long nextOffset) {
@@ -99,8 +98,8 @@ public final class Segment {
     return segment;
   }
 
-  /// Creates a segment that is to take the place of others. Until [#takeName], its files have names
-  /// that a start removes.
+  /// Creates a segment that will replace others. Until [#takeName], its files have temporary names,
+  /// which recovery deletes.
   public static Segment replacement(Disk disk, Path directory, long baseOffset, long createdMs)
       throws IOException {
     Segment segment =
@@ -109,13 +108,13 @@ public final class Segment {
     segment.offsetIndex.file().begin(LogNames.CLEANED);
     segment.timeIndex.file().begin(LogNames.CLEANED);
     segment.transactionIndex.file().begin(LogNames.CLEANED);
-    disk.delete(segment.file.path()); // of a compaction that was given up
+    disk.delete(segment.file.path()); // left by an aborted compaction
     segment.file.create();
     return segment;
   }
 
-  /// Gives the files of a replacement the names of a segment. The data comes last: as long as it
-  /// has its old name, a start does all of this again ([SegmentSwap]).
+  /// Renames the files of a replacement to their final names. The data file comes last: as long as
+  /// it has its old name, recovery repeats all of this ([SegmentSwap]).
   public void takeName() throws IOException {
     offsetIndex.file().end(LogNames.CLEANED);
     timeIndex.file().end(LogNames.CLEANED);
@@ -179,8 +178,8 @@ public final class Segment {
     return offsetOfMaxTimestamp;
   }
 
-  /// The timestamp by which retention decides: the maximum one, or the time of creation if no
-  /// record has a timestamp.
+  /// The timestamp that retention uses: the maximum one, or the time of creation if no record has a
+  /// timestamp.
   public long retentionTimestamp() {
     return maxTimestamp >= 0 ? maxTimestamp : createdMs;
   }
@@ -195,7 +194,7 @@ public final class Segment {
     return createdMs;
   }
 
-  /// What the compactor has found in the sealed segment; null if it has not looked.
+  /// The ages that the compactor found in the sealed segment; null if it has not scanned it.
   public @Nullable SegmentAges ages() {
     return ages;
   }
@@ -212,8 +211,8 @@ public final class Segment {
     isDurable = true;
   }
 
-  /// Whether another segment takes the place of this one. What a flush has found in it says nothing
-  /// about the log any more.
+  /// Whether this segment is being replaced. The result of flushing it no longer applies to the
+  /// log.
   public boolean isReplaced() {
     return isReplaced;
   }
@@ -257,8 +256,8 @@ public final class Segment {
   }
 
   /// Writes whole batches at the end of the file, without changing the position of `batches`. They
-  /// become part of the segment by [#add], one after the other. If there is no room for all of
-  /// them, the file is cut back to the end of the segment.
+  /// become part of the segment by [#add], one after the other. If there is no space for all of
+  /// them, the file is truncated back to the end of the segment.
   public void write(ByteBuffer batches, long nowNanos) throws IOException {
     int position = batches.position();
     recentWrites.note(sizeInBytes(), nowNanos);
@@ -298,7 +297,7 @@ public final class Segment {
     }
   }
 
-  /// Some file systems need room even for this. Then it comes before the next write.
+  /// Some file systems need space even to truncate. Then it is retried before the next write.
   private void cutBackIfPossible(Disk.File open) throws IOException {
     try {
       cutBack(open);
@@ -307,13 +306,13 @@ public final class Segment {
     }
   }
 
-  /// The position from which on all batches were written a moment ago and have all their records,
-  /// so that readers need not look at them.
+  /// The position from which all batches are recently written and have all their records, so that
+  /// readers need not check them.
   public int recentFrom(long nowNanos) {
     return Math.max(recentWrites.from(nowNanos), compactedEnd);
   }
 
-  /// Takes in the next batch that was written to the file. Indexes it if `indexIntervalBytes` have
+  /// Adds the next batch that was written to the file. Indexes it if `indexIntervalBytes` have
   /// passed since the last index entry.
   public void add(int batchBytes, long lastOffset, long batchMaxTimestamp, int indexIntervalBytes)
       throws IOException {
@@ -321,7 +320,7 @@ public final class Segment {
     if (position == 0) {
       firstTimestamp = batchMaxTimestamp;
       if (isAgeUnknown) {
-        createdMs = oldestMs(); // else each crash would make the segment young again
+        createdMs = oldestMs(); // or each crash would reset the segment's age
       }
     }
     if (batchMaxTimestamp > maxTimestamp) {
@@ -402,7 +401,7 @@ public final class Segment {
     return stop;
   }
 
-  /// Without room on the disk, the rebuilt indexes stay in memory until the next start makes them
+  /// If the disk is full, the rebuilt indexes stay in memory, and the next start rebuilds them
   /// again.
   private void sealIfPossible() throws IOException {
     try {
@@ -412,12 +411,12 @@ public final class Segment {
     }
   }
 
-  /// Truncates the file only. The caller sees to the rest of the state.
+  /// Truncates the file only. The caller updates the rest of the state.
   public void truncateFile(int size) throws IOException {
     file.truncate(size);
   }
 
-  /// Renames the files, so that a restart does not take them for a segment.
+  /// Renames the files, so that a restart does not mistake them for a segment.
   public void rename(String addition) throws IOException {
     file.rename(addition);
     offsetIndex.file().rename(addition);

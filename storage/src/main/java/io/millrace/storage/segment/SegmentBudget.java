@@ -35,7 +35,7 @@ public final class SegmentBudget {
     this.max = Math.clamp(maxBytes / SEGMENT_BYTES, 1, Integer.MAX_VALUE);
   }
 
-  /// Takes the exact count of a directory.
+  /// Records the exact count of a directory.
   public void note(Path directory, int sealed, Clock clock) {
     byDirectory.put(directory, sealed);
     count.set(byDirectory.values().stream().mapToInt(Integer::intValue).sum());
@@ -53,12 +53,12 @@ public final class SegmentBudget {
     count.incrementAndGet();
   }
 
-  /// Whether a log with so many segments may begin another one before the active one is large.
+  /// Whether a log with this many segments may roll before its active segment is large.
   public boolean allowsEarlyRoll(int segments) {
     return segments == 1 || count.get() < max;
   }
 
-  /// The settings by which a log with so many segments rolls now.
+  /// The effective roll settings for a log with this many segments.
   public LogConfig.Segments limit(LogConfig.Segments config, int segments) {
     return allowsEarlyRoll(segments)
         ? config

@@ -34,7 +34,7 @@ public final class SegmentFile {
   @GuardedBy("lock")
   private boolean usedSinceSweep;
 
-  /// Whether the file is closed as soon as nobody uses it.
+  /// Whether the file is closed as soon as it has no users.
   @GuardedBy("lock")
   private boolean isRetired;
 
@@ -101,8 +101,8 @@ public final class SegmentFile {
     }
   }
 
-  /// Cuts the file off. One that another directory has too is replaced by a copy: whoever reads it
-  /// goes on with the old one.
+  /// Truncates the file. A hard-linked file is replaced by a copy; current readers keep the old
+  /// one.
   void truncate(int size) throws IOException {
     if (!LinkedSegments.contains(disk, directory, baseOffset)) {
       Disk.File open = acquire();
@@ -125,7 +125,7 @@ public final class SegmentFile {
     }
   }
 
-  /// Closes the file once nobody uses it any more.
+  /// Closes the file once it has no more users.
   public void retire() {
     lock.lock();
     try {
@@ -144,14 +144,14 @@ public final class SegmentFile {
     try {
       file.close();
     } catch (IOException e) {
-      // Whatever has to be kept was flushed before.
+      // All data that must be kept was flushed earlier.
       LOG.debug("closing {}", directory, e);
     }
     file = null;
   }
 
-  /// Closes the file if nobody uses it now or has used it since the last call. Returns whether the
-  /// file is still open.
+  /// Closes the file if it is not in use and has not been used since the last call. Returns whether
+  /// the file is still open.
   public boolean closeIfIdle() throws IOException {
     lock.lock();
     try {

@@ -15,7 +15,7 @@ public final class SegmentSalvage {
 
   /// Whole, valid batches that follow each other in the file.
   ///
-  /// @param firstOffset of the first of them
+  /// @param firstOffset the base offset of the first batch
   public record Part(int from, int to, long firstOffset) {}
 
   private final List<Part> parts = new ArrayList<>();
@@ -88,7 +88,7 @@ public final class SegmentSalvage {
     return missing;
   }
 
-  /// Whether the file ends with something that is no valid batch.
+  /// Whether the file ends with bytes that are not a valid batch.
   public boolean isEndMissing() {
     return isEndMissing;
   }

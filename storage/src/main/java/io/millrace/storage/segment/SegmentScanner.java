@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
 /// Reads the batches of a segment's file: either all of it, to check the checksums, or only the
 /// headers. Not for concurrent use.
 public final class SegmentScanner {
-  /// How much is read at a time to get at headers. It fits the header of one large batch, or
-  /// several small batches.
+  /// The read size for header scans. It fits the header of one large batch, or several small
+  /// batches.
   private static final int HEADER_CHUNK = 2 << 10;
 
   private static final int DATA_CHUNK = 256 << 10;
@@ -23,7 +23,7 @@ public final class SegmentScanner {
   /// Receives a valid batch, whose first byte is at `position` of the file. Its header is at `at`
   /// in `window`, and the rest of it too if it may be an [EndMarker].
   public interface Visitor {
-    /// Returns whether to go on.
+    /// Returns whether to continue.
     boolean batch(ByteBuffer window, int at, int position, int sizeInBytes) throws IOException;
   }
 
@@ -39,7 +39,7 @@ public final class SegmentScanner {
   /// The lowest offset with which the next batch may begin.
   private long expectedOffset;
 
-  /// What is known of offsets and leader epochs, which no checksum covers.
+  /// The known offsets and leader epochs, for checking the fields that no checksum covers.
   private LeaderEpochs epochs = LeaderEpochs.NONE;
 
   private long endOffset = Long.MAX_VALUE;
@@ -50,16 +50,16 @@ public final class SegmentScanner {
     this.fileSize = fileSize;
   }
 
-  /// Sets what is known of the log. Then a batch is valid only if it ends below `newEndOffset` and
-  /// has no later leader epoch than the records at its offset.
+  /// Sets the known epochs and end of the log. Then a batch is valid only if it ends below
+  /// `newEndOffset` and has no later leader epoch than the records at its offset.
   public SegmentScanner within(LeaderEpochs newEpochs, long newEndOffset) {
     epochs = newEpochs;
     endOffset = newEndOffset;
     return this;
   }
 
-  /// Reads up to `bytes` at a time into memory of `arena`. The JDK copies what is read to the heap
-  /// a second time.
+  /// Reads up to `bytes` at a time into memory of `arena`. Reading into the heap would cost the JDK
+  /// a second copy.
   public SegmentScanner offHeap(Arena arena, int bytes) {
     window = arena.allocate(Math.min(bytes, DATA_CHUNK)).asByteBuffer().limit(0);
     return this;
@@ -76,9 +76,10 @@ public final class SegmentScanner {
     return expectedOffset;
   }
 
-  /// Visits the batches from position `from` on, where a batch begins. Goes on as long as they are
-  /// valid, their offsets ascend from `firstOffset`, and they end at or before `to`. Returns the
-  /// position where that ends: `to` if all is well, or the batch at which the visitor stopped.
+  /// Visits the batches from position `from` on, where a batch begins. Continues as long as they
+  /// are valid, their offsets ascend from `firstOffset`, and they end at or before `to`. Returns
+  /// the position where the scan stopped: `to` if all is well, or the batch at which the visitor
+  /// stopped.
   public int scan(int from, int to, long firstOffset, boolean verify, Visitor visitor)
       throws IOException {
     expectedOffset = firstOffset;
@@ -112,7 +113,7 @@ public final class SegmentScanner {
   }
 
   /// Whether the batch at `position` contradicts the one before it, by beginning below `next`. The
-  /// checksum does not cover the offset of a batch, so a batch behind a gap may have a wrong one.
+  /// checksum does not cover the offset of a batch, so a batch after a gap may have a wrong one.
   private boolean isContradicted(int position, int to, long next) throws IOException {
     return to - position >= BatchHeader.SIZE
         && fill(position, BatchHeader.SIZE, HEADER_CHUNK)
@@ -195,18 +196,18 @@ public final class SegmentScanner {
   /// Whether a valid batch with an offset of at least `minOffset` begins anywhere from `from` on.
   /// That distinguishes damage in the middle of a log from a torn end.
   ///
-  /// If the bytes look like many large batches, the search could take very long. Then it ends with
-  /// yes, so that the bytes are set aside rather than cut off.
+  /// If the bytes look like many large batches, the search could take very long. It then gives up
+  /// and returns true, so that the bytes are quarantined rather than truncated.
   public boolean hasValidBatchFrom(int from, long minOffset) throws IOException {
     return search(from, minOffset) >= 0 || checkedBytes > MAX_REREADS * fileSize;
   }
 
-  /// The position of the first valid batch behind the invalid one at `bad`, with an offset of at
+  /// The position of the first valid batch after the invalid one at `bad`, with an offset of at
   /// least `minOffset`; -1 if there is none.
   public int nextValidBatch(int bad, long minOffset) throws IOException {
     if (fileSize - bad >= BatchHeader.SIZE && fill(bad, BatchHeader.SIZE, DATA_CHUNK)) {
-      // Looks first where the length of the bad batch points to, because a record may contain what
-      // looks like a batch.
+      // First try where the bad batch's length points, because a record may contain bytes that look
+      // like a batch.
       long next = bad + BatchHeader.sizeInBytes(window, bad - windowPosition);
       if (next > bad
           && next < fileSize

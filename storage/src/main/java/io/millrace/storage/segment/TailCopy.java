@@ -10,7 +10,7 @@ import java.util.Arrays;
 ///
 /// Used under the lock of the log.
 public final class TailCopy {
-  /// For more bytes, the system call is the smaller part of the cost.
+  /// Above this size, the system call is the smaller part of the cost.
   public static final int MOST_BYTES = 2 << 10;
 
   private static final byte[] NONE = {};

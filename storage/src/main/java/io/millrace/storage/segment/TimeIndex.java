@@ -17,7 +17,7 @@ public final class TimeIndex {
   private final long baseOffset;
   private final IndexFile file;
 
-  /// The timestamp of the last entry, once that was asked for.
+  /// The timestamp of the last entry, cached on first use.
   private long lastTimestamp;
 
   private boolean lastTimestampKnown;

@@ -46,8 +46,8 @@ public final class TransactionIndex {
     file.appended();
   }
 
-  /// Like [#append], but does nothing if the transaction is already there. For a log that is read
-  /// again.
+  /// Like [#append], but does nothing if the transaction is already there. Used when a log is
+  /// replayed.
   public void appendIfLater(EndedTransaction aborted) throws IOException {
     int count = file.count();
     if (count == 0 || entryAt(count - 1).lastOffset() < aborted.markerOffset()) {
@@ -118,7 +118,7 @@ public final class TransactionIndex {
   }
 
   /// Removes the transactions whose markers are at or above `offset`, durably. Otherwise a crash
-  /// could bring them back in place of later ones, and nobody would notice.
+  /// could silently bring them back in place of later ones.
   public void truncateTo(long offset) throws IOException {
     int count = file.count();
     while (count > 0 && entryAt(count - 1).lastOffset() >= offset) {
