@@ -21,23 +21,23 @@ public final class FaultyDisk implements Disk {
   public volatile long mostUsableBytes = Long.MAX_VALUE;
   public final AtomicInteger forces = new AtomicInteger();
 
-  /// Counts down with each operation that needs room. The one that it gets to zero with finds none,
-  /// and later ones do again.
+  /// Counts down with each operation that needs space. The operation that reaches zero finds the
+  /// disk full; later ones succeed again.
   public final AtomicInteger untilFull = new AtomicInteger(Integer.MAX_VALUE);
 
   public FaultyDisk(Disk disk) {
     this.disk = disk;
   }
 
-  /// What happens just before a file is opened for reading, once.
+  /// Runs once, just before a file is opened for reading.
   public final AtomicReference<@Nullable Event> beforeRead = new AtomicReference<>();
 
-  /// Something that others do.
+  /// A concurrent action.
   public interface Event {
     void run() throws IOException;
   }
 
-  /// Whether there is room for a new file of this name, and in the directory with this name.
+  /// Whether there is space for a new file of this name, and in the directory with this name.
   public volatile Predicate<Path> hasRoomFor = _ -> true;
 
   private void takeRoom() throws DiskFullException {
@@ -139,7 +139,7 @@ public final class FaultyDisk implements Disk {
       if (failsWrite) {
         throw new IOException("Input/output error");
       }
-      // What is overwritten has its room already.
+      // Overwriting needs no new space.
       if (position + source.remaining() > file.size()) {
         try {
           takeRoom();

@@ -36,13 +36,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What the tests of logs have in common: a host, batches, and ways to look at a log.
+/// Shared helpers of the log tests: a host, batches, and ways to inspect a log.
 public final class Fixture {
   public static final TopicPartition PARTITION = new TopicPartition("orders", 3);
   public static final Uuid TOPIC_ID = new Uuid(0x1234_5678_9abc_def0L, 42);
 
   /// No background job runs within a test unless the test asks for it, and there is no journal: it
-  /// would mend what tests do to segments.
+  /// would repair the damage that tests do to segments.
   public static final LogDirectoryOptions OPTIONS =
       LogDirectoryOptions.of(7, Optional.of("cluster"))
           .withCheckpointInterval(Duration.ofHours(1))
@@ -97,7 +97,7 @@ public final class Fixture {
     };
   }
 
-  /// With a journal that is soon full.
+  /// Options with a journal that fills up quickly.
   public static LogDirectoryOptions withJournal() {
     return OPTIONS.withJournalBytes(JOURNAL_BYTES);
   }
@@ -214,8 +214,8 @@ public final class Fixture {
     return all;
   }
 
-  /// Copies a directory that may be in use, as a crash could leave it: first what tells of the
-  /// logs, then the logs themselves, which grow meanwhile.
+  /// Copies a directory that may be in use, as a crash could leave it: first the files that
+  /// describe the logs, then the logs themselves, which grow meanwhile.
   public static void copy(Path from, Path to) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(from)) {

@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Appends valid batches and markers of many producers at random, and keeps a list of them, from
-/// which it says by brute force what a log has to know.
+/// which it computes the expected log state by brute force.
 public final class RandomTransactions {
   private static final int PRODUCERS = 6;
   private static final long COORDINATORS_PRODUCER = 50;
@@ -43,7 +43,7 @@ public final class RandomTransactions {
       long timestamp,
       int coordinatorEpoch) {}
 
-  /// What is known of a producer after some entries.
+  /// The expected state of a producer after some entries.
   public static final class Model {
     short epoch = -1;
     int coordinatorEpoch = -1;
@@ -74,7 +74,7 @@ public final class RandomTransactions {
     return entries.isEmpty() ? 0 : entries.getLast().last() + 1;
   }
 
-  /// Forgets what lies at or beyond `end`.
+  /// Drops the entries at or beyond `end`.
   public void truncate(long end) {
     entries.removeIf(entry -> entry.last() >= end);
   }
@@ -233,8 +233,9 @@ public final class RandomTransactions {
     return active;
   }
 
-  /// The batches of a producer that a duplicate is known by. Kafka's snapshots say of the last one
-  /// when the producer last wrote anything, a marker too: that is left out.
+  /// The batches of a producer that are used to detect duplicates. For the last one, Kafka's
+  /// snapshots store the time of the producer's last write, which may be a marker, so that time is
+  /// left out.
   public static List<Entry> window(@Nullable ProducerState state, Model model) {
     List<Entry> window = new ArrayList<>();
     if (state != null) {

@@ -28,7 +28,7 @@ public final class CompactedOffset {
     } catch (NumberFormatException missingOrDamaged) {
       return 0;
     } catch (IOException e) {
-      LOG.warn("{}: all of the log counts as not compacted: {}", log, e.toString());
+      LOG.warn("{}: the whole log counts as dirty: {}", log, e.toString());
       return 0;
     }
   }

@@ -258,7 +258,7 @@ final class Compaction {
   private void checkRoom(List<Segment> group) throws IOException {
     long most = group.stream().mapToLong(Segment::sizeInBytes).sum();
     if (log.home().host().disk().space(log.path()).usableBytes() < most) {
-      throw new DiskFullException("no room to compact " + log.path());
+      throw new DiskFullException("no space to compact " + log.path());
     }
   }
 

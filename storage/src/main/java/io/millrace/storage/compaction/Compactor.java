@@ -219,9 +219,9 @@ public final class Compactor {
         // The other logs need not wait for this one. They may be smaller, and free space.
         unfit.put(log, clock.deadlineIn(REST));
         if (e instanceof DiskFullException) {
-          LOG.debug("no room to compact {}", log, e);
+          LOG.debug("no space to compact {}", log, e);
         } else {
-          LOG.warn("{} is compacted later: {}", log, e.toString());
+          LOG.warn("compaction of {} is postponed: {}", log, e.toString());
         }
       }
       return true;

@@ -111,13 +111,13 @@ final class DirectoryWatch {
     home.health().enter(next);
     if (next.hangs() && !before.hangs()) {
       LOG.error(
-          "Log directory {} {}: no answer for {} ms (disk.stall.timeout.ms). Other replicas take"
+          "Log directory {} {}: no response for {} ms (disk.stall.timeout.ms). Other replicas take"
               + " over its partitions, and records for the rest are refused. Check the disk",
           path,
           next.description(),
           timeout.toMillis());
     } else if (before.hangs() && !next.hangs() && !home.failure().hasHappened()) {
-      LOG.info("The disk of log directory {} answers again", path);
+      LOG.info("The disk of log directory {} responds again", path);
     }
     return next != before;
   }
@@ -133,7 +133,7 @@ final class DirectoryWatch {
       home.failure().throwIfHappened();
       stamp.write(change, recordedChange);
     } catch (DiskFullException e) {
-      LOG.debug("no room for the stamp of {}", path, e);
+      LOG.debug("no space for the stamp of {}", path, e);
     } catch (IOException e) {
       home.failure().happen(e);
     }

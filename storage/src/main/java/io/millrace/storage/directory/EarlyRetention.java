@@ -48,7 +48,8 @@ final class EarlyRetention {
     }
     deleted.forEach(
         (partition, count) ->
-            LOG.warn("deleted the {} oldest segments of {} early, to make room", count, partition));
+            LOG.warn(
+                "deleted the {} oldest segments of {} early, to free space", count, partition));
     return !deleted.isEmpty();
   }
 

@@ -106,7 +106,7 @@ final class Housekeeping {
       try {
         tick();
       } catch (DiskFullException e) {
-        LOG.debug("not done for lack of room", e);
+        LOG.debug("skipped for lack of space", e);
       } catch (LogDirectoryFailedException e) {
         return;
       } catch (IOException e) {
@@ -186,7 +186,7 @@ final class Housekeeping {
     try {
       home.checkpoints().writeIfChanged();
     } catch (DiskFullException e) {
-      LOG.debug("no room for the checkpoint before files are removed", e);
+      LOG.debug("no space for the checkpoint before files are removed", e);
     }
   }
 

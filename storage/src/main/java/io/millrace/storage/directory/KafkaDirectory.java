@@ -45,7 +45,7 @@ public final class KafkaDirectory {
       Optional<String> mark = markOf(disk, directory);
       if (mark.isPresent()) {
         throw new LogDirectoryException(
-            "%s is a log directory of Apache Kafka, as its %s shows, and was left as it is: name another directory (--data or log.dirs). 'bin/millrace import --from %s --to NEW-DIRECTORY' takes over what it holds"
+            "%s is a log directory of Apache Kafka, as its %s shows, and was left as it is: name another directory (--data or log.dirs). 'bin/millrace import --from %s --to NEW-DIRECTORY' imports its data"
                 .formatted(directory, mark.get(), directory));
       }
     }
@@ -60,7 +60,7 @@ public final class KafkaDirectory {
     }
     if (isUnfinished) {
       throw new LogDirectoryException(
-          "%s holds an import that was not finished: run the same 'bin/millrace import' again, which begins anew, or name another directory"
+          "%s holds an import that was not finished: run the same 'bin/millrace import' again, which starts over, or name another directory"
               .formatted(directory));
     }
   }

@@ -118,7 +118,7 @@ public final class LogDirectories implements Closeable {
       if (!e.isOfDisk()) {
         throw e;
       }
-      LOG.error("{}; it is offline until restart, with all that is in it", e.getMessage());
+      LOG.error("{}; it is offline until restart, with all its partitions", e.getMessage());
     } catch (IOException e) {
       LOG.error("log directory {} is offline until restart: {}", path, e.toString());
       LOG.debug("the failure of {}", path, e);
@@ -405,7 +405,7 @@ public final class LogDirectories implements Closeable {
   /// Closes all directories cleanly, each as far as it still works.
   @Override
   public void close() throws IOException {
-    IOException failure = new IOException("not all log directories were closed in order");
+    IOException failure = new IOException("not all log directories were closed cleanly");
     closeAll(all(), failure);
     if (failure.getSuppressed().length > 0) {
       throw failure;

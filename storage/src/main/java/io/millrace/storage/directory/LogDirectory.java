@@ -185,7 +185,7 @@ public final class LogDirectory implements Closeable {
       if (needsRoom) {
         throw e;
       }
-      LOG.error("{} is not used until there is room on its disk: {}", path, e.getMessage());
+      LOG.error("{} is not used until there is space on its disk: {}", path, e.getMessage());
     }
   }
 

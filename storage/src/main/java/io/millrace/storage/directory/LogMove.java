@@ -132,7 +132,7 @@ public final class LogMove {
       // Without a checkpoint, a start after a crash has to read all of the log.
       target.checkpoint();
     } catch (DiskFullException e) {
-      LOG.debug("no room for the checkpoint after the move of {}", moved, e);
+      LOG.debug("no space for the checkpoint after the move of {}", moved, e);
     }
     return moved;
   }

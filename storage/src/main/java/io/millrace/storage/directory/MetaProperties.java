@@ -151,7 +151,7 @@ public record MetaProperties(int nodeId, String clusterId, Uuid directoryId) {
             + (value == null ? " is missing" : " is '" + value + "'")
             + " and has to be "
             + wanted
-            + ". Restore the file from a copy, or write it anew with version, cluster.id, node.id"
+            + ". Restore the file from a copy, or recreate it with version, cluster.id, node.id"
             + " and directory.id");
   }
 }

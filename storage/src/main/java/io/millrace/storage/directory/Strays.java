@@ -52,7 +52,7 @@ final class Strays {
       try {
         DirectoryCheckpoint.writeLazily(disk, stray, state.inexact());
       } catch (DiskFullException e) {
-        LOG.debug("no room for the checkpoint of {}", stray, e);
+        LOG.debug("no space for the checkpoint of {}", stray, e);
       }
     }
   }

@@ -94,7 +94,7 @@ public final class PatientDisk extends ForwardingDisk {
     if (clock.isPast(nextWarning)) {
       nextWarning = clock.deadlineIn(REMINDER);
       LOG.warn(
-          "Cannot open {}. Idle segment files are closed, and it is tried again. If this lasts,"
+          "Cannot open {}. Closing idle segment files and retrying. If this persists,"
               + " raise the limit of open files (ulimit -n)",
           shortage.getMessage());
     }

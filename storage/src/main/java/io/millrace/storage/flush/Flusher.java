@@ -210,7 +210,7 @@ public final class Flusher {
       }
       threshold.note(bytes, nanos);
     } catch (DiskFullException e) {
-      LOG.debug("no room for the journal", e);
+      LOG.debug("no space for the journal", e);
     } catch (IOException e) {
       failure.happen(e);
       return List.of();

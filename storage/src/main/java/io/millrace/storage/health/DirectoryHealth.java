@@ -45,7 +45,7 @@ public final class DirectoryHealth {
     DirectoryState known = state;
     if (known.hangs()) {
       throw new LogDirectoryHangsException(
-          path + " " + known.description() + ". Records are refused until it answers again");
+          path + " " + known.description() + ". Records are refused until it responds again");
     }
   }
 }

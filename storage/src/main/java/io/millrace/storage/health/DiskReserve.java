@@ -136,7 +136,7 @@ public final class DiskReserve {
 
   /// Notes that the OS has rejected a write. Returns the exception to throw for an append.
   public LogDirectoryFullException refuse(DiskFullException cause) {
-    LOG.debug("no room in {}", path, cause);
+    LOG.debug("no space in {}", path, cause);
     lock.lock();
     try {
       quietReviewsLeft = QUIET_REVIEWS;
@@ -214,7 +214,7 @@ public final class DiskReserve {
     if (isShort && !isReported) {
       LOG.error("{}", explanation());
     } else if (!isShort && isReported) {
-      LOG.info("{} has room again: {} are free", path, megabytes(space.usableBytes()));
+      LOG.info("{} has space again: {} are free", path, megabytes(space.usableBytes()));
     }
     isReported = isShort;
   }
@@ -231,10 +231,10 @@ public final class DiskReserve {
         known.usableBytes() < reserve + reserve / 8
             ? "%s has %s left, and keeps %s in reserve (disk.reserve.bytes)"
                 .formatted(path, free, megabytes(reserve))
-            : "%s has %s left, but the system lets nothing be written: a quota or the number of files may be exhausted"
+            : "%s has %s left, but the system rejects writes: a quota or the number of files may be exhausted"
                 .formatted(path, free);
     return reason
-        + ". Records are refused until there is room: delete topics or records, shorten retention.ms"
+        + ". Records are refused until there is space: delete topics or records, shorten retention.ms"
         + " or retention.bytes, or enlarge the disk";
   }
 

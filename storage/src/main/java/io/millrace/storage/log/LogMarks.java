@@ -25,7 +25,7 @@ public final class LogMarks {
     try {
       home.checkpoints().write();
     } catch (DiskFullException e) {
-      LOG.debug("no room for a checkpoint with {}, whose mark stays", path, e);
+      LOG.debug("no space for a checkpoint with {}, whose mark stays", path, e);
       if (SwapMark.isIn(disk, path)) {
         SwapMark.distrustCheckpoint(disk, path);
       }

@@ -155,7 +155,7 @@ public final class LogReshaping {
     try {
       CompactedOffset.write(home.host().disk(), path, offset);
     } catch (DiskFullException e) {
-      LOG.debug("no room to keep how far {} is compacted: the next start reads more", path, e);
+      LOG.debug("no space to store the compacted offset of {}: the next start reads more", path, e);
     }
   }
 

@@ -105,7 +105,7 @@ public final class LogRetention {
       if (state.segments().active().sizeInBytes() > 0
           && home.segments().allowsEarlyRoll(state.segments().count())
           && !isRolled(state, nowMs)) {
-        LOG.debug("no room for another segment of {}", state);
+        LOG.debug("no space for another segment of {}", state);
       }
     } catch (IOException e) {
       throw home.failure().happen(e);

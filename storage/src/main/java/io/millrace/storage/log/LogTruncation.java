@@ -132,7 +132,7 @@ final class LogTruncation {
   private void requireRoomToCopy(Segment segment, int size) throws IOException {
     if (LinkedSegments.contains(disk, path, segment.baseOffset())
         && disk.space(path).usableBytes() < size + LEAST_FREE_BYTES) {
-      throw new DiskFullException("no room to copy the start of " + segment);
+      throw new DiskFullException("no space to copy the start of " + segment);
     }
   }
 

@@ -73,7 +73,7 @@ final class LookUps {
     if (!found.equals(reportedDamage)) {
       reportedDamage = found;
       LOG.error(
-          "{}: {} is damaged, and is not sent to anybody who asks for offset {}. Look at the disk",
+          "{}: {} is damaged, and is not served to fetches of offset {}. Check the disk",
           path,
           found,
           offset);

@@ -61,7 +61,7 @@ public final class SegmentSwap {
         return false;
       }
       if (disk.space(path).usableBytes() < LEAST_FREE_BYTES) {
-        throw new DiskFullException("no room to replace segments of " + path);
+        throw new DiskFullException("no space to replace segments of " + path);
       }
       log.flush();
       home.checkpoints().write();

@@ -129,7 +129,7 @@ public final class LogImport implements Closeable {
     if (found.hasOldFormat()) {
       throw new LogDirectoryException(
           source
-              + " has messages in a format from before Kafka 0.11, which Millrace does not read: copy the topic within Kafka, which writes them anew, and delete the old one");
+              + " has messages in a format from before Kafka 0.11, which Millrace does not read: copy the topic within Kafka, which rewrites them, and delete the old one");
     }
     Path path = target.resolve(partition.toString());
     disk.createDirectories(path);

@@ -165,7 +165,7 @@ public final class ProducerBudget {
     warnedMs = nowMs;
     LOG.warn(
         "The state of idempotent producers has reached its limit of {} bytes"
-            + " (producer.state.max.bytes). Forgetting producers that have been silent in a"
+            + " (producer.state.max.bytes). Evicting producers that have been idle in a"
             + " partition for {} s or longer; a batch that one of them retries may be stored twice."
             + " Reuse producers in the applications, or raise the limit or the heap",
         maxBytes,

@@ -58,7 +58,7 @@ public final class ProducerRules {
                 + batch.producerId()
                 + ", which is not known here, may have sent batches before sequence "
                 + batch.baseSequence()
-                + " to the last one; it is taken when it is sent again");
+                + " to the previous leader; a retry will be accepted");
       }
       return NEW;
     }
@@ -86,7 +86,7 @@ public final class ProducerRules {
       ProducerStates producers, BatchCursor batch, VerificationGuard guard) {
     ProducerState state = producers.get(batch.producerId());
     if (state != null) {
-      checkEpoch(state, batch.producerEpoch(), "is to be written for with");
+      checkEpoch(state, batch.producerEpoch(), "has a coordinator write with");
     }
     if (guard != VerificationGuard.NONE || !batch.isTransactional()) {
       checkTransaction(producers, state, batch, guard);
@@ -156,7 +156,7 @@ public final class ProducerRules {
     if (state == null) {
       return false;
     }
-    checkEpoch(state, marker.producerEpoch(), "is to be ended with");
+    checkEpoch(state, marker.producerEpoch(), "has a transaction marker with");
     if (marker.coordinatorEpoch() < state.coordinatorEpoch()) {
       throw new InvalidBatchException(
           ErrorCode.TRANSACTION_COORDINATOR_FENCED,
@@ -180,7 +180,7 @@ public final class ProducerRules {
               + marker.producerId()
               + " is in a transaction of epoch "
               + state.epoch()
-              + "; a late marker of the one before cannot end it");
+              + "; a late marker of the previous transaction cannot end it");
     }
     return false;
   }

@@ -151,8 +151,8 @@ final class RecoveredSegments {
 
   /// Whether a gap before a segment is known to predate the crash. Appends leave no gap between two
   /// segments, unless it is too large for an index. But records may have been lost earlier, and
-  /// logs from Kafka have gaps. So do replicas of compacted logs that an earlier version wrote.
-  /// These cannot be distinguished from a loss, so they are replicated again from the gap on.
+  /// logs from Kafka have gaps. Replicas of compacted logs that an earlier version wrote also have
+  /// gaps, but those look like a loss, so such a replica is fetched again from the gap on.
   private boolean isOldGap(LogFiles files, long base) throws IOException {
     if (state != null || files.hadIndexOfMissing(endOffset, base)) {
       return false;

@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 /// unreadable data is set aside under another name and reported.
 public enum RecoveryCase {
   /// Closed cleanly, and every segment has its checkpointed size: opened without reading.
-  CLEAN("was closed in order"),
+  CLEAN("was closed cleanly"),
 
   /// Not closed cleanly, and nothing follows the flushed point.
   ENDS_AT_FLUSHED("ends where it was flushed"),
 
   /// The journal had records of the last segment in the checkpoint. They were replayed into it
   /// before the other cases were checked ([JournalReplay]).
-  JOURNAL_REPLAYED("had records in the journal, which were written to it again"),
+  JOURNAL_REPLAYED("had records in the journal, which were replayed"),
 
   /// Valid batches follow the flushed point, up to the end of the file. They are accepted, and
   /// flushed before they become visible.
@@ -26,10 +26,10 @@ public enum RecoveryCase {
 
   /// Beyond the flushed point there is a batch that is incomplete or fails its checksum, and no
   /// valid one after it. That is the write that a crash interrupted. It is truncated.
-  TORN_TAIL("has a torn tail, which was cut off"),
+  TORN_TAIL("has a torn tail, which was truncated"),
 
   /// As [#TORN_TAIL], with nothing but zeros: the file had grown and its bytes were not written.
-  ZERO_TAIL("has a tail of zeros, which was cut off"),
+  ZERO_TAIL("has a tail of zeros, which was truncated"),
 
   /// Below the flushed point a batch header cannot be read or the file ends: acknowledged records
   /// may be gone. The segment is set aside, and all valid batches of it are copied to a new one.
@@ -54,7 +54,7 @@ public enum RecoveryCase {
   STILL_DAMAGED("was found damaged before"),
 
   /// A sealed segment has more bytes than it was sealed with: the excess is truncated.
-  SEALED_SEGMENT_LONGER("has a sealed segment with bytes behind its end, which were cut off"),
+  SEALED_SEGMENT_LONGER("has a sealed segment with bytes after its end, which were truncated"),
 
   /// An index is missing, differs in size from the checkpoint, does not ascend, or has entries
   /// beyond the end of its segment: rebuilt from the segment. (An index that turns out wrong later,

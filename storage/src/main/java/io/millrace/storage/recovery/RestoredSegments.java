@@ -73,7 +73,7 @@ public final class RestoredSegments {
       runs.addAll(taken);
       runs.sort(Comparator.comparingLong(run -> run.offsets().from()));
       replace(live, base, runs);
-      LOG.warn("took offsets {} back from {}", taken.stream().map(Run::offsets).toList(), restored);
+      LOG.warn("restored offsets {} from {}", taken.stream().map(Run::offsets).toList(), restored);
     }
     disk.delete(restored);
     disk.forceDirectory(directory);

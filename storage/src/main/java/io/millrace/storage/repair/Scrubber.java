@@ -102,7 +102,7 @@ public final class Scrubber {
       }
     } catch (IOException e) {
       // The directory is about to fail by itself, or has no space for a few bytes.
-      LOG.warn("{}: data is not checked any more before a restart: {}", path, e.toString());
+      LOG.warn("{}: background data checks are stopped until restart: {}", path, e.toString());
     }
   }
 

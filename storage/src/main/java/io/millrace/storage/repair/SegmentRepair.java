@@ -204,7 +204,7 @@ final class SegmentRepair {
     try {
       BatchValidator.validateIntegrity(batch);
     } catch (InvalidBatchException e) {
-      throw new IOException("a batch has changed on its way: " + e.getMessage(), e);
+      throw new IOException("a batch was corrupted in transit: " + e.getMessage(), e);
     }
   }
 
@@ -241,7 +241,7 @@ final class SegmentRepair {
       check(batch);
       if (batch.baseOffset() < next
           || batch.partitionLeaderEpoch() != log.epochAt(batch.baseOffset())) {
-        throw new IOException("another replica has other records at offset " + next);
+        throw new IOException("another replica has different records at offset " + next);
       }
       target.replace(batch.slice());
       copied.add(new OffsetRange(batch.baseOffset(), batch.nextOffset()));

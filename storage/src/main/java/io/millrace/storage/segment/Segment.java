@@ -407,7 +407,7 @@ public final class Segment {
     try {
       seal();
     } catch (DiskFullException e) {
-      LOG.debug("no room for the indexes of {}", file.path(), e);
+      LOG.debug("no space for the indexes of {}", file.path(), e);
     }
   }
 

@@ -43,7 +43,7 @@ public final class SegmentBudget {
     if (count.get() >= max && (next == null || clock.isPast(next))) {
       reminder = clock.deadlineIn(REMINDER);
       LOG.warn(
-          "This broker has {} segments, and its heap has room for {}. Active segments now grow to 1 GB whatever segment.bytes and segment.ms say, so their records are deleted or compacted later. Raise these settings, shorten retention, or raise the heap (--heap)",
+          "This broker has {} segments, and its heap has room for {}. Active segments now grow to 1 GB regardless of segment.bytes and segment.ms, so their records are deleted or compacted later. Raise these settings, shorten retention, or raise the heap (--heap)",
           count.get(),
           max);
     }

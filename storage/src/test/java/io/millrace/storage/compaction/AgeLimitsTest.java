@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The limits of age of compacted logs, with the background tasks running in simulated time.
+/// The age limits of compacted logs, with the background tasks running in simulated time.
 class AgeLimitsTest {
   private static final Path PATH = Path.of("/data");
   private static final long NONE = Long.MAX_VALUE;
@@ -80,7 +80,7 @@ class AgeLimitsTest {
     assertThat(contents()).doesNotContainKey("once");
   }
 
-  /// An earlier version joined segments of any age, and so does a topic without `retention.ms`.
+  /// An earlier version merged segments of any age, and so does a topic without `retention.ms`.
   @Test
   void retentionTakesEffectInASegmentThatWasJoinedBefore() {
     start(COMPACT);

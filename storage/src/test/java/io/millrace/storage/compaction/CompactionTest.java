@@ -54,7 +54,7 @@ public class CompactionTest {
           .compaction(new LogConfig.Compaction(0.1, 0, Long.MAX_VALUE, Long.MAX_VALUE))
           .build();
 
-  /// Tombstones and markers go with the second compaction.
+  /// Tombstones and markers are removed by the second compaction.
   private static final LogConfig WITHOUT_TOMBSTONES =
       ConfigBuilder.from(CONFIG)
           .compaction(new LogConfig.Compaction(0.1, 0, Long.MAX_VALUE, 0))
@@ -68,10 +68,10 @@ public class CompactionTest {
 
   @TempDir Path path;
 
-  /// What readers of committed data have to find.
+  /// The values that readers of committed data must find.
   private final Map<String, String> expected = new HashMap<>();
 
-  /// What the open transactions of each producer would change.
+  /// The pending changes of each producer's open transaction.
   private final Map<Long, Map<String, String>> open = new HashMap<>();
 
   private final Map<Long, Integer> sequences = new HashMap<>();
@@ -256,8 +256,8 @@ public class CompactionTest {
     }
   }
 
-  /// Retention deletes the first segments while the log is compacted. What is left of the old
-  /// values has to go before the tombstones do.
+  /// Retention deletes the first segments while the log is compacted. The remaining old values must
+  /// be removed before the tombstones do.
   @Test
   void whatRetentionHasOvertakenIsCompactedAgain() throws Exception {
     LogConfig config = ConfigBuilder.from(CONFIG).fileDeleteDelayMs(60_000).build();
@@ -291,7 +291,7 @@ public class CompactionTest {
     }
   }
 
-  /// If old values counted as compacted, they would come back when the tombstones after them go.
+  /// If old values counted as compacted, they would reappear when their tombstones are removed.
   @Test
   void howFarALogIsCompactedSaysNothingOfOtherRecords() throws Exception {
     try (LogDirectory opened = Fixture.open(path)) {
@@ -364,8 +364,8 @@ public class CompactionTest {
     }
   }
 
-  /// More keys than the memory for them holds take several rounds. `-Dcompaction.keys=100000000`
-  /// and `-Dcompaction.key.bytes=134217728` try a large log with the memory of a broker's default.
+  /// Keys that do not all fit into memory take several rounds. `-Dcompaction.keys=100000000` and
+  /// `-Dcompaction.key.bytes=134217728` try a large log with the memory of a broker's default.
   @Test
   void anyNumberOfKeysFitsIntoAnyMemory() throws Exception {
     int keys = Integer.getInteger("compaction.keys", 20_000);
@@ -417,8 +417,8 @@ public class CompactionTest {
     }
   }
 
-  /// Old values of another replica would count as compacted, and come back when the tombstones
-  /// after them go.
+  /// Old values from another replica would count as compacted, and reappear when their tombstones
+  /// are removed.
   @Test
   void whatIsRepairedWhileTheCompactorLooksAtItIsCompactedAgain() throws Exception {
     Host host = Fixture.host();
@@ -435,7 +435,7 @@ public class CompactionTest {
       log.reshaping().noteCompacted(10, log.reshaping().revision());
       Fixture.append(
           log, new RecordBatchBuilder().append(10, bytes("new"), new byte[200_000]).build());
-      // The compactor begins another segment, because this one is large.
+      // The compactor rolls a new segment, because this one is large.
       disk.hasRoomFor =
           _ -> {
             disk.hasRoomFor = _ -> true;
@@ -455,7 +455,7 @@ public class CompactionTest {
     }
   }
 
-  /// The first one is too large for the room that there is.
+  /// The first log is too large for the free space.
   @Test
   void aLogThatCannotBeCompactedHoldsUpNoOther() throws Exception {
     Host host = Fixture.host();

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Several directories of one node: which of them a replica is in, and what goes on without which.
+/// Several directories of one node: which one holds a replica, and what keeps working when one is
+/// offline.
 final class LogDirectoriesTest {
   private static final Uuid GONE = new Uuid(6, 6);
 
@@ -48,7 +49,7 @@ final class LogDirectoriesTest {
     return LogDirectories.open(host, first, List.of(first, second), Fixture.OPTIONS);
   }
 
-  /// A plain file in the way: no directory can be made there.
+  /// A plain file in the way: no directory can be created there.
   private void blockSecond() throws IOException {
     Files.move(second, root.resolve("elsewhere"));
     Files.createFile(second);

@@ -61,7 +61,7 @@ final class LogMoveTest {
     open();
   }
 
-  /// As after a kill: nothing is closed in order.
+  /// As after a kill: nothing is closed cleanly.
   private void reopenAfterCrash() throws IOException {
     Path copy = root.resolve("copy");
     Fixture.copy(root.resolve("first"), copy.resolve("first"));
@@ -91,7 +91,7 @@ final class LogMoveTest {
     assertThat(directories.log(PARTITION)).containsSame(moved);
   }
 
-  /// Otherwise the next start would go on with the move.
+  /// Otherwise the next start would resume the move.
   @Test
   void aMoveThatFindsNoRoomLeavesNothing() throws IOException {
     PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
@@ -111,7 +111,7 @@ final class LogMoveTest {
     LogMove move = LogMove.begin(log, first, second);
     assertThat(second.futureLogs()).hasSize(1);
     while (move.copy(1_000) > 0) {
-      // It goes on with the next batches.
+      // The move continues with the next batches.
     }
     append(log, ofProducer(7, 0, 0, 3));
     appendInTransaction(log, 8, 0, 0, 2);
@@ -203,7 +203,7 @@ final class LogMoveTest {
     assertThat(names(second)).containsExactly(PARTITION.toString());
   }
 
-  /// The checkpoint of the directory that it comes back to still knows it from before.
+  /// The checkpoint of the original directory still has the log's old state.
   @Test
   void aLogThatIsMovedThereAndBackIsWholeAfterACrash() throws IOException {
     PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
@@ -240,7 +240,7 @@ final class LogMoveTest {
     assertThat(directories.homeOf(PARTITION, target)).isEqualTo(new Home.Here(second));
   }
 
-  /// The node starts with the directory alone that the log was to be moved to.
+  /// The node starts with only the target directory of the move.
   @Test
   void aLogWhoseSourceCannotBeOpenedIsNotTakenForNew() throws IOException {
     PartitionLog log = Fixture.openLog(second, SMALL_SEGMENTS);
@@ -248,7 +248,7 @@ final class LogMoveTest {
     LogMove.begin(log, second, first).copy(1_000);
     Uuid target = first.directoryId();
     close();
-    // A file in its place stands for a disk that does not answer.
+    // A file in its place stands for a disk that does not respond.
     Files.move(root.resolve("second"), root.resolve("kept"));
     Files.createFile(root.resolve("second"));
     open();

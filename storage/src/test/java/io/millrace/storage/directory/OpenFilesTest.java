@@ -147,7 +147,7 @@ final class OpenFilesTest {
     simulation.runFor(Duration.ofSeconds(90));
     assertThat(writer.isDone()).isFalse();
 
-    // Fewer than the budget says: idle files have to give way.
+    // Fewer than the budget allows: idle files must be evicted.
     host.disk().faults().limitDescriptors(LIMIT - 4);
     simulation.runUntil(
         () -> logs.stream().allMatch(log -> log.flushedOffset() == 2), Duration.ofMinutes(1));

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a log directory keeps instead of deleting it: strays, and records that followers cut off.
+/// The data that a log directory keeps instead of deleting: strays, and records that followers
+/// truncate.
 final class SetAsideTest {
   private static final LogConfig SMALL_SEGMENTS =
       ConfigBuilder.from(Fixture.CONFIG).segmentBytes(300).build();
@@ -66,7 +67,7 @@ final class SetAsideTest {
     }
   }
 
-  /// Earlier versions have left this: they made an empty log beside the stray.
+  /// Earlier versions left this state: they created an empty log beside the stray.
   @Test
   void aStrayReplacesALogThatNeverHadARecord() throws IOException {
     makeStray(Fixture.PARTITION);

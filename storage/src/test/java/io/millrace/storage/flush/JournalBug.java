@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 
-/// Bugs that are planted in a copy of the journal's classes. Each leaves one statement out of a
+/// Bugs that are planted in a copy of the journal's classes. Each removes one statement from a
 /// method: a call without a result, or an assignment to a field.
 enum JournalBug {
   ACKNOWLEDGES_BEFORE_THE_FORCE("flush.Journal$Half", "append", "force"),

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Many small logs that share a journal, in the simulator: power is lost while they are appended
-/// to, cut, deleted and made again. What was flushed is there afterwards, and nothing that was cut
-/// off.
+/// to, truncated, deleted and re-created. Flushed records survive, and truncated ones never
+/// reappear.
 final class JournalTest {
   private static final Path PATH = Path.of("/data");
   private static final int LOGS = 6;
@@ -47,8 +47,8 @@ final class JournalTest {
   private static final LogConfig CONFIG =
       ConfigBuilder.from(Fixture.CONFIG).segmentBytes(20_000).indexIntervalBytes(500).build();
 
-  /// The records that a log may hold, one in a batch: their timestamps by their offsets. Those
-  /// below `flushed` are there.
+  /// The records that a log may hold, one per batch, as timestamps by offset. Those below `flushed`
+  /// must be present.
   private static final class History {
     private final TreeMap<Long, Long> records = new TreeMap<>();
     private long flushed;
@@ -66,7 +66,7 @@ final class JournalTest {
 
   private final List<History> histories = new ArrayList<>(Collections.nCopies(LOGS, new History()));
 
-  /// Each log has the id of a topic of its own, which changes when it is deleted and made again.
+  /// Each log has its own topic id, which changes when it is deleted and re-created.
   private final Uuid[] ids = new Uuid[LOGS];
 
   private long nextTimestamp = 1;
@@ -82,7 +82,7 @@ final class JournalTest {
     run(seed, 4_000);
   }
 
-  /// The run above finds each of these bugs, so it can fail for them.
+  /// The test above must detect each of these bugs, which proves that it can fail.
   @ParameterizedTest
   @EnumSource
   void plantedBugsAreFound(JournalBug bug) throws ReflectiveOperationException {

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 final class JournalThresholdTest {
   private final JournalThreshold threshold = new JournalThreshold();
 
-  /// Writes frames of 1 to 500 kB to a model of a disk. Every seventh write meets a busy processor.
+  /// Writes frames of 1 to 500 kB to a model of a disk. Every seventh write is delayed by a busy
+  /// CPU.
   private int bytesWith(long forceMicros, int megabytesPerSecond) {
     for (int i = 0; i < JournalThreshold.WINDOW; i++) {
       int bytes = i % 2 == 0 ? 1_000 : 500_000;

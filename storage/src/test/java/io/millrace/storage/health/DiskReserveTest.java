@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Producers leave the reserve of a disk alone, and everything else goes on in it.
+/// Producers cannot use the disk reserve, but all other writes can.
 final class DiskReserveTest {
   private static final Path PATH = Path.of("/data");
   private static final long CAPACITY = 20_000_000;
@@ -96,7 +96,7 @@ final class DiskReserveTest {
         () -> {
           LogDirectory directory = open();
           PartitionLog log = log(directory, KEPT, false);
-          // No time passes, so only the number of bytes can tell when to look.
+          // No time passes, so only the byte count can trigger a check.
           LogDirectoryFullException refusal = fill(log);
           assertThat(free()).isBetween(RESERVE - RESERVE / 16 - 2 * BATCH_BYTES, RESERVE);
           assertThat(refusal)
@@ -165,7 +165,7 @@ final class DiskReserveTest {
           assertThat(yielding.logStartOffset()).isBetween(1L, 60L);
           assertThat(produce(kept).baseOffset()).isEqualTo(end);
 
-          // What is not committed stays, and so does the active segment.
+          // Uncommitted records stay, and so does the active segment.
           long committed = yielding.logStartOffset() + 25;
           yielding.setHighWatermark(() -> committed);
           for (int i = 0; i < 10; i++) {
@@ -178,7 +178,7 @@ final class DiskReserveTest {
         });
   }
 
-  /// A start takes no segment for lost that was deleted to make room.
+  /// Recovery does not treat a segment that was deleted to free space as lost.
   @Test
   void whatWentEarlyIsNotMissedAfterAKill() {
     run(

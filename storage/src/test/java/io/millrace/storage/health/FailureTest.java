@@ -17,7 +17,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A failed write or fsync takes the directory offline, and is never tried again.
+/// A failed write or fsync takes the directory offline, and is never retried.
 final class FailureTest {
   @TempDir Path path;
   private final Host host = Fixture.host();
@@ -53,7 +53,7 @@ final class FailureTest {
       directory.onFailure(failed::release);
       failed.acquire();
     }
-    // The failed directory was not closed in order.
+    // The failed directory was not closed cleanly.
     try (LogDirectory directory = open()) {
       PartitionLog log = Fixture.openLog(directory, Fixture.CONFIG);
       assertThat(log.damage().cases()).doesNotContain(RecoveryCase.CLEAN);
@@ -76,8 +76,8 @@ final class FailureTest {
     }
   }
 
-  /// If a deleted file cannot be renamed for lack of room, it goes at once. A new segment may have
-  /// its name by the time that deleted files go.
+  /// If a deleted file cannot be renamed for lack of space, it is removed immediately. A new
+  /// segment may have its name by the time that deleted files are removed.
   @Test
   void aSegmentWithTheNameOfADeletedOneStays() throws IOException {
     try (LogDirectory directory = open()) {

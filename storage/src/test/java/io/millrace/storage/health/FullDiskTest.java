@@ -33,9 +33,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// A write that finds no room does no harm. A small piece of work that uses all of a log directory
-/// is done again and again, and each time another operation finds the disk full. Whoever is told so
-/// tries again. In the end everything is there, also after the loss of power.
+/// A write that hits a full disk does no harm. A small workload that uses all features of a log
+/// directory runs repeatedly, and each time a different operation finds the disk full. The caller
+/// retries. In the end all data is present, even after a power loss.
 final class FullDiskTest {
   private static final Path PATH = Path.of("/data");
   private static final TopicPartition PLAIN = new TopicPartition("plain", 0);
@@ -68,7 +68,7 @@ final class FullDiskTest {
     assertThat(refusals).isGreaterThan(50);
   }
 
-  /// The journal has records for which the second directory has no room, and the third one is new.
+  /// The journal has records for which the second directory has no space, and the third one is new.
   @Test
   void directoriesThatAreFullAtTheStartAreUsedOnceThereIsRoom() {
     List<Path> paths = List.of(PATH, Path.of("/second"), Path.of("/third"));
@@ -170,7 +170,7 @@ final class FullDiskTest {
     }
   }
 
-  /// Returns whether there were so many operations.
+  /// Returns whether the workload had that many operations.
   private boolean isReached(int operation, boolean losesPower) throws IOException {
     sequences.clear();
     try (Simulation simulation = new Simulation(7)) {
@@ -215,7 +215,7 @@ final class FullDiskTest {
     return directory.logs().stream().allMatch(log -> log.flushedOffset() == log.logEndOffset());
   }
 
-  /// Tries again what was refused, once, after the directory has looked at the disk again.
+  /// Retries a rejected operation once, after the directory has rechecked the disk.
   private <T> T insist(Work<T> work) throws IOException, InterruptedException {
     try {
       return work.run();

@@ -26,9 +26,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Random operations on a log against a list of what was appended. With each reopening the log is
-/// either closed in order or crashes (a copy of the directory goes on); a crash may also tear off
-/// part of what was not flushed.
+/// Random operations on a log, checked against a list of the appended records. Before each
+/// reopening the log is either closed cleanly or crashes (the test continues on a copy of the
+/// directory); a crash may also lose part of the unflushed data.
 final class OracleTest {
   private static final List<Compression> CODECS = List.of(Compression.values());
 
@@ -268,7 +268,7 @@ final class OracleTest {
       directory = Fixture.open(path);
       log = Fixture.openLog(directory, config);
       assertThat(log.damage().cases()).noneMatch(RecoveryCase::isDamage);
-      // No offset is passed over where nothing is missing.
+      // No offsets are skipped if nothing is missing.
       assertThat(log.view().knownHighWatermark()).isLessThanOrEqualTo(log.logEndOffset());
       assertThat(log.logEndOffset()).isGreaterThanOrEqualTo(flushed);
       cutAt(log.logEndOffset());

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PartitionLogTest {
-  /// Every position at night, otherwise each place in a byte or a field in turn.
+  /// Nightly runs test every position; other runs use a step that cycles through the positions in a
+  /// byte or field.
   private static final int STEP = Integer.getInteger("millrace.rounds", 1) > 1 ? 1 : 7;
 
   @TempDir Path path;
@@ -433,7 +434,7 @@ final class PartitionLogTest {
         .hasMessageContaining("holds partitions such as orders-0 but no meta.properties");
   }
 
-  /// Readers get what comes before it and what comes after it.
+  /// Readers get the batches before and after the damaged one.
   @Test
   void aBatchThatIsDamagedWhileTheLogIsOpenIsNotServed(@TempDir Path path) throws IOException {
     try (LogDirectory directory = Fixture.open(path)) {
@@ -442,7 +443,7 @@ final class PartitionLogTest {
         append(log, batch(1, 300, i));
       }
     }
-    // Opened again: what was written a moment ago would be served unchecked.
+    // Reopened, because recently written data would be served unchecked.
     try (LogDirectory directory = Fixture.open(path)) {
       PartitionLog log = Fixture.openLog(directory, Fixture.CONFIG);
       int size = (int) log.sizeInBytes() / 3;
@@ -457,8 +458,8 @@ final class PartitionLogTest {
     }
   }
 
-  /// The header of a batch leads to the next one, and is not covered by the checksum as a whole. No
-  /// bit of it may lead readers past records that are there.
+  /// A batch header locates the next batch, and the checksum covers only part of it. No flipped bit
+  /// may make readers skip existing records.
   @Test
   void aDamagedHeaderDoesNotHideWhatComesAfterIt(@TempDir Path path) throws IOException {
     int batches = 6;
@@ -496,7 +497,7 @@ final class PartitionLogTest {
     }
   }
 
-  /// Where a log ends that is cut at an offset; -1 if damage is reported.
+  /// The log end offset after truncating at an offset; -1 if damage is reported.
   private static long endAfterCut(PartitionLog log, long offset) {
     try {
       log.truncateTo(offset);

@@ -28,7 +28,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// Power is lost, or the process dies, at any moment of a compaction while the log is appended to:
-/// afterwards the log is whole, and compaction goes on.
+/// afterwards the log is intact, and compaction resumes.
 class SegmentSwapTest {
   private static final int SEEDS = 40 * Integer.getInteger("millrace.rounds", 1);
   private static final Path PATH = Path.of("/data");
@@ -50,7 +50,7 @@ class SegmentSwapTest {
 
   private enum Trouble {
     NONE,
-    /// There is room for a checkpoint only now and then.
+    /// There is only occasionally space for a checkpoint.
     FULL,
     /// Some time after the start, the disk fails.
     FAILING
@@ -69,7 +69,7 @@ class SegmentSwapTest {
     runAll(Trouble.FULL);
   }
 
-  /// The next start finishes what the disk interrupted.
+  /// The next start finishes the swap that the disk failure interrupted.
   @Test
   void theDiskMayFailMeanwhile() {
     runAll(Trouble.FAILING);

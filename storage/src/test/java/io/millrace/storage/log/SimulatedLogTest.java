@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// Logs in the simulator: what was flushed outlives the loss of power, and a seed replays a run.
+/// Logs in the simulator: flushed records survive a power loss, and a seed replays a run.
 final class SimulatedLogTest {
   private static final Path PATH = Path.of("/data");
   private static final int PARTITIONS = 3;
@@ -33,8 +33,8 @@ final class SimulatedLogTest {
   private static final LogConfig CONFIG =
       ConfigBuilder.from(Fixture.CONFIG).segmentBytes(5000).indexIntervalBytes(500).build();
 
-  /// What is known of the partitions from outside: how many batches were sent to each, and how many
-  /// of them are known to be on stable storage.
+  /// The outside view of the partitions: how many batches were sent to each, and how many of them
+  /// are known to be on stable storage.
   private final int[] sent = new int[PARTITIONS];
 
   private final int[] flushed = new int[PARTITIONS];
@@ -51,7 +51,7 @@ final class SimulatedLogTest {
     assertThat(run(99)).isEqualTo(run(99)).isNotEqualTo(run(98));
   }
 
-  /// Power is lost while segments are cut off. No checkpoint knows the log.
+  /// Power is lost while segments are truncated. No checkpoint contains the log.
   @Test
   void aLogThatWasBeingCutHasNoGap() {
     for (long seed = 1; seed <= 60; seed++) {

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A log that was taken over has everything, and whatever becomes of it, the directory that it came
-/// from stays as it was.
+/// An imported log is complete, and whatever happens to it, its source directory stays unchanged.
 final class LogImportTest {
   private static final LogConfig CONFIG =
       ConfigBuilder.from(Fixture.CONFIG).segmentBytes(1200).fileDeleteDelayMs(60_000).build();
@@ -85,7 +84,7 @@ final class LogImportTest {
       assertThat(log.damage().cases()).containsExactly(RecoveryCase.CLEAN);
       assertThat(log.logStartOffset()).isEqualTo(30);
       assertThat(Fixture.readAll(log, 30, 1 << 20)).hasSize(BATCHES - 1);
-      // The producer goes on where it was.
+      // The producer continues with its next sequence number.
       assertThat(append(log, Fixture.ofProducer(5, 0, 20 * (BATCHES - 1), 20)).duplicate())
           .isTrue();
       append(log, Fixture.ofProducer(5, 0, 20 * BATCHES, 20));

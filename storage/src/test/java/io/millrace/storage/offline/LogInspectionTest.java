@@ -34,8 +34,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What an inspection says of a directory is what a start then finds, and the directory stays as it
-/// is.
+/// An inspection predicts what a start then finds, and leaves the directory unchanged.
 final class LogInspectionTest {
   private static final LogConfig CONFIG =
       ConfigBuilder.from(Fixture.CONFIG)
@@ -50,7 +49,7 @@ final class LogInspectionTest {
 
   @TempDir private Path temporary;
 
-  /// Leaves a directory with some logs as a crash or an orderly stop does.
+  /// Leaves a directory with some logs as a crash or a clean shutdown does.
   private Path directory(SplittableRandom random, String name) throws IOException {
     Path live = temporary.resolve(name + "-live");
     Path copy = temporary.resolve(name);
@@ -82,7 +81,7 @@ final class LogInspectionTest {
     return copy;
   }
 
-  /// Does something to a file that no crash would do, or that one would.
+  /// Damages a file, in ways that a crash can or cannot cause.
   private static String damage(Path directory, SplittableRandom random) throws IOException {
     List<Path> files;
     try (var all = Files.walk(directory)) {

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A [TrialDisk] does what the real one does, and leaves the files below as they are.
+/// A [TrialDisk] behaves like the real one, and leaves the underlying files unchanged.
 final class TrialDiskTest {
   private static final int FILES = 4;
   private static final int MOST_BYTES = 200_000;
@@ -55,7 +55,7 @@ final class TrialDiskTest {
     return bytes;
   }
 
-  /// Does something, and returns what came of it.
+  /// Runs a random operation, and returns its outcome.
   private static String run(Disk disk, Path directory, SplittableRandom random) throws IOException {
     Path file = directory.resolve("" + random.nextInt(FILES));
     Path other = directory.resolve("" + random.nextInt(FILES));

@@ -33,8 +33,8 @@ import org.apache.kafka.storage.internals.log.TransactionIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kafka's own classes on a log of ours: they come to the same producers, the same last stable
-/// offset and, to the byte, the same transaction indexes; and they read our indexes and snapshots.
+/// Runs Kafka's own classes on a Millrace log: they derive the same producers, the same last stable
+/// offset and byte-identical transaction indexes, and they read our indexes and snapshots.
 final class KafkaTransactionTest {
   @TempDir Path temporary;
 
@@ -97,7 +97,7 @@ final class KafkaTransactionTest {
         .containsExactlyInAnyOrderElementsOf(active);
   }
 
-  /// What a Kafka broker does with the batches of its leader.
+  /// Processes batches as a Kafka follower does.
   private static void replay(
       ProducerStateManager manager, long base, File segment, Path indexDirectory)
       throws IOException {

@@ -140,7 +140,7 @@ final class ProducerTest {
     return IntStream.concat(IntStream.of(22), IntStream.range(43, 61));
   }
 
-  /// Flips a bit of the last batch but one. In the attributes it makes the batch transactional.
+  /// Flips a bit of the second-to-last batch. In the attributes it makes the batch transactional.
   private void damageHeader(int position) throws IOException {
     Path segment = Fixture.logFile(path, 0);
     byte[] bytes = Files.readAllBytes(segment);
@@ -182,7 +182,7 @@ final class ProducerTest {
     assertThat(log.logEndOffset()).isEqualTo(4);
   }
 
-  /// Brings in a batch that the log would not take from a client.
+  /// Appends a batch that the log would reject from a client.
   private void replicate(ByteBuffer batch) throws IOException {
     log.append(batch.putLong(0, log.logEndOffset()), 0, AppendOrigin.REPLICATION);
   }
@@ -197,8 +197,8 @@ final class ProducerTest {
     assertThat(log.logEndOffset()).isEqualTo(8);
   }
 
-  /// Its first batches may still be on their way, by the leader before. A client sends a batch
-  /// again when those are answered.
+  /// The producer's first batches may still be in flight to the previous leader. A client retries a
+  /// batch only after those have a response.
   @Test
   void anUnknownProducerSendsItsFirstBatchTwiceAfterAChangeOfLeadership() throws IOException {
     log.beginLeading(0, true);
@@ -230,7 +230,7 @@ final class ProducerTest {
   void whatWasBeforeTheFirstKnownBatchIsNotKnown() throws IOException {
     replicate(ofProducer(9, 5, 77, 2));
     assertRefused(5, 78, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
-    // Whether that was ever appended nobody knows.
+    // It is unknown whether that batch was ever appended.
     assertRefused(5, 75, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     append(log, ofProducer(9, 5, 79, 2));
   }

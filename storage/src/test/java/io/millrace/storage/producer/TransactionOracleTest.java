@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of data, markers, truncations, damaged files, restarts and losses of power, in
-/// the simulator: the log always knows of its transactions what its batches say.
+/// the simulator: the log's transaction state always matches its batches.
 final class TransactionOracleTest {
   private static final Path PATH = Path.of("/data");
   private static final Path LOG_PATH = PATH.resolve(Fixture.PARTITION.toString());
@@ -180,7 +180,7 @@ final class TransactionOracleTest {
           .isEqualTo(oracle.aborted(fetchOffset, upperBound));
     }
 
-    /// What the log can do without may be missing or wrong at the next start.
+    /// Files that the log can rebuild may be missing or corrupt at the next start.
     private void damage(Disk disk) throws IOException {
       if (random.nextBoolean() || !disk.exists(LOG_PATH)) {
         return;

@@ -122,7 +122,7 @@ final class TransactionTest {
         .allMatch(aborted -> aborted.lastOffset() >= start);
   }
 
-  /// A reader has the records of the first segment, and asks for what was aborted of them after
+  /// A reader has the records of the first segment, and asks for their aborted transactions after
   /// retention has deleted it.
   @Test
   void nobodyKnowsWhatWasAbortedInADeletedSegment() throws IOException {
@@ -162,7 +162,8 @@ final class TransactionTest {
     assertThat(log.logEndOffset()).isEqualTo(6);
   }
 
-  /// What KIP-890 is about: a batch that comes after the end of its transaction opens none.
+  /// The point of KIP-890: a batch that arrives after the end of its transaction does not open a
+  /// new one.
   @ParameterizedTest(name = "written: {0}")
   @ValueSource(booleans = {true, false})
   void aMarkerMakesAGuardWorthless(boolean isWritten) throws IOException {
@@ -360,7 +361,7 @@ final class TransactionTest {
     assertThat(log.abortedTransactions(0, end)).isEqualTo(aborted);
     assertThat(log.abortedTransactions(end / 2, end / 2 + 1))
         .allMatch(one -> one.lastOffset() >= end / 2 && one.firstOffset() <= end / 2);
-    // As after a crash, where the files are looked at.
+    // As after a crash, when the files are checked.
     damage.to(Fixture.logFile(path, 0).resolveSibling(indexes.get(2)));
     damage.to(Fixture.logFile(path, 0).resolveSibling(indexes.getLast()));
     Path copy = path.resolveSibling(path.getFileName() + "-crashed");

@@ -17,9 +17,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a crash can do to the last write, byte by byte.
+/// The effects of a crash on the last write, byte by byte.
 final class CrashTest {
-  /// Every position at night, otherwise each place in a byte or a field in turn.
+  /// Nightly runs test every position; other runs use a step that cycles through the positions in a
+  /// byte or field.
   private static final int STEP = Integer.getInteger("millrace.rounds", 1) > 1 ? 1 : 7;
 
   private static final int FLUSHED = 5;

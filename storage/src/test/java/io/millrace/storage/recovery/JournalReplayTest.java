@@ -28,12 +28,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a journal brings back, byte by byte. The logs are bytes only: nothing here looks at
-/// batches.
+/// Tests journal replay byte by byte. The logs are raw bytes: nothing here parses batches.
 final class JournalReplayTest {
   private static final List<String> LOGS = List.of("a-0", "b-1");
 
-  /// Nothing is told to the logs here.
+  /// A log that ignores all notifications.
   private static final FlushedLog NOBODY =
       new FlushedLog() {
         @Override
@@ -92,7 +91,8 @@ final class JournalReplayTest {
         term);
   }
 
-  /// A copy of the directory, as a loss of power leaves it: the segments have what was forced.
+  /// A copy of the directory, as a loss of power leaves it: the segments have only the forced
+  /// bytes.
   private Path crashed(int forced) throws IOException {
     Path copy = Files.createTempDirectory(temporary, "crashed");
     Fixture.copy(path, copy);
@@ -214,7 +214,7 @@ final class JournalReplayTest {
       if (!journal.hasRoom()) {
         journal.turn();
         turns++;
-        forced = lastTurn; // before the file is overwritten that was left then
+        forced = lastTurn; // before the file left at that turn is overwritten
         lastTurn = first.length();
       }
       String number = "%03d ".formatted(i);

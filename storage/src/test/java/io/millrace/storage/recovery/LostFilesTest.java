@@ -27,8 +27,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Any file of a directory is removed, cut, changed or emptied while the node is down: no offset is
-/// given twice, what can be read is served, and nothing else is.
+/// Any file of a directory is removed, truncated, changed or emptied while the node is down: no
+/// offset is reused, and exactly the readable records are served.
 final class LostFilesTest {
   private static final int ROUNDS = 25 * Integer.getInteger("millrace.rounds", 1);
   private static final int BATCHES = 20;
@@ -50,7 +50,7 @@ final class LostFilesTest {
     }
   }
 
-  /// Only who leads passes over offsets that may have been given.
+  /// Only a leader skips offsets that may have been assigned.
   @Test
   void aReplicaThatFollowsHasTheOffsetsOfItsLeader() throws IOException {
     Path live = temporary.resolve("live");
@@ -88,7 +88,7 @@ final class LostFilesTest {
       for (int i = 0; i < BATCHES; i++) {
         write(log, 0, i, written);
       }
-      // What comes after it and is cut off at the end cannot be told from a write that was torn.
+      // Later data that is truncated at the end cannot be distinguished from a torn write.
       log.flush();
       directory.checkpoint();
       if (isKilled) {
@@ -120,7 +120,7 @@ final class LostFilesTest {
     assertThat(written.put(offset, bytes)).as("what was at offset %d", offset).isNull();
   }
 
-  /// All that is there is what was written there, and at most a segment and what it was rolled into
+  /// Every record served is the one written at that offset, and at most a segment and its successor
   /// are missing.
   private static void assertServesOnly(PartitionLog log, Map<Long, ByteBuffer> written)
       throws IOException {
@@ -140,7 +140,7 @@ final class LostFilesTest {
     assertThat(found).isGreaterThanOrEqualTo(written.size() - 3);
   }
 
-  /// Does something to one file, which is not that of the directory's identity.
+  /// Damages one file, other than the directory's identity file.
   private static void damage(SplittableRandom random, Path directory) throws IOException {
     List<Path> files;
     try (var all = Files.walk(directory)) {

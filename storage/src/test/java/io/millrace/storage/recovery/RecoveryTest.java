@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each case of [RecoveryCase]. A crash is a copy of the directory while it is in use; what the
-/// copy lacks or has wrong is then made by hand.
+/// Each case of [RecoveryCase]. A crash is a copy of the directory while it is in use; the test
+/// then damages the copy by hand.
 final class RecoveryTest {
   /// Segments of three batches of one record.
   private static final LogConfig CONFIG =
@@ -77,7 +77,7 @@ final class RecoveryTest {
   }
 
   /// Opens the copy, checks the cases and what the log holds, that it can be appended to, and that
-  /// the next start finds it in order.
+  /// the next start finds it healthy.
   private PartitionLog reopen(long start, long end, RecoveryCase... cases) throws IOException {
     return reopen(start, end, List.of(), cases);
   }
@@ -111,7 +111,7 @@ final class RecoveryTest {
     assertHolds(log, start, end, List.of());
   }
 
-  /// Who asks for an offset that is lost gets the next one there is.
+  /// A read of a lost offset returns the next existing one.
   private static void assertHolds(PartitionLog log, long start, long end, List<Long> lost)
       throws IOException {
     assertThat(log.logStartOffset()).isEqualTo(start);
@@ -259,7 +259,7 @@ final class RecoveryTest {
     }
   }
 
-  /// A log that is shorter now, and looks whole.
+  /// A log that is shorter now, and looks complete.
   @Test
   void damageIsNotForgottenByAnotherCrash() throws IOException {
     crashWith(5, 0);
@@ -335,7 +335,7 @@ final class RecoveryTest {
     for (long base = 0; base < 12; base += 3) {
       Files.delete(log(base));
     }
-    // Nobody knows what came after the checkpoint.
+    // The records after the checkpoint are unknown.
     long next = 11 + LogRecovery.MOST_SINCE_CHECKPOINT;
     try (LogDirectory directory = Fixture.open(copy)) {
       PartitionLog log = Fixture.openLog(directory, CONFIG);
@@ -419,7 +419,8 @@ final class RecoveryTest {
     change(index, 15, 14);
     reopen(0, 11, RecoveryCase.CLEAN);
     closeAndDeleteIndexes();
-    // Those of the last segment are looked at even after a clean stop: they were not forced.
+    // The indexes of the last segment are checked even after a clean shutdown: they were not
+    // forced.
     reopen(0, 15, RecoveryCase.INDEX_REBUILT);
   }
 
@@ -509,7 +510,8 @@ final class RecoveryTest {
     }
   }
 
-  /// A replica that lost the end of a segment must not claim to have it because of the next name.
+  /// A replica that lost the end of a segment must not claim to have it because the next segment
+  /// file exists.
   @Test
   void anEmptySegmentBehindALostEndWithoutACheckpoint() throws IOException {
     crashWith(7, 5);
@@ -519,7 +521,7 @@ final class RecoveryTest {
     reopen(0, 11, RecoveryCase.NO_CHECKPOINT, RecoveryCase.VALID_TAIL, RecoveryCase.TORN_TAIL);
   }
 
-  /// Of what was written last, a power loss may take the earlier part only.
+  /// A power loss may lose only the earlier part of the last writes.
   @Test
   void aLostEndBeforeALaterSegmentWithoutACheckpoint() throws IOException {
     crashWith(7, 5);
@@ -569,8 +571,8 @@ final class RecoveryTest {
     reopen(2, 2, RecoveryCase.START_BEYOND_END);
   }
 
-  /// Its leader would take the last epoch that it knows for that of the records before its start,
-  /// and find that the two logs differ.
+  /// Otherwise its leader would take the log's last known epoch for that of the records before its
+  /// start, and conclude that the two logs diverge.
   @Test
   void aLogThatLostAllUpToItsStartKnowsNoEpoch() throws IOException {
     Path path = temporary.resolve("live");
@@ -614,7 +616,7 @@ final class RecoveryTest {
     }
   }
 
-  /// An epoch that began with a leadership, and of which nothing was ever written.
+  /// An epoch that began with a leader election, and never got a record.
   @Test
   void anEpochWithoutRecordsIsForgotten() throws IOException {
     Path path = temporary.resolve("live");
@@ -627,7 +629,7 @@ final class RecoveryTest {
       directory.checkpoint();
       log.endLeading(6);
       log.truncateTo(1);
-      // What the next leader sends: offset 1 of leader epoch 5.
+      // The next leader sends offset 1 of leader epoch 5.
       ByteBuffer older = batch(1, 300, 1).putLong(0, 1).putInt(12, 5);
       log.append(older, 0, AppendOrigin.REPLICATION);
       Fixture.copy(path, copy);

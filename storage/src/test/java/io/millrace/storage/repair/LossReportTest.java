@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What people are told about lost records, and how they come back.
+/// How lost records are reported to the operator, and how they are restored.
 final class LossReportTest {
   /// Segments of three batches.
   private static final LogConfig CONFIG =
@@ -107,8 +107,7 @@ final class LossReportTest {
     assertLacks(List.of(), List.of());
   }
 
-  /// The offsets of a lost end are taken by an empty batch of the leader, so that no record gets
-  /// them.
+  /// An empty batch from the leader covers the offsets of a lost tail, so that they are not reused.
   @Test
   void offsetsThatWereSkippedStaySkipped() throws IOException {
     copy = temporary.resolve("with checkpoint");

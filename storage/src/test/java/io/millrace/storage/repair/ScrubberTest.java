@@ -100,7 +100,7 @@ final class ScrubberTest {
     assertThat(found().offset()).isEqualTo(28);
     assertThat(Duration.ofNanos(simulation.nanos() - begin))
         .isBetween(Duration.ofSeconds(1), Duration.ofSeconds(20));
-    // What was damaged behind it is found in the next round.
+    // Damage in the part already scrubbed is found in the next round.
     assertThat(found().offset()).isEqualTo(3);
     assertThat(Duration.ofNanos(simulation.nanos() - begin)).isGreaterThan(Duration.ofDays(6));
   }

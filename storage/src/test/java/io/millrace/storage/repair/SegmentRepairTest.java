@@ -69,7 +69,7 @@ final class SegmentRepairTest {
       Fixture.append(log, Fixture.batch(1, 300, i));
       Fixture.append(other, Fixture.batch(1, 300, i));
     }
-    reopen(); // What was written a moment ago is not checked when it is read.
+    reopen(); // Recently written data is not checked when it is read.
   }
 
   private void reopen() throws IOException {
@@ -84,7 +84,7 @@ final class SegmentRepairTest {
     otherDirectory.close();
   }
 
-  /// Gives what another log has, one batch at a time.
+  /// Serves the batches of another log, one at a time.
   private record Copies(PartitionLog source) implements OtherReplicas {
     @Override
     public Answer read(PartitionLog damaged, OffsetRange missing) {
@@ -140,7 +140,7 @@ final class SegmentRepairTest {
                 .toList());
   }
 
-  /// The log goes on, and is the same after a restart.
+  /// The log stays writable, and is the same after a restart.
   private void assertHoldsForGood(long... lost) throws IOException {
     assertHolds(log, lost);
     Fixture.append(log, Fixture.batch(1, 300, BATCHES));
@@ -179,7 +179,8 @@ final class SegmentRepairTest {
                             temporary.resolve("data"), 3, LogNames.LOG + LogNames.QUARANTINED)))));
   }
 
-  /// The other replica may still have old values, which would come back when their tombstones go.
+  /// The other replica may still have old values, which would reappear when their tombstones are
+  /// removed.
   @Test
   void aLogWithCopiedRecordsIsCompactedAgain() throws Exception {
     log.reshaping().noteCompacted(BATCHES, log.reshaping().revision());

@@ -9,7 +9,8 @@ final class LeaderEpochsTest {
   private static final LeaderEpochs.Entry EARLIER = new LeaderEpochs.Entry(4, 5);
   private static final LeaderEpochs.Entry LATER = new LeaderEpochs.Entry(6, 8);
 
-  /// A follower would otherwise look below its log for the place where it parted from its leader.
+  /// A follower would otherwise search below its log for the offset where it diverged from its
+  /// leader.
   @Test
   void anEpochGoesWithItsLastRecord() {
     LeaderEpochs epochs = new LeaderEpochs(List.of(EARLIER, LATER));

@@ -17,8 +17,8 @@ final class RecentWritesTest {
     assertThat(new RecentWrites().from(0)).isEqualTo(Integer.MAX_VALUE);
   }
 
-  /// Whatever is called recent is; and while writing goes on, the last half of the limit is called
-  /// so.
+  /// Bytes reported as recent really are; during continuous writes, at least the last half of the
+  /// limit is reported.
   @Test
   void onlyRecentBytesAreRecent() {
     SplittableRandom random = new SplittableRandom(7);
