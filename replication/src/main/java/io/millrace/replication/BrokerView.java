@@ -38,7 +38,7 @@ public interface BrokerView {
 
   Optional<String> rack(int brokerId);
 
-  /// Whether the controller has heard of this broker recently enough. If not, it may have taken the
-  /// broker for dead and given its partitions to others.
+  /// Whether the controller has heard from this broker recently enough. If not, it may have
+  /// considered the broker dead and elected other leaders for its partitions.
   boolean isInTouch();
 }

@@ -2,13 +2,13 @@ package io.millrace.replication;
 
 /// The limits of one fetch.
 ///
-/// @param minBytes the bytes of records that are worth an answer before the time is up
-/// @param maxBytes the most bytes of records for all partitions together, unless the first batch
-///   alone is larger
-/// @param onlyNews whether partitions without news are left out of the answer, as in an incremental
+/// @param minBytes the record bytes that trigger a response before the wait time is up
+/// @param maxBytes the maximum record bytes across all partitions, unless the first batch alone is
+///   larger
+/// @param onlyNews whether unchanged partitions are omitted from the response, as in an incremental
 ///   fetch
-/// @param takesEmptyBatch whether a consumer gets the last batch of a log if that has no record and
-///   none follows. It tells the consumer that it is at the end
+/// @param takesEmptyBatch whether a consumer gets the last batch of a log if it is empty and no
+///   record follows. This shows the consumer that it has reached the end
 public record FetchLimits(
     IsolationLevel isolation,
     int minBytes,

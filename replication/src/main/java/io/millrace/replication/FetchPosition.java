@@ -7,7 +7,7 @@ package io.millrace.replication;
 /// @param currentLeaderEpoch the leader epoch that the client knows, -1 if none (KIP-320)
 /// @param lastFetchedEpoch the leader epoch of the record before `fetchOffset`, -1 if unknown
 ///   (KIP-595)
-/// @param logStartOffset where the log of a replica begins, -1 for consumers
+/// @param logStartOffset the log start offset of a fetching replica, -1 for consumers
 public record FetchPosition(
     long fetchOffset,
     int maxBytes,

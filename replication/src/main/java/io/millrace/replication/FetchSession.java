@@ -17,25 +17,24 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions that one client fetches, remembered between its fetches (KIP-227). A fetch
-/// without a session uses one that lives for a single request.
+/// The partitions that one client fetches, remembered between its fetches (KIP-227). A sessionless
+/// fetch uses a session that lives for a single request.
 ///
-/// Every partition of a session is registered with its [HostedPartition]. When that has news, the
-/// partition is put into a queue. So the work of a fetch grows with the partitions that have news,
-/// not with those that are subscribed. A partition leaves the queue when a fetch finds nothing in
-/// it that the client lacks. After it gave records it goes to the end of the queue, so that it
-/// cannot starve others.
+/// Every partition of a session watches its [HostedPartition], and is queued when that changes. So
+/// the cost of a fetch grows with the changed partitions, not with the subscribed ones. A partition
+/// leaves the queue when a fetch finds nothing new in it for the client. After returning records it
+/// moves to the end of the queue, so that it cannot starve others.
 ///
-/// A read may wait for a disk, so no lock is held during one. The task that has the session's turn
-/// owns its partitions. An update or a close that comes meanwhile is queued, and that task applies
-/// it when it ends its turn. Only another fetch of the same session waits for the turn. `lock` is
-/// held for moments, and is taken after the lock of a partition.
+/// A read may wait for a disk, so no lock is held during one. Instead, one task at a time has the
+/// session's turn, and owns its partitions. An update or close that arrives meanwhile is queued,
+/// and that task applies it when it ends its turn. Only another fetch of the same session waits for
+/// the turn. `lock` is held only briefly, and is taken after a partition's lock.
 
 public final class FetchSession {
   /// The id that stands for "no session".
   public static final int NO_SESSION = 0;
 
-  /// The heap of a partition in a session without the name of its topic, with its watchers.
+  /// The heap used by one partition of a session, including its watchers but not its topic name.
   private static final int PARTITION_BYTES = 280;
 
   private final int id;
@@ -56,22 +55,22 @@ public final class FetchSession {
   @GuardedBy("lock")
   private boolean isTurnTaken;
 
-  /// The changes of the partitions that wait for the end of the turn.
+  /// Partition changes deferred until the end of the turn.
   @GuardedBy("lock")
   private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
 
-  /// The partitions that have had news since the session last looked at its queue.
+  /// The partitions that have changed since the session last checked its queue.
   @GuardedBy("lock")
   private final ArrayDeque<PartitionFetch> arrived = new ArrayDeque<>();
 
-  /// Counts the news, so that a waiting fetch knows whether to look again.
+  /// Counts change notifications, so that a waiting fetch knows whether to poll again.
   @GuardedBy("lock")
   private long newsCount;
 
   @GuardedBy("lock")
   private int nextEpoch = 1;
 
-  /// When the first records may be sent that a throttle held back at the last look.
+  /// The earliest time at which records throttled in the last poll may be sent.
   private volatile Deadline release = Deadline.NEVER;
 
   private volatile boolean closed;
@@ -122,8 +121,8 @@ public final class FetchSession {
     return PARTITION_BYTES + 2L * key.topic().length();
   }
 
-  /// Moves on to the next epoch if the client sent that one. Epochs count 1, 2, … and start again
-  /// at 1 after the largest number.
+  /// Advances to the next epoch if the client sent the expected one. Epochs count 1, 2, … and wrap
+  /// around to 1 after the maximum.
   boolean advanceEpoch(int clientEpoch) {
     lock.lock();
     try {
@@ -194,7 +193,7 @@ public final class FetchSession {
     }
   }
 
-  /// Applies the queued changes, and gives the turn up.
+  /// Applies the queued changes, and releases the turn.
   private void endTurn() {
     for (Runnable change = nextChange(); change != null; change = nextChange()) {
       try {
@@ -220,8 +219,7 @@ public final class FetchSession {
     }
   }
 
-  /// Returns an answer if there are `minBytes` of records or something that cannot wait, else
-  /// nothing.
+  /// Returns a result if there are `minBytes` of records or something urgent, otherwise empty.
   public Optional<List<FetchedPartition>> poll(FetchLimits limits) {
     return poll(limits, false);
   }
@@ -236,8 +234,8 @@ public final class FetchSession {
     }
   }
 
-  /// Waits until [#poll] has an answer. At `deadline`, or when [#wake] is called and `abandoned` is
-  /// true, it returns what there is.
+  /// Waits until [#poll] has a result. At `deadline`, or when [#wake] is called and `abandoned` is
+  /// true, it returns whatever is available.
   public List<FetchedPartition> await(
       FetchLimits limits, Deadline deadline, BooleanSupplier abandoned)
       throws InterruptedException {
@@ -272,7 +270,7 @@ public final class FetchSession {
     }
   }
 
-  /// Ends the session. Its partitions are unregistered, and a waiting fetch is answered at once.
+  /// Ends the session. Its partitions are unregistered, and a waiting fetch returns immediately.
   public void close() {
     closed = true;
     change(
@@ -285,7 +283,7 @@ public final class FetchSession {
     wake();
   }
 
-  /// Makes a waiting fetch look again.
+  /// Makes a waiting fetch poll again.
   public void wake() {
     lock.lock();
     try {
@@ -368,7 +366,7 @@ public final class FetchSession {
   }
 
   /// Decides which partitions stay in the queue and which results the client gets. Partitions that
-  /// gave records go to the end.
+  /// returned records move to the end.
   private List<FetchedPartition> settle(
       List<PartitionFetch> looked, List<FetchedPartition> results, boolean onlyNews) {
     List<FetchedPartition> told = new ArrayList<>(results.size());

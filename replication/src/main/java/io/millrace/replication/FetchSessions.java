@@ -15,11 +15,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// The fetch sessions of a broker (KIP-227). Their number and their heap are limited. When there is
-/// no room, a new session replaces those that were used longest ago, if they have been idle for
-/// [#MIN_IDLE]. Otherwise the client goes on without a session.
+/// The fetch sessions of a broker (KIP-227), limited in number and heap. When the cache is full, a
+/// new session evicts the least recently used ones, if they have been idle for [#MIN_IDLE].
+/// Otherwise the client continues without a session.
 public final class FetchSessions {
-  /// How long a session has to be idle before a new one may replace it.
+  /// How long a session has to be idle before a new one may evict it.
   static final Duration MIN_IDLE = Duration.ofMinutes(2);
 
   /// Sessions take at most this part of the heap.
@@ -39,8 +39,8 @@ public final class FetchSessions {
   @GuardedBy("lock")
   private long heapBytes;
 
-  /// `partitions` finds what is led or followed here. `whyMissing` gives the error for a partition
-  /// that is not.
+  /// `partitions` finds a partition that is led or followed here. `whyMissing` gives the error for
+  /// a partition that is not.
   public FetchSessions(
       Host host,
       int maxSessions,
@@ -72,12 +72,12 @@ public final class FetchSessions {
         id, byTopicId, reader, host.clock(), key -> partitions.apply(key, reader), whyMissing);
   }
 
-  /// A new session that later fetches can continue, or a temporary one if there is no room.
+  /// Creates a session that later fetches can continue, or a temporary one if the cache is full.
   public FetchSession create(boolean byTopicId, FetchReader reader) {
     return create(byTopicId, reader, List.of());
   }
 
-  /// The same for a session that is about to get these partitions.
+  /// Creates a session as above, for these partitions.
   public FetchSession create(boolean byTopicId, FetchReader reader, Collection<PartitionKey> keys) {
     long bytes = keys.stream().mapToLong(FetchSession::heapBytes).sum();
     long now = host.clock().nanos();
@@ -98,8 +98,8 @@ public final class FetchSessions {
     }
   }
 
-  /// Notes that a session has got or lost partitions. Ends it and returns false if there is no room
-  /// for them.
+  /// Accounts for a session that has gained or lost partitions. Closes it and returns false if it
+  /// no longer fits.
   public boolean admit(FetchSession session) {
     lock.lock();
     try {
@@ -119,7 +119,7 @@ public final class FetchSessions {
     }
   }
 
-  /// Consumers leave half of the room to followers, which fetch all partitions all the time.
+  /// Consumers leave half of the capacity to followers, which fetch all partitions all the time.
   @GuardedBy("lock")
   private boolean makeRoom(long bytes, FetchReader reader, long now) {
     long most = reader.isReplica() ? maxBytes : maxBytes / 2;
@@ -195,7 +195,7 @@ public final class FetchSessions {
     return true;
   }
 
-  /// Ids are random, so that nobody can guess the id of another client.
+  /// Ids are random, so that a client cannot guess another client's id.
   @GuardedBy("lock")
   private int newId() {
     while (true) {

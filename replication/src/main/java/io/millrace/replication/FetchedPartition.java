@@ -10,12 +10,12 @@ import java.util.Optional;
 /// The result of a fetch for one partition. It owns its records until [#release], or until they are
 /// in a response.
 ///
-/// @param isCut whether a size limit kept out more records, so that the client gains nothing by
+/// @param isCut whether a size limit excluded further records, so that the client gains nothing by
 ///   waiting
 /// @param aborted the aborted transactions that may have records in this result, for a reader of
 ///   committed records
-/// @param preferredReadReplica the broker at which the consumer should read on (KIP-392), -1 for
-///   this one
+/// @param preferredReadReplica the broker from which the consumer should continue reading
+///   (KIP-392), -1 for this one
 public record FetchedPartition(
     PartitionKey key,
     ErrorCode error,
@@ -27,7 +27,8 @@ public record FetchedPartition(
     int preferredReadReplica) {
   static final int NO_REPLICA = -1;
 
-  /// The offsets that a client is told of a partition. They are -1 if an error leaves them unknown.
+  /// The offsets of a partition that are reported to a client. They are -1 if an error leaves them
+  /// unknown.
   public record Offsets(long highWatermark, long lastStable, long logStart) {
     static final Offsets UNKNOWN = new Offsets(-1, -1, -1);
 
@@ -43,7 +44,7 @@ public record FetchedPartition(
     return failed(key, error, -1);
   }
 
-  /// The result for a replica, which needs to know where the log begins.
+  /// The result for a replica, which needs to know the log start offset.
   static FetchedPartition failed(PartitionKey key, ErrorCode error, long logStartOffset) {
     return new FetchedPartition(
         key,
@@ -69,7 +70,7 @@ public record FetchedPartition(
         brokerId);
   }
 
-  /// Whether the result is sent at once: an error, a divergence, or the name of another replica.
+  /// Whether the result is sent immediately: an error, a divergence, or a preferred read replica.
   boolean isUrgent() {
     return error != ErrorCode.NONE
         || divergingEpoch.isPresent()

@@ -8,11 +8,11 @@ import java.util.function.LongSupplier;
 /// @param brokerId the id of this broker
 /// @param brokerEpoch the epoch of its registration, -1 before it has one
 /// @param maxWait how long a leader waits for records (`replica.fetch.wait.max.ms`)
-/// @param minBytes the bytes of records that are worth an answer (`replica.fetch.min.bytes`)
-/// @param maxBytes the most bytes of records in an answer (`replica.fetch.response.max.bytes`)
-/// @param partitionMaxBytes the most of them for one partition (`replica.fetch.max.bytes`)
-/// @param maxBackoff the longest pause before the next try (`replica.fetch.backoff.ms`); the first
-///   pauses are shorter
+/// @param minBytes the record bytes that trigger a response (`replica.fetch.min.bytes`)
+/// @param maxBytes the maximum record bytes in a response (`replica.fetch.response.max.bytes`)
+/// @param partitionMaxBytes the maximum record bytes per partition (`replica.fetch.max.bytes`)
+/// @param maxBackoff the maximum backoff before a retry (`replica.fetch.backoff.ms`); the first
+///   backoffs are shorter
 public record FetcherOptions(
     int brokerId,
     LongSupplier brokerEpoch,

@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A partition that this broker follows, for one leader epoch. It asks the leader for the records
-/// after its own log, appends them unchanged, and truncates its log where it diverges from the
-/// leader's (KIP-595).
+/// A partition that this broker follows, for one leader epoch. It fetches the records after its log
+/// end offset from the leader, appends them unchanged, and truncates its log where it diverges from
+/// the leader's (KIP-595).
 ///
-/// While the disk has too little room it copies only what groups and transactions need. Then the
-/// leader goes on without it, and it catches up later.
+/// While the disk is short of space, it replicates only the records that groups and transactions
+/// need. The leader then continues without it, and it catches up later.
 ///
 /// It never truncates below its own high watermark, unless the controller has recorded an unclean
-/// election. Otherwise it keeps its records and stops following. Its high watermark may be behind
-/// the leader's, so what it cuts off above it is kept in a file beside the log.
+/// election. Instead it keeps its records and stops following. Its high watermark may lag the
+/// leader's, so records truncated above it are kept in a file beside the log.
 ///
-/// [#take] and [#close] exclude each other: nothing from the leader is written once the role has
-/// ended.
+/// [#take] and [#close] are mutually exclusive: nothing from the leader is written once the role
+/// has ended.
 public final class FollowedPartition implements HostedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
 
@@ -48,7 +48,8 @@ public final class FollowedPartition implements HostedPartition {
   private final ReentrantLock lock = new ReentrantLock();
   private final Watchers watchers = new Watchers();
 
-  /// The high watermark of the leader, as of its last answer. It may be beyond the end of this log.
+  /// The high watermark of the leader, as of its last response. It may be beyond the end of this
+  /// log.
   private volatile long leaderHighWatermark = Long.MAX_VALUE;
 
   /// Whether the leader has deleted records since [#takeNewStart].
@@ -64,12 +65,12 @@ public final class FollowedPartition implements HostedPartition {
   record Position(
       long fetchOffset, int currentLeaderEpoch, int lastFetchedEpoch, long logStartOffset) {}
 
-  /// The outcome of an answer of the leader.
+  /// The outcome of handling a leader's response.
   enum Progress {
     /// The next fetch can follow at once.
     GOING_ON,
-    /// The leader cannot answer yet, or not from this position. The next fetch follows after a
-    /// pause.
+    /// The leader cannot serve the fetch yet, or not from this position. The next fetch follows
+    /// after a backoff.
     RETRY,
     /// This replica stops following until the metadata change.
     HALTED
@@ -106,7 +107,7 @@ public final class FollowedPartition implements HostedPartition {
     return closed;
   }
 
-  /// Takes in a change of the partition within this leader epoch.
+  /// Applies a change of the partition within this leader epoch.
   public void update(PartitionRegistration registration) {
     uncleanEpoch = registration.uncleanEpoch();
   }
@@ -136,8 +137,8 @@ public final class FollowedPartition implements HostedPartition {
     watchers.remove(watcher);
   }
 
-  /// Whether the leader may be told the log end offset. With `fsync` the log has to be flushed up
-  /// to there. True also if the log cannot be written any more.
+  /// Whether the log end offset may be reported to the leader. With `fsync` the log must be flushed
+  /// up to there. Also true if the log can no longer be written.
   boolean mayReportEnd() {
     return log.config().flushing().durability() != Durability.FSYNC
         || log.flushedOffset() >= log.logEndOffset()
@@ -158,8 +159,8 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   /// The position for the next fetch. Empty once the role has ended: the log may then have records
-  /// of another leader, which this leader must not count as replicated. Nor may it count those that
-  /// a failed directory has never flushed.
+  /// of another leader, which this leader must not count as replicated. Nor must it count records
+  /// that a failed directory never flushed.
   Optional<Position> position() {
     lock.lock();
     try {
@@ -171,8 +172,8 @@ public final class FollowedPartition implements HostedPartition {
     }
   }
 
-  /// Takes in the answer of the leader to a fetch from [#position]. Leaves the flush of its records
-  /// to `flushes`.
+  /// Handles the leader's response to a fetch from [#position]. Leaves the flush of its records to
+  /// `flushes`.
   Progress take(FetchResponse.PartitionData answer, DeferredFlushes flushes) {
     boolean isRaised;
     Progress progress;
@@ -192,11 +193,11 @@ public final class FollowedPartition implements HostedPartition {
           e.getMessage());
       return Progress.RETRY;
     } catch (DiskFullException e) {
-      LOG.debug("No room for what broker {} sent for {}", leader, name(), e);
+      LOG.debug("No space for the records that broker {} sent for {}", leader, name(), e);
       return Progress.RETRY;
     } catch (IOException e) {
       if (!log.isOffline()) {
-        LOG.error("Cannot write what broker {} sent for {}", leader, name(), e);
+        LOG.error("Cannot write the records that broker {} sent for {}", leader, name(), e);
       }
       return log.isOffline() ? Progress.HALTED : Progress.RETRY;
     } finally {
@@ -217,7 +218,7 @@ public final class FollowedPartition implements HostedPartition {
       return reset(answer.logStartOffset());
     }
     if (error != ErrorCode.NONE) {
-      LOG.debug("Broker {} answers {} for {}", leader, error, name());
+      LOG.debug("Broker {} returned {} for {}", leader, error, name());
       return Progress.RETRY;
     }
     FetchResponse.EpochEndOffset diverging = answer.divergingEpoch();
@@ -244,8 +245,8 @@ public final class FollowedPartition implements HostedPartition {
         || (isEssential(bytes) && log.admitsCopies(true));
   }
 
-  /// Whether records are copied even if the disk has little room: those of groups and transactions,
-  /// and the ends of transactions in other topics.
+  /// Whether records are replicated even if the disk is short of space: those of the group and
+  /// transaction coordinators, and transaction markers in other topics.
   private boolean isEssential(ByteBuffer bytes) {
     if (TopicNames.isInternal(name().topic())) {
       return true;
@@ -272,15 +273,15 @@ public final class FollowedPartition implements HostedPartition {
     long first = buffer.bytes().getLong(buffer.bytes().position());
     if (first < log.logEndOffset() && leaderStart >= log.logEndOffset()) {
       // The leader has deleted everything up to the middle of this batch. The batch is longer than
-      // the one that an earlier leader had written at this place.
+      // the one that an earlier leader had written at this offset.
       replica.resetTo(leaderStart);
     }
     log.append(
         buffer.bytes(), leaderEpoch, AppendOrigin.REPLICATION, VerificationGuard.NONE, flushes);
   }
 
-  /// The checkpoint to write before the leader is told of the new log start offset, if that has
-  /// changed. After that the leader may promise that the deleted records do not come back.
+  /// Returns the checkpoints to write before a changed log start offset is reported to the leader.
+  /// After that report, the leader may promise that the deleted records cannot reappear.
   Optional<Checkpoints> takeNewStart() {
     if (!hasNewStart) {
       return Optional.empty();
@@ -300,7 +301,8 @@ public final class FollowedPartition implements HostedPartition {
     }
     // A log with records since the unclean election agrees with its leader up to that point.
     boolean isBeforeElection = log.latestEpoch() < uncleanEpoch;
-    // A log with later epochs than its leader has a damaged header. The leader has all the rest.
+    // A log with later epochs than its leader has a damaged header. The leader has all the other
+    // records.
     boolean isDamaged = log.latestEpoch() > leaderEpoch && endOffset >= replica.highWatermark();
     if (target < replica.highWatermark() && !isBeforeElection && !isDamaged) {
       return refuse(target);
@@ -309,8 +311,8 @@ public final class FollowedPartition implements HostedPartition {
         target < log.logEndOffset() && !isBeforeElection ? log.keepAside(target) : Optional.empty();
     if (kept.isPresent()) {
       LOG.warn(
-          "{} has offsets {} to {}, which its new leader, broker {}, lacks. They are cut off, and"
-              + " kept in {}. As a rule the previous leader failed before it acknowledged them. If"
+          "{} has offsets {} to {}, which its new leader, broker {}, lacks. They are truncated, and"
+              + " kept in {}. Usually the previous leader failed before it acknowledged them. If"
               + " broker {} was restored from a backup, they may be acknowledged records",
           name(),
           target,
@@ -320,7 +322,7 @@ public final class FollowedPartition implements HostedPartition {
           leader);
     } else if (target < log.logEndOffset()) {
       LOG.info(
-          "Cutting {} at offset {} (it ended at {}): the records of leader epoch {} end at {} at"
+          "Truncating {} at offset {} (it ended at {}): the records of leader epoch {} end at {} at"
               + " broker {}",
           name(),
           target,
@@ -338,7 +340,7 @@ public final class FollowedPartition implements HostedPartition {
     LOG.error(
         "{} has committed records up to offset {}, but its leader, broker {} at leader epoch {},"
             + " does not have those from {} on, and no unclean election was recorded. This replica"
-            + " keeps its records and follows no more. Find out which records are right: to keep"
+            + " keeps its records and stops following. Find out which records are right: to keep"
             + " these, stop broker {}; to give them up, stop this broker and move the directory of"
             + " {} out of its log directory",
         name(),
@@ -351,17 +353,17 @@ public final class FollowedPartition implements HostedPartition {
     return Progress.HALTED;
   }
 
-  /// Continues the log at the start of the log of the leader, which has deleted everything that
-  /// this replica has.
+  /// Restarts the log at the leader's log start offset, because the leader has deleted everything
+  /// that this replica has.
   @GuardedBy("lock")
   private Progress reset(long leaderStart) throws IOException {
     if (leaderStart <= log.logEndOffset()) {
-      // The leader did not say where its log begins, or the position is not before that.
+      // The leader did not report its log start offset, or the fetch offset is not below it.
       return Progress.RETRY;
     }
     LOG.info(
-        "The log of {} begins anew at offset {}: it ended at {}, and broker {} has deleted what"
-            + " is between",
+        "The log of {} restarts at offset {}: it ended at {}, and broker {} has deleted the"
+            + " records in between",
         name(),
         leaderStart,
         log.logEndOffset(),

@@ -1,6 +1,6 @@
 package io.millrace.replication;
 
-/// How far a follower has come, as its fetches tell the leader. Guarded by the lock of the
+/// A follower's replication progress, as reported by its fetches. Guarded by the lock of the
 /// [LedPartition].
 final class FollowerProgress {
   /// The follower has not fetched since this leader epoch began.
@@ -40,7 +40,7 @@ final class FollowerProgress {
     return brokerEpoch;
   }
 
-  /// Takes in a fetch from `fetchOffset`, while the log of the leader ends at `leaderEnd`.
+  /// Records a fetch from `fetchOffset`, at a time when the leader's log ends at `leaderEnd`.
   void fetched(
       long fetchOffset, long logStartOffset, long fromBrokerEpoch, long leaderEnd, long nowNanos) {
     if (fetchOffset >= leaderEnd) {
@@ -55,8 +55,8 @@ final class FollowerProgress {
     fetchedNanos = nowNanos;
   }
 
-  /// Notes that the follower has all records now. In an incremental session it does not mention
-  /// partitions without news.
+  /// Notes whether the follower has all records now. This is needed because its incremental fetches
+  /// omit unchanged partitions.
   void noteIfLevel(long leaderEnd, long nowNanos) {
     if (endOffset == leaderEnd) {
       caughtUp(nowNanos);

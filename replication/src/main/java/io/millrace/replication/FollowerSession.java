@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The fetch session of a follower, on the side of the follower (KIP-227). It remembers what the
-/// leader knows, so that a request names only what has changed. Used by one task.
+/// The follower's side of a fetch session (KIP-227). It remembers what the leader knows, so that a
+/// request lists only changed partitions. Used by one task.
 final class FollowerSession {
   private final FetcherOptions options;
   private final Map<PartitionKey, FollowedPartition.Position> told = new LinkedHashMap<>();
@@ -104,7 +104,7 @@ final class FollowerSession {
     return forgotten;
   }
 
-  /// Takes in a response and returns its error. After an error the next fetch begins a new session.
+  /// Handles a response and returns its error. After an error the next fetch begins a new session.
   ErrorCode take(FetchResponse response) {
     ErrorCode error = ErrorCode.forCode(response.errorCode());
     if (error != ErrorCode.NONE) {

@@ -17,12 +17,12 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
   /// Whether the role has ended. Another object then has it, or will have it soon.
   boolean isClosed();
 
-  /// Whether requests are to be answered as if the role had ended.
+  /// Whether requests must be handled as if the role had ended.
   default boolean givesWay() {
     return false;
   }
 
-  /// Registers a watcher, which is told when there is more to read and when the role ends.
+  /// Registers a watcher, which is notified when there is more to read and when the role ends.
   void watch(Watcher watcher);
 
   /// Removes a watcher that was registered by [#watch].
@@ -50,7 +50,7 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
     return replica().lastStableOffset();
   }
 
-  /// The offset at which the records end that a consumer may see.
+  /// The end offset of the records that a consumer may see.
   default long readableEnd(IsolationLevel isolation) {
     return switch (isolation) {
       case READ_UNCOMMITTED -> highWatermark();
@@ -74,7 +74,7 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
         : ErrorCode.UNKNOWN_LEADER_EPOCH;
   }
 
-  /// Is told when a partition has more to read, has a new log start offset, or is closed.
+  /// Notified when a partition has more to read, has a new log start offset, or is closed.
   @FunctionalInterface
   interface Watcher {
     /// Must return quickly: it runs on the task that flushed or appended.

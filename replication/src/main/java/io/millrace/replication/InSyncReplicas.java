@@ -13,18 +13,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The in-sync replicas of a partition that this broker leads: the set that the controller knows,
-/// the set that the leader has proposed, and the progress of each replica (KIP-497, KIP-841,
-/// KIP-903).
+/// The ISR of a partition that this broker leads: the set that the controller knows, the set that
+/// the leader has proposed, and the progress of each replica (KIP-497, KIP-841, KIP-903).
 ///
 /// A replica that a proposal adds counts from the moment the proposal is sent. One that it removes
-/// counts until the controller has accepted. The high watermark goes by this *maximal* set, since
-/// the controller may have either in force. Guarded by the lock of the [LedPartition].
+/// counts until the controller has accepted. The high watermark uses this *maximal* ISR, since
+/// either set may be in effect at the controller. Guarded by the lock of the [LedPartition].
 final class InSyncReplicas {
-  /// How long the leader waits after a refusal before it makes another proposal.
+  /// The backoff after a rejected proposal.
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /// After this time a proposal that was never answered cannot be on its way any more.
+  /// After this time, a proposal that got no response can no longer be in flight.
   private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
 
   /// Stands for any epoch of a broker.
@@ -38,7 +37,7 @@ final class InSyncReplicas {
   private final TreeMap<Integer, FollowerProgress> followers = new TreeMap<>();
   private PartitionRegistration registration;
 
-  /// The replicas that were proposed at this partition epoch and may be in force.
+  /// The replicas that were proposed at this partition epoch and may be in effect.
   private final Set<Integer> proposed = new LinkedHashSet<>();
 
   private IsrChanges.@Nullable Proposal underWay;
@@ -71,12 +70,12 @@ final class InSyncReplicas {
     return registration;
   }
 
-  /// Takes in a state of the partition, unless a newer one is known.
+  /// Applies a state of the partition, unless a newer one is known.
   void update(PartitionRegistration newer) {
     if (newer.partitionEpoch() < registration.partitionEpoch() || newer.equals(registration)) {
       return;
     }
-    // The answer to a proposal does not say which replicas there are. The metadata do.
+    // The response to a proposal does not list the replicas; only the metadata do.
     if (newer.partitionEpoch() > registration.partitionEpoch()) {
       proposed.clear();
       underWay = null;
@@ -115,10 +114,10 @@ final class InSyncReplicas {
     return registration.isr().contains(brokerId) || proposed.contains(brokerId);
   }
 
-  /// The offset below which all replicas have everything that are in sync or may become so.
+  /// Returns the lowest end offset among all replicas that are in the ISR or may join it.
   ///
-  /// The leader also waits for a replica that has caught up and may join. Otherwise that one would
-  /// never reach a high watermark that always moves on.
+  /// The leader also waits for a replica that has caught up and may join. Otherwise that replica
+  /// would never reach a constantly advancing high watermark.
   ///
   /// @param own the offset up to which the leader itself has the records, flushed if the topic
   ///   requires that
@@ -138,7 +137,7 @@ final class InSyncReplicas {
   }
 
   /// The lowest log start offset of the leader and of all replicas that are alive (KIP-107).
-  /// Deleted records below it cannot come back.
+  /// Deleted records below it cannot reappear.
   long lowWatermark(long leaderStart) {
     long least = leaderStart;
     for (FollowerProgress follower : followers.values()) {
@@ -176,11 +175,11 @@ final class InSyncReplicas {
     followers.values().forEach(follower -> follower.noteIfLevel(leaderEnd, now));
   }
 
-  /// The proposal to make now, if there is one. It removes replicas that lag behind. If there are
-  /// none, it adds replicas that have come to `least` and have deleted what the leader has deleted.
-  /// Otherwise such records would come back if the replica led.
+  /// Returns the ISR change to propose now, if any. It removes lagging replicas. If there are none,
+  /// it adds replicas that have reached `least` and have deleted the records that the leader has
+  /// deleted. Otherwise those records would reappear if the replica became leader.
   ///
-  /// @param least the high watermark, or where the leader epoch began if that is higher
+  /// @param least the high watermark, or the start offset of the leader epoch if that is higher
   Optional<IsrChanges.Proposal> propose(long least, long leaderStart, long leaderEnd) {
     long now = context.clock().nanos();
     if (underWay != null || isBehind || now - pausedUntilNanos < 0) {
@@ -225,7 +224,7 @@ final class InSyncReplicas {
     return new IsrChanges.Member(brokerId, epoch);
   }
 
-  /// Takes in the outcome of a proposal. Does nothing if newer metadata have overtaken it.
+  /// Applies the outcome of a proposal. Does nothing if newer metadata have superseded it.
   void settle(IsrChanges.Proposal proposal, IsrChanges.Outcome outcome) {
     if (!proposal.equals(underWay)) {
       return;
@@ -245,8 +244,8 @@ final class InSyncReplicas {
   private void accepted(IsrChanges.Outcome.Accepted accepted) {
     if (accepted.leaderEpoch() != registration.leaderEpoch()
         || !accepted.isr().containsAll(registration.isr())) {
-      // Removed replicas may have been needed for commits. The settings of that moment decide, and
-      // come with the metadata.
+      // Removed replicas may have been needed for commits. That depends on the settings at that
+      // moment, which arrive with the metadata.
       isBehind = true;
     } else if (accepted.partitionEpoch() == registration.partitionEpoch()) {
       // The proposal has changed nothing.
@@ -272,7 +271,7 @@ final class InSyncReplicas {
       isBehind = true;
       return;
     }
-    // An earlier proposal without an answer might still arrive and be accepted.
+    // An earlier proposal without a response might still arrive and be accepted.
     if (!isUncertain || now - uncertainNanos > LONGEST_DELAY.toNanos()) {
       isUncertain = false;
       proposed.clear();

@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 /// Proposes in-sync replicas to the controller (AlterPartition, KIP-497).
 @FunctionalInterface
 public interface IsrChanges {
-  /// Sends a proposal. The caller holds no lock, and has at most one proposal on its way for each
+  /// Sends a proposal. The caller holds no lock, and has at most one proposal in flight per
   /// partition. `answer` is called once, on any task, possibly before this method returns.
   void propose(Proposal proposal, Consumer<Outcome> answer);
 
-  /// The in-sync replicas that a leader wants. It counts only if the partition is still at this
-  /// leader epoch and partition epoch.
+  /// The ISR that a leader proposes. It is valid only if the partition still has this leader epoch
+  /// and partition epoch.
   record Proposal(
       Uuid topicId,
       TopicPartition partition,
@@ -30,10 +30,10 @@ public interface IsrChanges {
     /// The controller accepted it: `isr` are the in-sync replicas now.
     record Accepted(int leaderEpoch, int partitionEpoch, List<Integer> isr) implements Outcome {}
 
-    /// The controller refused it and changed nothing.
+    /// The controller rejected it and changed nothing.
     record Refused(ErrorCode error) implements Outcome {}
 
-    /// Nobody answered. The controller may have accepted the proposal, or may still do so.
+    /// No response arrived. The controller may have accepted the proposal, or may still do so.
     record Unknown() implements Outcome {}
   }
 }

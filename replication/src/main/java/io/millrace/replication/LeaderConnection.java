@@ -6,8 +6,8 @@ import io.millrace.protocol.message.FetchResponse;
 import java.io.Closeable;
 import java.io.IOException;
 
-/// A connection to a leader, for one fetch at a time. Any task may close it, which ends a fetch
-/// that waits.
+/// A connection to a leader, for one fetch at a time. Any task may close it, which aborts a waiting
+/// fetch.
 public interface LeaderConnection extends Closeable {
   /// Sends a fetch that names topics by id, and waits for the response. The caller owns the buffers
   /// of the response.

@@ -8,9 +8,9 @@ import java.time.Duration;
 /// @param brokerId the id of this broker
 /// @param brokers the brokers of the cluster
 /// @param isrChanges proposes in-sync replicas to the controller
-/// @param maxLag how long a replica may lag behind and count as in sync (`replica.lag.time.max.ms`)
-/// @param isRackAware whether consumers are sent to a replica in their rack (KIP-392)
-/// @param throttle limits what is sent to replicas that catch up
+/// @param maxLag how long a replica may lag and still count as in sync (`replica.lag.time.max.ms`)
+/// @param isRackAware whether consumers are redirected to a replica in their rack (KIP-392)
+/// @param throttle limits the data sent to replicas that are catching up
 public record LeaderContext(
     int brokerId,
     Clock clock,

@@ -29,19 +29,20 @@ import org.slf4j.LoggerFactory;
 /// Fetches all partitions that this broker follows from one leader, in a single task with one
 /// connection and one fetch session.
 ///
-/// A fetch tells the leader how far this broker has a partition. In durability mode `fsync` that
-/// must be on disk: the next fetch waits until every partition that was written to is flushed, and
-/// their flushes share a round of the flusher. The task runs the round itself if the flusher is
-/// idle. Partitions on a disk that hangs are left out, so that those on other disks go on.
+/// A fetch reports this broker's log end offsets to the leader. In durability mode `fsync` the
+/// records below them must be on disk: the next fetch waits until every partition that was written
+/// to is flushed, and their flushes share a round of the flusher. The task runs the round itself if
+/// the flusher is idle. Partitions on a hanging disk are left out, so that those on other disks
+/// continue.
 final class LeaderFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFetcher.class);
 
-  /// The pause after a first failure. Each further failure doubles it.
+  /// The backoff after the first failure. Each further failure doubles it.
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(20);
 
   private static final int MAX_DOUBLINGS = 20;
 
-  /// How much longer than the requested wait a leader may take to answer.
+  /// How much longer than the requested wait a leader may take to respond.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   /// How long a fetch waits for a flush. A partition that is left out may have to wait for the end
@@ -75,7 +76,7 @@ final class LeaderFetcher {
     Deadline notBefore;
     boolean isHalted;
 
-    /// When the flush that is under way counts as late; never if there is none.
+    /// When the flush in progress counts as late; never if there is none.
     Deadline flushDue = Deadline.NEVER;
 
     Slot(FollowedPartition partition, Deadline notBefore) {
@@ -214,8 +215,8 @@ final class LeaderFetcher {
     }
   }
 
-  /// When the first flush that a fetch waits for becomes late; never if it waits for none. It waits
-  /// for none in a log directory where a flush is late already.
+  /// Returns when the first flush that a fetch waits for becomes late; never if it waits for none.
+  /// A fetch does not wait for flushes in a log directory that already has a late one.
   private static Deadline awaitedUntil(List<Slot> flushing, long now) {
     List<PartitionLog> late = new ArrayList<>(); // one log of each such directory
     for (Slot slot : flushing) {
@@ -275,8 +276,8 @@ final class LeaderFetcher {
     }
   }
 
-  /// Makes deletions by the leader durable, with one checkpoint for each directory. They are rare:
-  /// requests to delete records, and retention.
+  /// Makes new log start offsets from the leader durable, with one checkpoint per directory. They
+  /// are rare: they come from DeleteRecords requests and retention.
   private void keepNewStarts(List<FollowedPartition> partitions) throws InterruptedException {
     Set<Checkpoints> changed = new LinkedHashSet<>();
     for (FollowedPartition partition : partitions) {
@@ -289,13 +290,14 @@ final class LeaderFetcher {
     }
   }
 
-  /// Returns false if the disk has no room for the checkpoint. The leader must not hear of the new
-  /// start before there is one.
+  /// Writes the checkpoint. Returns false if the disk has no space for it, unless the fetcher is
+  /// stopping. The new log start offset must not be reported to the leader until it is
+  /// checkpointed.
   private boolean isKept(Checkpoints checkpoints) {
     try {
       checkpoints.write();
     } catch (DiskFullException e) {
-      LOG.debug("No room for a checkpoint of new log start offsets", e);
+      LOG.debug("No space for a checkpoint of new log start offsets", e);
       return stop.isGiven();
     } catch (IOException e) {
       // The directory has failed, and its partitions with it.
@@ -313,7 +315,7 @@ final class LeaderFetcher {
     } finally {
       lock.unlock();
     }
-    // If another object has replaced the partition, the answer does not begin at the end of its
+    // If another object has replaced the partition, the response does not begin at the end of its
     // log.
     if (slot == null || !asked.contains(slot.partition)) {
       return;

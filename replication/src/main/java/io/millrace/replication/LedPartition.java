@@ -18,21 +18,20 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A partition that this broker leads, for one leader epoch. It knows the followers, proposes which
-/// are in sync, and moves the high watermark of its [Replica].
+/// A partition that this broker leads, for one leader epoch. It tracks the followers, proposes ISR
+/// changes, and advances the high watermark of its [Replica].
 ///
 /// The high watermark is the offset below which records are committed. Consumers see only those,
-/// and producers with `acks=all` are answered when their records are committed. It is the lowest
-/// offset up to which all replicas have the records that are in sync or may be ([InSyncReplicas]).
-/// It does not move while fewer than `min.insync.replicas` are in sync (KIP-966). With durability
-/// `fsync` a replica has the records that it has flushed, with `replicated` those that it has
-/// appended.
+/// and producers with `acks=all` get their response when their records are committed. It is the
+/// lowest end offset among the replicas that are or may be in the ISR ([InSyncReplicas]). It does
+/// not advance while fewer than `min.insync.replicas` are in sync (KIP-966). With durability
+/// `fsync` a replica's flushed records count, with `replicated` its appended ones.
 ///
-/// The log serialises appends. [#lock] guards the in-sync replicas, the advance of the high
-/// watermark, and the tasks that wait for it. Fields that are read without it are volatile. No lock
-/// is held while a [Watcher] or the controller is called.
+/// The log serialises appends. [#lock] guards the ISR, the advance of the high watermark, and the
+/// tasks that wait for it. Fields that are read without it are volatile. No lock is held while a
+/// [Watcher] or the controller is called.
 public final class LedPartition implements HostedPartition {
-  /// How long a producer waits before the leader checks whether the controller still hears of it.
+  /// How long a producer waits before the leader checks whether the controller still hears from it.
   private static final Duration TOUCH_CHECK = Duration.ofMillis(200);
 
   private final Replica replica;
@@ -50,24 +49,24 @@ public final class LedPartition implements HostedPartition {
   @GuardedBy("lock")
   private final InSyncReplicas inSync;
 
-  /// The high watermark that the watchers have been told. Producers are answered by it, so that a
-  /// producer with an answer finds its records with any fetch.
+  /// The high watermark that the watchers have been notified of. Producers are acknowledged by this
+  /// value, so that any fetch after the acknowledgement finds their records.
   private volatile long announced;
 
-  /// These three come from the same state of the metadata, and together say whether records are
-  /// committed. An answer of the controller must not change one of them alone: the controller may
-  /// have a higher `min.insync.replicas` by now, count the ISR in the answer as too small, and so
-  /// elect a replica that is not in it (KIP-966).
+  /// These three come from the same metadata state, and together decide whether records are
+  /// committed. A controller response must not change one of them alone: the controller may have a
+  /// higher `min.insync.replicas` by now, consider the ISR in the response too small, and so elect
+  /// a replica outside it (KIP-966).
   private volatile int minInsyncReplicas;
 
   private volatile int replicaCount;
   private volatile int isrSize;
   private volatile boolean closed;
 
-  /// The watchers that are told of more records for consumers.
+  /// The watchers to notify of new records for consumers.
   private final Watchers watchers = new Watchers();
 
-  /// The watchers that are told of more records for followers.
+  /// The watchers to notify of new records for followers.
   private final Watchers followers = new Watchers();
 
   /// Starts to lead a partition that has no other replica.
@@ -118,8 +117,7 @@ public final class LedPartition implements HostedPartition {
     return leaderEpoch;
   }
 
-  /// Takes in a change of the partition within this leader epoch: other replicas, or others in
-  /// sync.
+  /// Applies a change of the replicas or the ISR within this leader epoch.
   ///
   /// @param minInsyncReplicas the setting at the same moment. A replica that has left the ISR may
   ///   be one that commits have to wait for from now on
@@ -164,20 +162,20 @@ public final class LedPartition implements HostedPartition {
     return isrSize >= requiredReplicas();
   }
 
-  /// Whether records are committed without any other replica, because none is in sync.
+  /// Whether records are committed without any other replica, because no follower is in sync.
   public boolean commitsAlone() {
     return isrSize == 1 && hasEnoughReplicas();
   }
 
-  /// Whether this broker certainly still leads. Otherwise another may lead without this one having
-  /// heard of it.
+  /// Whether this broker is certainly still the leader. Otherwise another broker may have been
+  /// elected without its knowledge.
   public boolean isSurelyLed() {
     return !closed && context.brokers().isInTouch();
   }
 
   /// Whether the high watermark is at least as high as any that clients have seen. It may be lower
   /// until it reaches the offset where this leader epoch began (KIP-207), and when another broker
-  /// may lead without this one having heard of it.
+  /// may have been elected without this one knowing.
   public boolean isHighWatermarkCurrent() {
     return replica.highWatermark() >= epochStart && context.brokers().isInTouch();
   }
@@ -187,15 +185,15 @@ public final class LedPartition implements HostedPartition {
     return closed;
   }
 
-  /// Whether clients are sent away because the disk hangs and another replica can lead. The role
-  /// may go on long after the controller has replaced this leader: the task that would end it may
-  /// be stuck in a call of the disk.
+  /// Whether clients are redirected because the disk hangs and another replica can lead. The role
+  /// may last long after the controller has replaced this leader: the task that would end it may be
+  /// stuck in a disk call.
   @Override
   public boolean givesWay() {
     return isrSize > 1 && log.hangs();
   }
 
-  /// Has waiting fetches look again, after [#givesWay] may have changed.
+  /// Wakes waiting fetches, after [#givesWay] may have changed.
   public void wakeReaders() {
     watchers.tell();
   }
@@ -254,7 +252,7 @@ public final class LedPartition implements HostedPartition {
 
   /// Waits until everything below `endOffset` is committed.
   ///
-  /// Returns `NONE` then. The other results leave open whether the records will be committed:
+  /// Returns `NONE` on success. The other results leave open whether the records will be committed:
   /// `REQUEST_TIMED_OUT` when `deadline` has passed, `NOT_ENOUGH_REPLICAS_AFTER_APPEND` if too few
   /// replicas are in sync at that time, and `NOT_LEADER_OR_FOLLOWER` when the leadership has ended.
   public ErrorCode awaitCommitted(long endOffset, Deadline deadline) throws InterruptedException {
@@ -281,7 +279,7 @@ public final class LedPartition implements HostedPartition {
   }
 
   /// Like [#awaitCommitted], for a client that can look for another leader. Also returns
-  /// `NOT_LEADER_OR_FOLLOWER` if nothing is committed while the controller does not hear of this
+  /// `NOT_LEADER_OR_FOLLOWER` if nothing is committed while the controller does not hear from this
   /// broker. Otherwise the client would wait here until its own timeout.
   public ErrorCode awaitAcknowledged(long endOffset, Deadline deadline)
       throws InterruptedException {
@@ -298,7 +296,7 @@ public final class LedPartition implements HostedPartition {
     }
   }
 
-  /// Takes in the fetch of a follower whose log agrees with this one up to `fetchOffset`.
+  /// Records the fetch of a follower whose log matches this one up to `fetchOffset`.
   ///
   /// Returns `UNKNOWN_LEADER_EPOCH` if no replica is known on that broker, and
   /// `NOT_LEADER_OR_FOLLOWER` if the broker has registered again since it sent the fetch (KIP-903).
@@ -331,8 +329,8 @@ public final class LedPartition implements HostedPartition {
     return ErrorCode.NONE;
   }
 
-  /// Checks whether replicas have fallen behind or caught up. Called regularly, and when brokers
-  /// have changed.
+  /// Checks whether replicas are lagging or have caught up. Called regularly, and when brokers have
+  /// changed.
   public void reviewReplicas() {
     if (replicaCount == 1) {
       return;
@@ -352,8 +350,8 @@ public final class LedPartition implements HostedPartition {
     }
     proposal.ifPresent(this::send);
     if (!isComplete) {
-      // Retention notifies nobody of the records that it deletes, and a replica that does not know
-      // cannot join.
+      // Retention sends no notification when it deletes records, and a replica cannot join the ISR
+      // until it knows the new log start offset.
       followers.tell();
     }
     // A replica that the high watermark waited for may be gone.
@@ -409,9 +407,9 @@ public final class LedPartition implements HostedPartition {
   }
 
   /// Raises the log start offset to `offset`, which is at most the high watermark (KIP-107), and
-  /// tells the watchers.
+  /// notifies the watchers.
   ///
-  /// The records are deleted for good only when [#awaitDeleted] says so. Before that another
+  /// The records are permanently deleted only when [#awaitDeleted] says so. Before that another
   /// replica that still has them could become leader.
   public void deleteRecordsBefore(long offset) throws IOException {
     log.advanceLogStartOffset(offset);
@@ -430,7 +428,7 @@ public final class LedPartition implements HostedPartition {
 
   /// Waits until no replica that is alive has records below `offset`.
   ///
-  /// Returns `NONE` then, `REQUEST_TIMED_OUT` when `deadline` has passed, or
+  /// Returns `NONE` on success, `REQUEST_TIMED_OUT` when `deadline` has passed, or
   /// `NOT_LEADER_OR_FOLLOWER` when the leadership has ended.
   public ErrorCode awaitDeleted(long offset, Deadline deadline) throws InterruptedException {
     lock.lock();
@@ -439,7 +437,7 @@ public final class LedPartition implements HostedPartition {
         if (clock.isPast(deadline)) {
           return ErrorCode.REQUEST_TIMED_OUT;
         }
-        // Nobody wakes this task when a replica dies, so it looks again after a while.
+        // Nothing wakes this task when a replica dies, so it rechecks periodically.
         clock.await(lock, advanced, clock.deadlineIn(TOUCH_CHECK).earlier(deadline));
       }
       return closed ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
@@ -461,7 +459,7 @@ public final class LedPartition implements HostedPartition {
     watchers.remove(watcher);
   }
 
-  /// Registers the fetch of a follower, which is told of every append.
+  /// Registers the fetch of a follower, which is notified of every append.
   void watchAppends(Watcher watcher) {
     followers.add(watcher);
   }
@@ -471,8 +469,8 @@ public final class LedPartition implements HostedPartition {
     followers.remove(watcher);
   }
 
-  /// Ends the leadership. No append succeeds any more, waiting producers are answered, and watchers
-  /// are told. The log stays open.
+  /// Ends the leadership. Further appends fail, waiting producers get their responses, and watchers
+  /// are notified. The log stays open.
   public void close() {
     log.endLeading(leaderEpoch);
     lock.lock();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One partition in a [FetchSession]: the position of the client, and what it was told last.
+/// One partition in a [FetchSession]: the client's fetch position, and the offsets last sent to it.
 ///
 /// Used by the task that has the session's turn, except for [#onChange] and `hasArrived`.
 final class PartitionFetch implements HostedPartition.Watcher {
@@ -29,27 +29,28 @@ final class PartitionFetch implements HostedPartition.Watcher {
   private FetchedPartition.Offsets told = FetchedPartition.Offsets.UNKNOWN;
   private boolean removed;
 
-  /// Whether the leader has yet to learn that the fetching replica has come to `position`.
+  /// Whether the leader has yet to learn that the fetching replica has reached `position`.
   private boolean isUnreported = true;
 
   /// The throttle that counts the records of the last read. Null if the replica is not throttled.
   private @Nullable ReplicationThrottle throttle;
 
-  /// When the records may be sent that the throttle holds back now. Never, if it holds back none.
+  /// When the currently throttled records may be sent; never if none are throttled.
   private Deadline release = Deadline.NEVER;
 
   /// The offset up to which the last read could have gone.
   private long readableEnd;
 
-  /// The bytes of the last read that count for the limits of a fetch. A batch without records does
-  /// not: a client that cannot get past it would ask again at once, and starve other partitions.
+  /// The bytes of the last read that count against the limits of a fetch. A batch without records
+  /// does not: a client that cannot get past it would fetch again immediately, and starve other
+  /// partitions.
   private int countedBytes;
 
   /// Whether the partition is in the queue of the session.
   boolean isReady;
 
-  /// Whether the partition has had news that the session has not looked at yet. Guarded by the lock
-  /// of the session.
+  /// Whether the partition has a change that the session has not processed yet. Guarded by the
+  /// session's lock.
   boolean hasArrived;
 
   PartitionFetch(FetchSession session, PartitionKey key, FetchPosition position) {
@@ -60,7 +61,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
 
   void moveTo(FetchPosition newPosition) {
     if (newPosition.currentLeaderEpoch() != position.currentLeaderEpoch()) {
-      // In a new leader epoch the follower has forgotten what it was told in the last one.
+      // In a new leader epoch, the follower has forgotten the offsets sent in the previous one.
       forgetTold();
     }
     position = newPosition;
@@ -101,8 +102,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
     session.markReady(this);
   }
 
-  /// Reads the records that are there, up to `maxBytes`. With `atLeastOneBatch` it reads one batch
-  /// even if that is larger.
+  /// Reads the available records, up to `maxBytes`. With `atLeastOneBatch` it reads one batch even
+  /// if that is larger.
   FetchedPartition read(FetchLimits limits, int maxBytes, boolean atLeastOneBatch) {
     countedBytes = 0;
     throttle = null;
@@ -124,8 +125,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
       // The log start offset has moved past this offset since it was checked.
       return outOfRange(current);
     } catch (DamagedBatchException e) {
-      // The log has reported the damage, and is repaired. Clients try again after this error. After
-      // CORRUPT_MESSAGE Kafka's consumer would end.
+      // The log has reported the damage and is being repaired. Clients retry after this error,
+      // whereas CORRUPT_MESSAGE is fatal to Kafka's consumer.
       return FetchedPartition.failed(key, ErrorCode.KAFKA_STORAGE_ERROR);
     } catch (IOException e) {
       LOG.error("Cannot read {} at offset {}", current.name(), position.fetchOffset(), e);
@@ -142,8 +143,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
     if (!session.reader().isReplica()
         && position.fetchOffset() > current.log().logEndOffset()
         && !(current instanceof LedPartition led && led.isSurelyLed())) {
-      // The consumer may have read that offset at the leader, which alone can say that there is
-      // none.
+      // The consumer may have seen that offset at the leader, which alone can declare it out of
+      // range.
       return FetchedPartition.failed(key, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
     long start = session.reader().isReplica() ? current.log().logStartOffset() : -1;
@@ -166,8 +167,9 @@ final class PartitionFetch implements HostedPartition.Watcher {
     return read(current, limits, divergence(current), maxBytes, atLeastOneBatch);
   }
 
-  /// Reads for a replica. Its fetch tells how far it has come, unless its log and this one diverge.
-  /// A replica with a later epoch than this leader may lead itself by now, with other records.
+  /// Reads for a follower. Its fetch offset reports its progress, unless its log diverges from this
+  /// one. A replica with a later epoch than this leader may be the leader by now, with different
+  /// records.
   private FetchedPartition readAsReplica(
       LedPartition led, FetchLimits limits, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
@@ -221,7 +223,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
                 || result.offsets().logStart() != told.logStart()));
   }
 
-  /// Whether the client lacks a part of `result`, even if that has no records.
+  /// Whether `result` contains anything new for the client, even if it has no records.
   boolean isNews(FetchedPartition result) {
     return result.isUrgent()
         || result.records().sizeInBytes() > 0
@@ -234,7 +236,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
 
   void told(FetchedPartition result) {
     if (result.isUrgent()) {
-      // The client has to act on this result first, and does not take in its offsets.
+      // The client must act on this result first, and ignores its offsets.
       forgetTold();
       return;
     }
@@ -244,9 +246,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
     told = result.offsets();
   }
 
-  /// Whether the next fetch has to look at the partition even if nothing changes. That is so if the
-  /// client has not confirmed the records of `result`, there was no room for more, or the read
-  /// failed.
+  /// Whether the next fetch must read the partition even if nothing changes: the client has not
+  /// confirmed the records of `result`, there was no space for more, or the read failed.
   boolean staysReady(FetchedPartition result) {
     return result.isUrgent()
         || result.records().sizeInBytes() > 0
@@ -262,7 +263,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
       throws IOException {
     FetchedPartition.Offsets offsets = FetchedPartition.Offsets.of(current);
     if (divergence.isPresent() && divergence.get().endOffset() < 0) {
-      // The client has an epoch that is unknown here, so nobody can tell where its log diverged.
+      // The client's epoch is unknown here, so the point of divergence cannot be determined.
       return outOfRange(current);
     }
     RecordData records = RecordData.EMPTY;

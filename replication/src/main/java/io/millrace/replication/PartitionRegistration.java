@@ -10,7 +10,7 @@ import java.util.List;
 /// @param replicas the brokers that have a replica
 /// @param isr the brokers whose replicas are in sync
 /// @param uncleanEpoch the leader epoch that began with the last unclean election, [#NEVER] if
-///   there was none. Replicas with records of earlier epochs may have to cut off committed ones to
+///   there was none. Replicas with records of earlier epochs may have to truncate committed ones to
 ///   follow the leader
 public record PartitionRegistration(
     int leader,

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// The partitions that this broker leads or follows, by topic id and by name. Only the task that
-/// follows the metadata changes them. Any task may read them.
+/// applies the metadata changes them. Any task may read them.
 public final class Partitions {
   private final ConcurrentHashMap<TopicPartition, LedPartition> byName = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Id, LedPartition> byId = new ConcurrentHashMap<>();
@@ -17,7 +17,7 @@ public final class Partitions {
       new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Id, FollowedPartition> followedById = new ConcurrentHashMap<>();
 
-  /// The same in order. Sorting 100,000 partitions for each review would take a processor.
+  /// The same partitions, sorted. Sorting 100,000 of them for each review would occupy a CPU.
   private final Map<TopicPartition, LedPartition> ledInOrder = new ConcurrentSkipListMap<>();
 
   private final Map<TopicPartition, FollowedPartition> followedInOrder =
@@ -102,7 +102,7 @@ public final class Partitions {
     return led.isPresent() ? led : findFollowed(key).map(partition -> partition);
   }
 
-  /// The replica that may answer this reader, if this broker has it.
+  /// The replica that may serve this reader, if this broker has it.
   Optional<HostedPartition> find(PartitionKey key, FetchReader reader) {
     return reader.mayReadFollowers() ? findHosted(key) : find(key).map(partition -> partition);
   }

@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// The replica of a partition that this broker hosts: its log and its high watermark.
 ///
 /// A replica exists as long as its log is hosted. Its role changes: it leads ([LedPartition]),
-/// follows ([FollowedPartition]), or rests while the partition has no leader. Only the current role
-/// changes the high watermark, under its own lock. Any task may read it. The checkpoint of the log
-/// keeps the high watermark, so that a restarted broker knows which records it must not cut off.
+/// follows ([FollowedPartition]), or is idle while the partition has no leader. Only the current
+/// role changes the high watermark, under its own lock. Any task may read it. The checkpoint of the
+/// log keeps the high watermark, so that a restarted broker knows which records it must not
+/// truncate.
 public final class Replica {
   private final PartitionLog log;
   private volatile long highWatermark;
@@ -39,7 +40,7 @@ public final class Replica {
     return highWatermark;
   }
 
-  /// The last stable offset (KIP-98). Every transaction below it has ended, and its end is
+  /// The last stable offset (KIP-98). Every transaction below it has ended, and its marker is
   /// committed. It is the high watermark, unless a transaction is undecided.
   public long lastStableOffset() {
     // The high watermark is read first, so that every transaction that is undecided below it is
@@ -57,7 +58,7 @@ public final class Replica {
   }
 
   /// Raises the high watermark. Returns false if it was already there. After a rise, the caller
-  /// tells the log by [#noteRaised].
+  /// notifies the log with [#noteRaised].
   boolean raise(long offset) {
     if (offset <= highWatermark) {
       return false;
@@ -66,8 +67,8 @@ public final class Replica {
     return true;
   }
 
-  /// Tells the log which records are committed. Transactions that ended among them are decided now.
-  /// The caller holds no lock of a role.
+  /// Notifies the log of the new high watermark, which decides the transactions that ended below
+  /// it. The caller must not hold a role's lock.
   void noteRaised() {
     log.noteCommitted(highWatermark);
   }
@@ -85,8 +86,8 @@ public final class Replica {
   /// Called by the role, or while there is none.
   public void resetTo(long offset) throws IOException {
     if (highWatermark > offset) {
-      // The checkpoint that goes with the truncation keeps it. After a crash the records that were
-      // copied since would count as committed.
+      // Set first, because the truncation's checkpoint stores it. With the old value, records
+      // replicated since would count as committed after a crash.
       highWatermark = offset;
     }
     log.truncateFullyAndStartAt(offset);
@@ -97,15 +98,15 @@ public final class Replica {
     hasFollowed = true;
   }
 
-  /// Whether another broker may have led the partition just before `registration` gave it to this
-  /// one. That is impossible if the partition is new or has only one replica.
+  /// Whether another broker may have led the partition just before `registration` made this one the
+  /// leader. That is impossible if the partition is new or has only one replica.
   boolean isTakenOver(PartitionRegistration registration) {
     return hasFollowed
         || (registration.leaderEpoch() > PartitionRegistration.FIRST_LEADER_EPOCH
             && registration.replicas().size() > 1);
   }
 
-  /// Sets who is told when the log was flushed. Null stands for nobody.
+  /// Sets the listener for flushes of the log; null for none.
   void onFlush(@Nullable Runnable listener) {
     log.setFlushListener(listener == null ? () -> {} : listener);
   }

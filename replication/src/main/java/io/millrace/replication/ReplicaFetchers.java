@@ -34,7 +34,7 @@ public final class ReplicaFetchers implements Closeable {
     this.throttle = new ReplicationThrottle(host.clock());
   }
 
-  /// Limits what replicas fetch while they catch up.
+  /// Limits the fetch rate of replicas that are catching up.
   public ReplicationThrottle throttle() {
     return throttle;
   }

@@ -6,21 +6,22 @@ import io.millrace.host.Deadline;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Limits the rate at which replicas catch up, after a reassignment or a long absence, so that
-/// clients have room (KIP-73). A broker has one for all that it sends as a leader, and another for
-/// all that it fetches as a follower.
+/// Limits the rate at which replicas catch up, after a reassignment or a long outage, to leave
+/// bandwidth for clients (KIP-73). A broker has one throttle for all that it sends as a leader, and
+/// another for all that it fetches as a follower.
 ///
-/// Every transfer is a debt that is paid off with time. A transfer may be larger than what is left,
-/// so a batch of any size gets through. Nothing more is transferred until the debt is paid.
+/// Every transfer is a debt that is paid off over time. A transfer may exceed the remaining
+/// allowance, so a batch of any size gets through. Nothing more is transferred until the debt is
+/// paid.
 public final class ReplicationThrottle {
   /// The rate that stands for "not throttled".
   static final long UNLIMITED = Long.MAX_VALUE;
 
-  /// For how long unused time can be made up for. It is longer than the wait of a fetch, or else
-  /// the rate would not be reached.
+  /// How much unused time can be saved up for a burst. It is longer than the wait of a fetch, or
+  /// else the rate would not be reached.
   private static final Duration BURST = Duration.ofSeconds(1);
 
-  /// After this time a transfer that is held back looks again, because the rate may have changed.
+  /// After this time a throttled transfer rechecks, because the rate may have changed.
   private static final Duration LONGEST_HOLD = Duration.ofSeconds(1);
 
   private final Clock clock;
@@ -33,7 +34,7 @@ public final class ReplicationThrottle {
   @GuardedBy("lock")
   private long paidOffNanos;
 
-  /// A throttle without a limit at first.
+  /// Creates a throttle that is initially unlimited.
   public ReplicationThrottle(Clock clock) {
     this.clock = clock;
     this.paidOffNanos = clock.nanos();
@@ -65,8 +66,8 @@ public final class ReplicationThrottle {
     }
   }
 
-  /// The time until which nothing more may be transferred. It has passed if a transfer may begin
-  /// now.
+  /// The time until which nothing more may be transferred. It is in the past if a transfer may
+  /// begin now.
   public Deadline heldUntil() {
     long latest = clock.nanos() + LONGEST_HOLD.toNanos();
     lock.lock();

@@ -3,8 +3,8 @@ package io.millrace.replication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A fetch session looks only at partitions with news. Its answers equal those of an oracle that
-/// looks at all partitions.
+/// A fetch session reads only changed partitions. Its responses equal those of an oracle that reads
+/// all partitions.
 @Timeout(120)
 final class FetchSessionOracleTest {
   @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The limit of fetch sessions, and which session makes room for a new one.
+/// The limit on fetch sessions, and which session is evicted for a new one.
 @Timeout(60)
 final class FetchSessionsTest {
   private static final int MAX = 3;
@@ -96,7 +96,7 @@ final class FetchSessionsTest {
     assertThat(fill()).hasSize(MAX);
   }
 
-  /// Two replicas that fetch bring each other news, each in the middle of its own fetch.
+  /// Two fetching replicas trigger each other's notifications, each in the middle of its own fetch.
   @Test
   void newsDoNotWaitForAFetchThatIsReading() {
     FetchSession[] session = new FetchSession[1];
@@ -119,7 +119,7 @@ final class FetchSessionsTest {
     assertThat(told).containsExactly(true);
   }
 
-  /// Whether another thread gets this done, for which a moment is enough.
+  /// Whether another thread completes this task within a short time.
   private static boolean ends(Runnable task) {
     try {
       return Thread.ofPlatform().daemon().start(task).join(Duration.ofSeconds(20));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// How a follower appends, truncates or halts, depending on the answer of its leader.
+/// How a follower appends, truncates or halts, depending on its leader's response.
 @Timeout(60)
 final class FollowedPartitionTest {
   private final SimulatedLogs logs = new SimulatedLogs(11);
@@ -81,8 +81,8 @@ final class FollowedPartitionTest {
         });
   }
 
-  /// It has an uncommitted record of another leader where the leader has deleted the beginning of a
-  /// longer batch.
+  /// The follower has an uncommitted record from another leader, at an offset where the current
+  /// leader has deleted the beginning of a longer batch.
   @Test
   void itTakesABatchOfWhichTheLeaderHasDeletedThePartThatIsHere() {
     logs.run(
@@ -204,7 +204,7 @@ final class FollowedPartitionTest {
         });
   }
 
-  /// Else it could refuse to cut off what its next leader does not have.
+  /// Otherwise it could refuse to truncate records that its next leader does not have.
   @Test
   void afterANewBeginningAndACrashOnlyWhatWasCommittedSinceCounts() {
     logs.run(

@@ -188,7 +188,7 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         });
   }
 
-  /// Deleted records would be back if it led.
+  /// Deleted records would reappear if it became leader.
   @Test
   void oneThatStillHasDeletedRecordsIsNotProposed() {
     logs.run(
@@ -321,8 +321,8 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         .create(true, reader);
   }
 
-  /// It leads already, and this leader has not heard of it: what it has are other records. Unless
-  /// this one certainly leads: then the replica has read the epoch from a damaged header.
+  /// The replica is already the leader, unknown to this one, so its records differ. But if this
+  /// broker is certainly the leader, the replica has read the epoch from a damaged header.
   @Test
   void aReplicaWithALaterEpochHasNotCaughtUp() {
     logs.run(
@@ -349,7 +349,7 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         });
   }
 
-  /// It has read from the next leader, of which this one has not heard.
+  /// The consumer has read from the next leader, which this one does not know about.
   @Test
   void aConsumerThatIsFurtherThanALeaderOutOfTouchIsSentAway() {
     logs.run(

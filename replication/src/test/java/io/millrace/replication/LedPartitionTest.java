@@ -179,7 +179,7 @@ final class LedPartitionTest {
         });
   }
 
-  /// What the flusher does is told to the watchers as well, outside of any lock: they may read.
+  /// Watchers are notified of flushes too, outside any lock, so they may read.
   @Test
   void watchersAreToldWhenTheDiskHasTheRecords() {
     List<Long> seen = new ArrayList<>();
@@ -193,7 +193,7 @@ final class LedPartitionTest {
     assertThat(seen).isNotEmpty().endsWith(2L);
   }
 
-  /// Otherwise a client that has its answer could fetch in a session that does not know yet.
+  /// Otherwise a client that has its response could fetch in a session that was not notified yet.
   @Test
   void producersAreAnsweredAfterTheWatchersAreTold() {
     List<Boolean> committedWhenTold = new ArrayList<>();
@@ -222,7 +222,7 @@ final class LedPartitionTest {
   @Test
   void oneReplicaIsEnoughForOne() {
     assertThat(fsynced().hasEnoughReplicas()).isTrue();
-    // No more are asked for than there are.
+    // The requirement is capped at the number of replicas.
     fsynced().updateMinInsyncReplicas(2);
     assertThat(fsynced().hasEnoughReplicas()).isTrue();
   }

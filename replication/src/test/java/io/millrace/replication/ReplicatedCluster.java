@@ -24,9 +24,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Three brokers with replicas of the same partitions, to which all happens that may: crashes that
-/// lose what was not flushed, elections, lost messages, late metadata. What was committed, or shown
-/// below a high watermark, is remembered and must never change.
+/// Three brokers with replicas of the same partitions, under every kind of fault: crashes that lose
+/// unflushed data, elections, lost messages, late metadata. Records that were committed, or visible
+/// below a high watermark, are remembered and must never change.
 final class ReplicatedCluster {
   private static final int BROKERS = 3;
   private static final int PARTITIONS = 2;
@@ -39,7 +39,7 @@ final class ReplicatedCluster {
   /// Whether `min.insync.replicas` has always been 1.
   private boolean isOneEnough;
 
-  /// Whether replicas that catch up are kept to [#throttledRate] bytes a second.
+  /// Whether replicas that catch up are limited to [#throttledRate] bytes a second.
   final boolean isThrottled;
 
   final long throttledRate;
@@ -54,7 +54,7 @@ final class ReplicatedCluster {
   /// Checksums of committed batches by base offset.
   private final List<TreeMap<Long, Integer>> truth = new ArrayList<>();
 
-  /// Below which offset the records of each partition were said to be deleted.
+  /// The offset below which each partition's records were confirmed as deleted.
   private final long[] deletedTo = new long[PARTITIONS];
 
   private boolean isCalm;
@@ -98,13 +98,13 @@ final class ReplicatedCluster {
     return !isCalm && random.nextInt(40) == 0;
   }
 
-  /// A history of `steps` things that happen, and then peace.
+  /// Runs `steps` random events, and then lets the cluster recover.
   void run(int steps) {
     brokers.forEach(broker -> broker.start(false));
     simulation.runFor(Duration.ofMillis(300));
     for (int i = 0; i < steps; i++) {
       step();
-      // Mostly so little that things happen while others are on their way.
+      // Usually so short that events overlap.
       int most = random.nextInt(3) == 0 ? 150_000 : 10_000;
       simulation.runFor(Duration.ofNanos(1000L * random.nextInt(most)));
     }
@@ -192,7 +192,7 @@ final class ReplicatedCluster {
     }
   }
 
-  /// The controller takes a broker for dead which is not.
+  /// The controller wrongly considers a broker dead.
   private void fenceForAWhile(SimulatedBroker broker) {
     if (broker.isUp()) {
       controller.fence(broker.id);
@@ -201,7 +201,7 @@ final class ReplicatedCluster {
     }
   }
 
-  /// Every broker that takes itself for the leader deletes committed records, some or all.
+  /// Every broker that considers itself the leader deletes committed records, some or all.
   private void deleteRecords() {
     int index = random.nextInt(PARTITIONS);
     for (SimulatedBroker broker : brokers) {
@@ -233,7 +233,7 @@ final class ReplicatedCluster {
     }
   }
 
-  /// Whoever takes itself for a leader is written to.
+  /// Produces to every broker that considers itself a leader.
   private void produce() {
     int index = random.nextInt(PARTITIONS);
     for (SimulatedBroker broker : brokers) {
@@ -289,7 +289,7 @@ final class ReplicatedCluster {
         .isTrue();
   }
 
-  /// All replicas agree below their high watermarks with all that was ever seen there.
+  /// Checks that below their high watermarks, all replicas match every record ever seen there.
   private void check() {
     for (SimulatedBroker broker : brokers) {
       SimulatedBroker.Incarnation process = broker.process;
@@ -352,7 +352,7 @@ final class ReplicatedCluster {
     return found;
   }
 
-  /// Everything works again: then all replicas become the same, and have all that was committed.
+  /// Ends all faults. All replicas must then converge, and have every committed record.
   private void calmDown() {
     isCalm = true;
     cuts.clear();
@@ -369,8 +369,8 @@ final class ReplicatedCluster {
       long end = leader(i).highWatermark();
       assertThat(truth.get(i).isEmpty() || truth.get(i).lastKey() < end).as(context).isTrue();
       if (isOneEnough) {
-        // Else a replica may lead that was down when they were deleted, as the last one that has
-        // all committed records.
+        // Otherwise a replica that was down during the deletion may lead, as the last one with all
+        // committed records.
         assertThat(leader(i).log().logStartOffset())
             .as("%s: deleted records of partition %d are back", context, i)
             .isGreaterThanOrEqualTo(deletedTo[i]);

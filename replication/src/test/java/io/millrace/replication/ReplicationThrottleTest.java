@@ -151,7 +151,7 @@ final class ReplicationThrottleTest {
     logs.run(fetchers::close);
   }
 
-  /// Has the same records in every partition, and remembers no session.
+  /// A leader with the same records in every partition, and no sessions.
   private final class Leader implements LeaderConnection {
     @Override
     public FetchResponse fetch(FetchRequest request, Deadline deadline)

@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// A fetch session and a dumb oracle of it, which looks at all partitions every time, and random
-/// operations on both.
+/// Runs random operations on a fetch session and on a naive oracle, which reads all partitions
+/// every time.
 final class SessionAndOracle {
   private static final int PARTITIONS = 5;
   private static final int NO_LIMIT = 100_000_000;
 
-  /// What the oracle knows of a partition of the session: where the client is, and what it was
-  /// told.
+  /// The oracle's state for a partition of the session: the client's position, and the offsets last
+  /// sent.
   private static final class Expected {
     private FetchPosition position;
     private long highWatermark = -1;
@@ -94,7 +94,7 @@ final class SessionAndOracle {
     batches.get(index).add(new Batch(base, base + records, size));
   }
 
-  /// Subscribes to a partition, or moves within it, now and then to where there is nothing.
+  /// Subscribes to a partition, or seeks within it, occasionally out of range.
   private void update(int index) {
     long end = batches.get(index).isEmpty() ? 0 : batches.get(index).getLast().nextOffset();
     long offset = random.nextInt(10) == 0 ? end + 7 : random.nextLong(end + 1);
@@ -143,14 +143,14 @@ final class SessionAndOracle {
     }
   }
 
-  /// A fetch whose request has no limit: what every partition gives is known exactly.
+  /// A fetch without a request limit, so the result for every partition is known exactly.
   private void poll() throws IOException {
     int minBytes = random.nextInt(3) == 0 ? random.nextInt(5000) : 0;
     boolean onlyNews = random.nextInt(5) > 0;
     Map<PartitionKey, String> wanted = new TreeMap<>(SessionAndOracle::compare);
     int bytes = 0;
     boolean urgent = false;
-    // A partition's limit gives way to the first batch of all, whichever partition has it.
+    // The first batch of the response may exceed its partition's limit.
     boolean hasTightLimit =
         expected.values().stream().anyMatch(each -> each.position.maxBytes() < NO_LIMIT);
     if (hasTightLimit) {
@@ -173,7 +173,7 @@ final class SessionAndOracle {
       assertThat(texts(polled.get())).as(context).isEqualTo(wanted);
       advance(polled.get());
     } else if (polled.isPresent()) {
-      // A full answer has every partition that the session looked at, and so all with news.
+      // A full response has every partition that the session read, and so all changed ones.
       Map<PartitionKey, String> told = texts(polled.get());
       wanted.forEach(
           (key, text) -> {
@@ -185,7 +185,7 @@ final class SessionAndOracle {
     }
   }
 
-  /// Whatever the limits, what is given is a beginning of what there is, and fits.
+  /// Under any limits, the result is a prefix of the available records, and fits.
   private void pollWithLimits() throws IOException {
     int maxBytes = random.nextInt(3000);
     FetchLimits limits = new FetchLimits(IsolationLevel.READ_COMMITTED, 0, maxBytes, true);
@@ -289,7 +289,7 @@ final class SessionAndOracle {
     return Integer.compare(a.partition(), b.partition());
   }
 
-  /// The client takes in what it was told, and mostly says so with its next fetch.
+  /// The client processes the results, and usually confirms them with its next fetch.
   private void advance(List<FetchedPartition> told) {
     for (FetchedPartition each : told) {
       Expected known = known(each);

@@ -24,8 +24,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A broker without its network: one process on a simulated host that follows the controller's
-/// state, after a while, and fetches from the others by calls.
+/// A broker without a network: one process on a simulated host that applies the controller's state
+/// after a delay, and fetches from the others by direct calls.
 final class SimulatedBroker {
   static final Duration MAX_LAG = Duration.ofMillis(400);
 
@@ -35,10 +35,10 @@ final class SimulatedBroker {
   final SimulatedHost host;
   private final ReplicatedCluster cluster;
 
-  /// What this process has; null while it is down.
+  /// The state of the running process; null while it is down.
   @Nullable Incarnation process;
 
-  /// Calls of others that this broker has not answered yet.
+  /// Calls from other brokers that this one has not responded to yet.
   final List<Call> calls = new ArrayList<>();
 
   SimulatedBroker(int id, SimulatedHost host, ReplicatedCluster cluster) {
@@ -47,7 +47,7 @@ final class SimulatedBroker {
     this.cluster = cluster;
   }
 
-  /// What is gone when the process is.
+  /// The state that is lost when the process ends.
   final class Incarnation implements BrokerView {
     final Partitions partitions = new Partitions();
     final Map<TopicPartition, Replica> hosted = new TreeMap<>();
@@ -229,7 +229,7 @@ final class SimulatedBroker {
     return process != null;
   }
 
-  /// A fetch on its way.
+  /// A fetch in flight.
   static final class Call {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition done = lock.newCondition();

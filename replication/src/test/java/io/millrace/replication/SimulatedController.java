@@ -10,10 +10,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A controller in memory: who leads, who is in sync and who else may be elected (KIP-966). It
-/// elects nobody who may lack committed records.
+/// An in-memory controller that tracks leaders, ISRs and eligible leader replicas (KIP-966). It
+/// never elects a replica that may lack committed records.
 final class SimulatedController {
-  /// What brokers learn.
+  /// The metadata that brokers receive.
   record State(
       long version,
       Map<TopicPartition, PartitionRegistration> partitions,
@@ -51,7 +51,7 @@ final class SimulatedController {
         minInsyncReplicas);
   }
 
-  /// Changes `min.insync.replicas`. Leaders go by the earlier value until they hear of it.
+  /// Changes `min.insync.replicas`. Leaders use the old value until they receive the update.
   void require(int replicas) {
     minInsyncReplicas = replicas;
     partitions.forEach(
@@ -71,7 +71,7 @@ final class SimulatedController {
     return Objects.requireNonNull(partitions.get(name));
   }
 
-  /// Who may be elected besides those in sync.
+  /// The replicas outside the ISR that may be elected.
   NavigableSet<Integer> eligible(TopicPartition name) {
     return Objects.requireNonNull(eligible.get(name));
   }
@@ -84,7 +84,7 @@ final class SimulatedController {
     version++;
   }
 
-  /// A broker comes back: fenced, and no more to be relied on if it has lost records.
+  /// Registers a restarted broker as fenced. If it has lost records, it is no longer trusted.
   long register(int broker, boolean hasLostRecords) {
     fence(broker);
     if (hasLostRecords) {
@@ -99,7 +99,7 @@ final class SimulatedController {
     return brokerEpochs.getOrDefault(broker, -1L);
   }
 
-  /// The broker may lack what it had confirmed.
+  /// The broker may lack records that it had confirmed.
   void forget(int broker) {
     eligible.values().forEach(elr -> elr.remove(broker));
   }
@@ -129,7 +129,7 @@ final class SimulatedController {
     publish();
   }
 
-  /// Has another replica lead, or the same one anew.
+  /// Elects another replica, or re-elects the same one.
   void elect(TopicPartition name, int broker) {
     PartitionRegistration before = partition(name);
     if (before.isr().contains(broker) && !fenced.contains(broker)) {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Partitions on logs of a simulated host. Whatever touches a log runs as a task: [#run].
+/// Partitions on logs of a simulated host. Code that touches a log must run as a task: [#run].
 final class SimulatedLogs implements AutoCloseable {
   static final String TOPIC = "topic";
   static final Uuid TOPIC_ID = new Uuid(17, 4);
@@ -87,7 +87,7 @@ final class SimulatedLogs implements AutoCloseable {
     return builder.build();
   }
 
-  /// The base offsets of the batches in what a fetch gave.
+  /// The base offsets of the batches in a fetch result.
   static List<Long> baseOffsets(RecordData records) throws IOException {
     List<Long> offsets = new ArrayList<>();
     if (records instanceof LogSlice slice && slice.sizeInBytes() > 0) {
