@@ -2,7 +2,7 @@ package io.millrace.storage.health;
 
 import java.nio.file.Path;
 
-/// What is wrong with a log directory.
+/// The problems of a log directory.
 public final class DirectoryHealth {
   private final Path path;
   private final DirectoryFailure failure;
@@ -45,7 +45,7 @@ public final class DirectoryHealth {
     DirectoryState known = state;
     if (known.hangs()) {
       throw new LogDirectoryHangsException(
-          path + " " + known.description() + ". Records are refused until it answers again");
+          path + " " + known.description() + ". Records are refused until it responds again");
     }
   }
 }
