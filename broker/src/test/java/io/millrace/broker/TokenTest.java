@@ -8,6 +8,8 @@ import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.error.ClientException;
 import io.millrace.security.sasl.Credentials;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.clients.admin.Admin;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logins with tokens, whose issuer is played by the test.
 @Timeout(120)
@@ -190,5 +195,28 @@ final class TokenTest {
             .isInstanceOf(ClientException.Refused.class);
       }
     }
+  }
+
+  /// The first connections are those for metadata, for sending and for fetching.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aSupplierThatFailsOnceStopsNothing(int failingCall) {
+    String token = token(key, "millrace", 300);
+    AtomicInteger calls = new AtomicInteger();
+    Credentials flaky =
+        Credentials.token(
+            () -> {
+              if (calls.incrementAndGet() == failingCall) {
+                throw new UncheckedIOException(new IOException("the issuer answers 503"));
+              }
+              return token;
+            });
+    try (Client client =
+        Client.connect(ClientSettings.of(broker.endpoint().toString()).login(flaky))) {
+      var topic = client.topic("flaky-" + failingCall);
+      topic.send("k", "v");
+      assertThat(topic.read().untilEnd()).extracting("value").containsExactly("v");
+    }
+    assertThat(calls).hasValueGreaterThan(failingCall);
   }
 }

@@ -97,7 +97,12 @@ public final class Client implements AutoCloseable {
 
   /// A topic. Nothing is asked or created until it is used.
   public <K, V> Topic<K, V> topic(String name, Format<K> keys, Format<V> values) {
-    return new Topic<>(this, new Codec<>(name, keys, values), null);
+    return new Topic<>(
+        this::producer,
+        this::consuming,
+        cluster.observation(),
+        new Codec<>(name, keys, values),
+        null);
   }
 
   /// Reads several topics as one member of a group, each in its own formats. [Topic#consume] reads
@@ -184,15 +189,7 @@ public final class Client implements AutoCloseable {
     cluster.versions(in(limit));
   }
 
-  Cluster cluster() {
-    return cluster;
-  }
-
-  ClientSettings settings() {
-    return settings;
-  }
-
-  Producer producer() {
+  private Producer producer() {
     lock.lock();
     try {
       if (isClosed) {
@@ -207,7 +204,7 @@ public final class Client implements AutoCloseable {
     }
   }
 
-  Consuming consuming() {
+  private Consuming consuming() {
     return new Consuming(
         cluster, settings.fetch(), settings.produce(), this::forward, this::closeFirst);
   }

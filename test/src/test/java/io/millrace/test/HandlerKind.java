@@ -21,7 +21,7 @@ enum HandlerKind {
           consumption.startManual(
               (record, checkpoint) -> {
                 handler.handle(record);
-                boolean unused = checkpoint.commit();
+                var _ = checkpoint.commit();
               });
       case BATCHES ->
           consumption.startBatches(1, Duration.ZERO, batch -> handler.handle(batch.getFirst()));

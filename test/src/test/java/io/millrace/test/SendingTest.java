@@ -29,6 +29,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,7 +72,7 @@ final class SendingTest {
   void aRecordThatFailsWhileNobodyLooksIsLogged(TestBroker broker) {
     broker.fail(ApiKey.PRODUCE, ErrorCode.INVALID_RECORD, 1);
     try (Client client = Client.connect(events.settings(broker))) {
-      var unused = client.topic("news").post("key", "value");
+      var _ = client.topic("news").post("key", "value");
       client.flush();
       assertThat(client.metric(Metric.SEND_FAILURES)).isOne();
       assertThat(client.metric(Metric.BUFFERED_BYTES)).isZero();
@@ -180,5 +182,35 @@ final class SendingTest {
           .withMessageContaining("work on news-0");
     }
     assertThat(events.of(Kind.CLIENT_FAILED)).hasSize(1);
+  }
+
+  @Test
+  void aRecordWhoseFutureTheProgramGivesUpCountsAsWhatBecomesOfIt(TestBroker broker)
+      throws Exception {
+    try (Client client = Client.connect(events.settings(broker))) {
+      broker.delay(ApiKey.PRODUCE, Duration.ofHours(1), 1);
+      client.topic("news").sendAsync("key", "first").completeExceptionally(new TimeoutException());
+      while (broker.faultsLeft() > 0) {
+        Thread.sleep(5);
+      }
+      while (client.metric(Metric.RECORDS_SENT) == 0) {
+        broker.advance(Duration.ofMinutes(30));
+        Thread.sleep(5);
+      }
+      assertThat(client.metric(Metric.SEND_FAILURES)).isZero();
+    }
+    assertThat(events.of(Kind.SEND_FAILED)).isEmpty();
+  }
+
+  @Test
+  void aWaitForAReceiptEndsWithItsLimitOrWithTheReceipt(TestBroker broker) throws Exception {
+    broker.kill(1);
+    try (Client client = Client.connect(events.settings(broker))) {
+      CompletableFuture<Receipt> receipt = client.topic("news").sendAsync("key", "value");
+      assertThatExceptionOfType(TimeoutException.class)
+          .isThrownBy(() -> receipt.get(1, TimeUnit.MILLISECONDS));
+      broker.restart(1);
+      assertThat(receipt.get(Long.MAX_VALUE, TimeUnit.DAYS).offset()).isZero();
+    }
   }
 }

@@ -8,6 +8,8 @@ import io.millrace.protocol.record.Compression;
 public final class CodecLibraries {
   private CodecLibraries() {}
 
+  /// The refusal for a codec whose library is missing.
+  ///
   /// @param use the words before the name of the codec
   public static ClientException missing(String use, Compression codec) {
     String artifact =

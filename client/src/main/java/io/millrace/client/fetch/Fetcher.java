@@ -86,6 +86,8 @@ public final class Fetcher implements Closeable {
     return start(positions, Map.of(), sinks);
   }
 
+  /// The same with leader epochs.
+  ///
   /// @param epochs the leader epochs of the records before the positions, as far as they are known.
   ///   By them a leader notices that its log has lost these records (KIP-320)
   public List<PartitionFeed> start(

@@ -13,6 +13,8 @@ public interface Tracer {
   interface Span {
     Span NONE = failure -> {};
 
+    /// Ends the span.
+    ///
     /// @param failure null after a success
     void end(@Nullable Throwable failure);
   }

@@ -56,8 +56,6 @@ final class PartitionQueue {
     PARKED
   }
 
-  private static final String BUILD_UP = "a batch was lost or refused before it";
-
   private final TopicPartition partition;
   private final Uuid topicId;
   private final ProduceSettings settings;
@@ -523,7 +521,8 @@ final class PartitionQueue {
     try {
       while (!batches.isEmpty() && clock.isPast(batches.element().deadline)) {
         Batch late = batches.removeFirst();
-        String why = late.mayBeStored ? BUILD_UP : "its leader did not take it";
+        String why =
+            late.mayBeStored ? "an attempt to send it got no answer" : "its leader did not take it";
         fail(
             late,
             new ClientException.TimedOut(

@@ -162,4 +162,47 @@ final class PartitionQueueTest {
     assertThat(again.producer().id()).isEqualTo(7);
     assertThat(again.batch().sequence).isEqualTo(1);
   }
+
+  /// Sends two batches whose answers are lost, and then sends them again.
+  private List<Batch> repeatTwo() {
+    sendTwo(queue).forEach(batch -> queue.returned(batch, Outcome.lost("cut off"), false));
+    queue.resume();
+    return List.of(next(queue).batch(), next(queue).batch());
+  }
+
+  /// After a restart, Apache Kafka knows only the last batch of a producer. To send the one before
+  /// it under a new epoch would store it twice.
+  @Test
+  void aRepeatedBatchThatIsOutOfOrderMayBeStored() {
+    List<Batch> sent = repeatTwo();
+    queue.returned(sent.getFirst(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
+    queue.returned(sent.getLast(), Outcome.stored(2), false);
+    assertThat(sent.getFirst().receipt(0).exceptionNow())
+        .isInstanceOfSatisfying(
+            ClientException.TimedOut.class, e -> assertThat(e.mayHaveHappened()).isTrue());
+    assertThat(sent.getLast().receipt(0).resultNow().offset()).isEqualTo(2);
+    assertThat(queue.backlog()).isZero();
+  }
+
+  @Test
+  void aBatchThatIsOutOfOrderAtItsFirstAttemptIsSentAgain() {
+    List<Batch> sent = sendTwo(queue);
+    sent.forEach(
+        batch -> queue.returned(batch, refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false));
+    assertThat(sent).noneMatch(batch -> batch.receipt(0).isDone());
+    assertThat(queue.backlog()).isPositive();
+  }
+
+  @Test
+  void aBatchAfterOneThatWasRefusedCannotBeStoredAndIsSentAgain() {
+    List<Batch> sent = sendTwo(queue);
+    queue.returned(sent.getFirst(), refused(ErrorCode.NOT_ENOUGH_REPLICAS), false);
+    queue.returned(sent.getLast(), Outcome.lost("cut off"), false);
+    queue.resume();
+    assertThat(List.of(next(queue).batch(), next(queue).batch())).isEqualTo(sent);
+    queue.returned(sent.getFirst(), refused(ErrorCode.INVALID_RECORD), false);
+    queue.returned(sent.getLast(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
+    assertThat(sent.getFirst().receipt(0)).isCompletedExceptionally();
+    assertThat(sent.getLast().receipt(0)).isNotDone();
+  }
 }

@@ -24,6 +24,8 @@ public final class CallbackScope {
     return IS_INSIDE.get() != null;
   }
 
+  /// Refuses a call that would wait for its own thread.
+  ///
   /// @param call what would wait, such as `send`
   /// @throws IllegalStateException inside a callback
   public static void checkMayWait(String call) {

@@ -21,6 +21,8 @@ public final class Events {
     this.limiter = new LogLimiter(clock);
   }
 
+  /// Reports an event at the level of its kind.
+  ///
   /// @param text the message without the subject
   /// @return whether the event was logged above `DEBUG`
   @CanIgnoreReturnValue

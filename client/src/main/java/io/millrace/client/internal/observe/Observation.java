@@ -14,6 +14,8 @@ public record Observation(
         clock, new Events(observers, clock), new MetricValues(), observers.tracer());
   }
 
+  /// Tracks the retries of an activity.
+  ///
   /// @param subject the activity, such as `fetching orders-3`
   public Trouble trouble(String subject) {
     return new Trouble(this, subject);

@@ -122,6 +122,7 @@ public final class MetricsPush implements AutoCloseable {
       return MIN_INTERVAL;
     }
     check(error);
+    metrics.noteAccepted();
     return interval(wanted);
   }
 

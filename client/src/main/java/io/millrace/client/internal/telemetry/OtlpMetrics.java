@@ -16,10 +16,15 @@ final class OtlpMetrics {
 
   private final long startMs;
 
-  /// The counters at the last push, and its time.
+  /// The counters at the last push that the cluster has accepted, and its time.
   private final Map<Metric, Long> pushed = new EnumMap<>(Metric.class);
 
   private long pushedMs;
+
+  /// The same for the push that is on its way.
+  private final Map<Metric, Long> encoded = new EnumMap<>(Metric.class);
+
+  private long encodedMs;
 
   OtlpMetrics(long startMs) {
     this.startMs = startMs;
@@ -40,8 +45,9 @@ final class OtlpMetrics {
   }
 
   /// @param prefixes of the names that are wanted; `*` stands for all
-  /// @param isDelta whether counters count since the last call, and not since the start
+  /// @param isDelta whether counters count since the last accepted push, and not since the start
   byte[] encode(MetricValues values, List<String> prefixes, boolean isDelta, long nowMs) {
+    encoded.clear();
     ProtoWriter scope = new ProtoWriter();
     for (Metric metric : Metric.values()) {
       String name = name(metric);
@@ -54,7 +60,7 @@ final class OtlpMetrics {
       if (metric.isCounter()) {
         point.fixed64(2, (isDelta ? pushedMs : startMs) * 1_000_000);
         point.fixed64(6, isDelta ? value - pushed.getOrDefault(metric, 0L) : value);
-        pushed.put(metric, value);
+        encoded.put(metric, value);
         entry.message(
             7,
             new ProtoWriter()
@@ -66,7 +72,14 @@ final class OtlpMetrics {
       }
       scope.message(2, entry);
     }
-    pushedMs = nowMs;
+    encodedMs = nowMs;
     return new ProtoWriter().message(1, new ProtoWriter().message(2, scope)).toBytes();
+  }
+
+  /// Notes that the cluster has taken what was encoded last. Deltas of a push that failed go with
+  /// the next one.
+  void noteAccepted() {
+    pushed.putAll(encoded);
+    pushedMs = encodedMs;
   }
 }
