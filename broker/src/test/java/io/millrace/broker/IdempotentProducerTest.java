@@ -2,6 +2,7 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.Client;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ProduceResponse;
 import java.nio.file.Path;
@@ -117,6 +118,19 @@ final class IdempotentProducerTest {
     assertThat(sent(later, 0, "a")).isEqualTo(ErrorCode.NONE);
     assertThat(sent(later, 1, "b")).isEqualTo(ErrorCode.NONE);
     assertThat(client.readAll(later, 0)).containsExactly("a", "b");
+  }
+
+  @Test
+  void aRefusedBatchThatWasStoredSinceHoldsUpNothingInARecreatedTopic() throws Exception {
+    String again = topic + "-again";
+    for (int sequence = 0; sequence < 3; sequence++) {
+      assertThat(sent(again, sequence, "a")).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      client.create(again);
+      assertThat(sent(again, sequence, "a")).isEqualTo(ErrorCode.NONE);
+      try (Client admin = Client.connect(broker.endpoint().toString())) {
+        admin.admin().topics().delete(again);
+      }
+    }
   }
 
   private ErrorCode sent(String to, int sequence, String value) throws Exception {

@@ -86,7 +86,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       for (ProduceRequest.PartitionProduceData data : topic.partitionData()) {
         PartitionKey key = key(topic, data, context.version());
         Append append = append(key, data, verified.of(key), request, context);
-        if (append.error != ErrorCode.NONE) {
+        if (append.error == ErrorCode.NONE) {
+          refused.forget(key, data.records());
+        } else {
           refused.note(key, data.records(), append.error);
         }
         ofTopic.add(append);

@@ -67,6 +67,24 @@ final class RefusedBatches {
     }
   }
 
+  /// Forgets the producer of a batch that the log has taken. If the topic is recreated, the
+  /// producer is new again, and would be told to wait for a batch that it will never send again.
+  void forget(PartitionKey partition, @Nullable RecordData records) {
+    if (isEmpty || !(records instanceof RecordData.Buffer(ByteBuffer batches))) {
+      return;
+    }
+    BatchCursor batch = RecordBatches.over(batches);
+    if (batch.next() && isSequenced(batch)) {
+      lock.lock();
+      try {
+        all.remove(new Key(partition, batch.producerId()));
+        forgetOld();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
   /// Batches in a transaction are kept in order by the verification.
   private static boolean isSequenced(BatchCursor batch) {
     return batch.hasProducerId() && !batch.isTransactional();
