@@ -34,6 +34,7 @@
     <module>checker</module>
     <module>broker</module>
     <module>test</module>
+    <module>test/spring</module>
     <module>nodes</module>
     <module>cli</module>
     <module>archive</module>
@@ -81,6 +82,9 @@
     <!-- Without a toolchain, plugins would take the first java on the PATH. -->
     <java.executable>${java.home}/bin/java</java.executable>
     <javac.executable>${java.home}/bin/javac</javac.executable>
+    <javadoc.executable>${java.home}/bin/javadoc</javadoc.executable>
+    <!-- Skips the API reference, which module test builds. -->
+    <apidocs.skip>false</apidocs.skip>
     <!-- Skips the training run that makes the AOT cache; bin/millrace makes it up on first use. -->
     <aot.skip>false</aot.skip>
     <!-- Module build checks the format, beside other modules. `mvn -N validate -Dformat=apply` rewrites the
@@ -511,6 +515,7 @@
       <properties>
         <java.executable>java</java.executable>
         <javac.executable>javac</javac.executable>
+        <javadoc.executable>javadoc</javadoc.executable>
       </properties>
       <build>
         <plugins>
@@ -573,6 +578,7 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <aot.skip>true</aot.skip>
+        <apidocs.skip>true</apidocs.skip>
       </properties>
       <build>
         <plugins>

@@ -53,4 +53,36 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <!-- The API reference of the client and of this module, which is the first to see both. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>apidocs</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${apidocs.skip}</skip>
+              <executable>${javadoc.executable}</executable>
+              <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-J-XX:TieredStopAtLevel=1</argument>
+                <argument>-J-XX:+UseSerialGC</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>@build/apidocs.args</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
 </project>

@@ -1,44 +1,136 @@
 package io.millrace.test;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// Starts the broker of [MillraceTest] with the first class that needs it, and ends it with the
-/// run.
-final class BrokerExtension implements BeforeAllCallback, AfterEachCallback, ParameterResolver {
+/// Gives each class with [MillraceTest] its broker, and empties that after each test. It uses only
+/// what JUnit 5.10 and JUnit 6 both have.
+final class BrokerExtension
+    implements TestInstancePreConstructCallback,
+        BeforeAllCallback,
+        BeforeEachCallback,
+        AfterEachCallback,
+        AfterAllCallback,
+        ParameterResolver {
   private static final List<String> PROPERTIES =
       List.of("spring.kafka.bootstrap-servers", "spring.embedded.kafka.brokers");
+  private static final ExtensionContext.Namespace NAMESPACE =
+      ExtensionContext.Namespace.create(BrokerExtension.class);
+
+  /// The broker of a class, and of the nested classes that ask for the same.
+  ///
+  /// @param spring null if the class does not run with Spring
+  private record Fixture(BrokerSpec spec, TestBroker broker, @Nullable SpringContext spring) {}
+
+  /// With one instance for all tests, Spring loads its context before [#beforeAll].
+  @Override
+  public void preConstructTestInstance(
+      TestInstanceFactoryContext factory, ExtensionContext context) {
+    publish(fixture(context));
+  }
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    String bootstrap = broker(context).bootstrap();
-    PROPERTIES.forEach(name -> System.setProperty(name, bootstrap));
+    publish(fixture(context));
   }
 
-  private static TestBroker broker(ExtensionContext context) {
-    int brokers =
-        AnnotationSupport.findAnnotation(
-                context.getRequiredTestClass(),
-                MillraceTest.class,
-                context.getEnclosingTestClasses())
-            .map(MillraceTest::brokers)
-            .orElse(1);
-    // The store of the run closes it.
-    return context
-        .getRoot()
-        .getStore(ExtensionContext.Namespace.create(BrokerExtension.class))
-        .computeIfAbsent(brokers, count -> TestBroker.start(count, Map.of()), TestBroker.class);
+  private static void publish(Fixture fixture) {
+    PROPERTIES.forEach(name -> System.setProperty(name, fixture.broker.bootstrap()));
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    Fixture fixture = fixture(context);
+    publish(fixture);
+    fixture.spec.createTopics(fixture.broker);
+    SpringContext spring = fixture.spring;
+    Object application = spring == null ? null : spring.cached();
+    if (spring != null && application != null) {
+      brokers(context).bind(spring, application, fixture.spec, fixture.broker);
+      context.getStore(NAMESPACE).put(Baseline.class, new Baseline(fixture.broker));
+    }
   }
 
   @Override
   public void afterEach(ExtensionContext context) {
-    broker(context).reset();
+    Fixture fixture = fixture(context);
+    Baseline baseline = context.getStore(NAMESPACE).remove(Baseline.class, Baseline.class);
+    if (baseline != null) {
+      TestBroker.uninterrupted(baseline::restore);
+    } else if (fixture.spring == null) {
+      fixture.broker.reset();
+    }
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    Fixture fixture = stored(context);
+    if (fixture != null && fixture.spring == null && !fixture.spec.topics().isEmpty()) {
+      // The topics are still there if no test has run.
+      fixture.broker.reset();
+    }
+    if (stored(context.getParent().orElseThrow()) == null) {
+      brokers(context).closeUnused();
+    }
+  }
+
+  private static @Nullable Fixture stored(ExtensionContext context) {
+    return context.getStore(NAMESPACE).get(Fixture.class, Fixture.class);
+  }
+
+  private static Fixture fixture(ExtensionContext context) {
+    if (context.getTestMethod().isPresent()) {
+      return fixture(context.getParent().orElseThrow());
+    }
+    List<Class<?>> classes = classes(context);
+    BrokerSpec spec =
+        classes.stream()
+            .flatMap(each -> AnnotationSupport.findAnnotation(each, MillraceTest.class).stream())
+            .findFirst()
+            .map(BrokerSpec::of)
+            .orElse(BrokerSpec.DEFAULT);
+    // A store also has the values of the enclosing classes.
+    Fixture known = stored(context);
+    if (known != null && known.spec.equals(spec)) {
+      return known;
+    }
+    SpringContext spring = SpringContext.of(classes);
+    RunBrokers brokers = brokers(context);
+    Fixture fixture =
+        new Fixture(
+            spec, spring == null ? brokers.plain(spec) : brokers.behind(spring, spec), spring);
+    context.getStore(NAMESPACE).put(Fixture.class, fixture);
+    spec.createTopics(fixture.broker);
+    return fixture;
+  }
+
+  /// The test class, and then those that enclose it.
+  private static List<Class<?>> classes(ExtensionContext context) {
+    List<Class<?>> classes = new ArrayList<>();
+    context.getTestClass().ifPresent(classes::add);
+    context.getParent().ifPresent(parent -> classes.addAll(classes(parent)));
+    return classes;
+  }
+
+  private static RunBrokers brokers(ExtensionContext context) {
+    ExtensionContext.Store store = context.getRoot().getStore(NAMESPACE);
+    RunBrokers brokers = store.get(RunBrokers.class, RunBrokers.class);
+    if (brokers == null) {
+      brokers = new RunBrokers();
+      store.put(RunBrokers.class, brokers);
+    }
+    return brokers;
   }
 
   @Override
@@ -48,6 +140,6 @@ final class BrokerExtension implements BeforeAllCallback, AfterEachCallback, Par
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return broker(context);
+    return fixture(context).broker;
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.test;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Records;
+import io.millrace.client.admin.Topics;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.StoredRecord;
@@ -28,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 public final class TestBroker implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(100);
   private static final Path MEMORY = Path.of("/dev/shm");
   private static final String PREFIX = "millrace-test-";
@@ -153,7 +155,7 @@ public final class TestBroker implements AutoCloseable {
     return known;
   }
 
-  private Client observer() {
+  Client observer() {
     Client known = observer;
     if (known == null) {
       known =
@@ -243,7 +245,7 @@ public final class TestBroker implements AutoCloseable {
 
   /// The program under test may have left the thread interrupted. A broker would stop half way for
   /// that, and keep its port from the next one.
-  private static void uninterrupted(Runnable work) {
+  static void uninterrupted(Runnable work) {
     boolean isInterrupted = Thread.interrupted();
     try {
       work.run();
@@ -292,13 +294,11 @@ public final class TestBroker implements AutoCloseable {
   /// Waits until the program under test has made a topic. To read it would make it, too, and with
   /// other settings than the program wants.
   private void awaitTopic(String topic, Deadline deadline) {
-    while (observer().admin().topics().list().stream()
-        .noneMatch(each -> each.name().equals(topic))) {
-      if (host.clock().isPast(deadline)) {
-        throw new AssertionError(
-            "there is no topic %s after %d s".formatted(topic, PATIENCE.toSeconds()));
-      }
-      pause();
+    Topics topics = observer().admin().topics();
+    if (!await(
+        () -> topics.list().stream().anyMatch(each -> each.name().equals(topic)), deadline)) {
+      throw new AssertionError(
+          "there is no topic %s after %d s".formatted(topic, PATIENCE.toSeconds()));
     }
   }
 
@@ -315,16 +315,35 @@ public final class TestBroker implements AutoCloseable {
       partitions.add(new TopicPartition(topic, i));
     }
     Map<TopicPartition, Long> ends = observer().admin().offsets().end(partitions);
-    Map<TopicPartition, Long> committed = committed(group);
-    while (!isCommitted(ends, committed) && hasMore(committed, ends)) {
+    if (!awaitCommitted(group, ends, deadline)) {
+      throw new AssertionError(
+          "group %s has committed %s after %d s, not %s"
+              .formatted(group, committed(group), PATIENCE.toSeconds(), ends));
+    }
+  }
+
+  /// Returns false if the group has not reached `ends` by the deadline.
+  boolean awaitCommitted(String group, Map<TopicPartition, Long> ends, Deadline deadline) {
+    Map<TopicPartition, Long> starts = observer().admin().offsets().start(ends.keySet());
+    return await(
+        () -> {
+          Map<TopicPartition, Long> reached = new TreeMap<>(starts);
+          committed(group)
+              .forEach((partition, offset) -> reached.merge(partition, offset, Math::max));
+          return isCommitted(ends, reached) || !hasMore(reached, ends);
+        },
+        deadline);
+  }
+
+  /// Returns false if the condition does not hold by the deadline.
+  boolean await(BooleanSupplier condition, Deadline deadline) {
+    while (!condition.getAsBoolean()) {
       if (host.clock().isPast(deadline)) {
-        throw new AssertionError(
-            "group %s has committed %s after %d s, not %s"
-                .formatted(group, committed, PATIENCE.toSeconds(), ends));
+        return false;
       }
       pause();
-      committed = committed(group);
     }
+    return true;
   }
 
   private static boolean isCommitted(
@@ -361,7 +380,8 @@ public final class TestBroker implements AutoCloseable {
   }
 
   /// Resets the broker: removes its topics, groups and faults, and puts its clock back. The address
-  /// stays the same, so clients that go on see a broker that was started again.
+  /// stays the same, but clients that go on keep their positions and producer ids, which mean
+  /// nothing then: close them before.
   public void reset() {
     uninterrupted(
         () -> {
@@ -373,12 +393,30 @@ public final class TestBroker implements AutoCloseable {
         });
   }
 
-  private void end() {
+  /// Takes back what a test has done to the brokers, and keeps their data.
+  void recover() {
+    endFaultsAndClients();
+    change(
+        () -> {
+          if (clock.isAhead()) {
+            nodes.stopAll();
+            clock.reset();
+          }
+          nodes.startAll(Objects.requireNonNull(directory));
+        });
+    checkFailures();
+  }
+
+  private void endFaultsAndClients() {
     faults.clear();
     close(client);
     client = null;
     close(observer);
     observer = null;
+  }
+
+  private void end() {
+    endFaultsAndClients();
     try {
       nodes.stopAll();
       clock.reset();
@@ -392,6 +430,10 @@ public final class TestBroker implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    checkFailures();
+  }
+
+  private void checkFailures() {
     if (!failures.isEmpty()) {
       AssertionError error = new AssertionError("the test broker has failed; this is a bug of it");
       failures.forEach(error::addSuppressed);

@@ -63,6 +63,10 @@ final class TestClock implements Clock {
     waiting.forEach(Waiter::wake);
   }
 
+  boolean isAhead() {
+    return aheadNs.get() != 0;
+  }
+
   /// Goes with the real clock again. Nobody may count on this one meanwhile, for it goes back.
   void reset() {
     aheadNs.set(0);

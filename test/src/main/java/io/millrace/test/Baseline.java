@@ -1,0 +1,156 @@
+package io.millrace.test;
+
+import io.millrace.client.admin.Admin;
+import io.millrace.client.admin.GroupSummary;
+import io.millrace.client.admin.Setting;
+import io.millrace.client.admin.SettingsOf;
+import io.millrace.client.cluster.TopicView;
+import io.millrace.client.error.ClientException;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/// The topics and groups that a broker has before a test, and the way back to them under clients
+/// that keep running. A full [TestBroker#reset] would break such clients: consumers would keep
+/// positions in logs that begin at 0 again, and producers their ids, which others would get too.
+final class Baseline {
+  /// How long groups get for the records that a test has left, which the next test must not see.
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final String POLICY = "cleanup.policy";
+
+  private final TestBroker broker;
+
+  /// By id, since one of several brokers may still list a topic that the last test has used.
+  private final Set<Uuid> topics = new HashSet<>();
+
+  private final Set<String> assigned = new TreeSet<>();
+  private final Set<String> groups = new TreeSet<>();
+
+  Baseline(TestBroker broker) {
+    this.broker = broker;
+    admin().topics().list().forEach(topic -> topics.add(topic.id()));
+    admin().groups().list().forEach(group -> groups.add(group.id()));
+  }
+
+  private Admin admin() {
+    return broker.observer().admin();
+  }
+
+  /// Deletes all records, and the new topics and groups that no group member uses.
+  void restore() {
+    broker.recover();
+    List<String> active = new ArrayList<>();
+    Deadline drained = broker.observer().in(DRAIN_TIMEOUT);
+    for (GroupSummary group : admin().groups().list()) {
+      try {
+        if (keep(group.id(), drained)) {
+          active.add(group.id());
+        } else if (!groups.contains(group.id())) {
+          admin().groups().delete(group.id());
+        }
+      } catch (ClientException.Refused e) {
+        // It has got a member or has gone meanwhile, or it is no consumer group.
+        active.add(group.id());
+      }
+    }
+    for (TopicView topic : admin().topics().list()) {
+      try {
+        clean(topic, active);
+      } catch (ClientException.Refused e) {
+        if (e.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void clean(TopicView topic, List<String> activeGroups) {
+    String name = topic.name();
+    if (topic.isInternal()) {
+      return;
+    }
+    if (topics.contains(topic.id())
+        || assigned.contains(name)
+        || activeGroups.stream().anyMatch(group -> isOfStreams(name, group))) {
+      empty(topic);
+    } else {
+      admin().topics().delete(name);
+    }
+  }
+
+  /// Kafka Streams names its own topics after its group.
+  private static boolean isOfStreams(String topic, String group) {
+    return topic.startsWith(group + "-")
+        && (topic.endsWith("-changelog") || topic.endsWith("-repartition"));
+  }
+
+  /// Keeps the topics that the members of a group read. Returns false if it has no members.
+  private boolean keep(String group, Deadline drained) {
+    var members = admin().groups().describe(group).members();
+    List<TopicPartition> partitions =
+        members.stream().flatMap(member -> member.partitions().stream()).toList();
+    partitions.forEach(partition -> assigned.add(partition.topic()));
+    if (!partitions.isEmpty()) {
+      // A listener that is stuck, or never commits, is no failure of the test.
+      var _ = broker.awaitCommitted(group, admin().offsets().end(partitions), drained);
+    }
+    return !members.isEmpty();
+  }
+
+  private void empty(TopicView topic) {
+    List<TopicPartition> partitions =
+        IntStream.range(0, topic.partitions().size()).mapToObj(topic::named).toList();
+    Map<TopicPartition, Long> ends = new TreeMap<>(admin().offsets().end(partitions));
+    admin().offsets().start(partitions).forEach(ends::remove);
+    if (!trim(ends)) {
+      emptyCompacted(topic.name(), ends);
+    }
+  }
+
+  /// Records can be deleted only while the policy of their topic allows it.
+  private void emptyCompacted(String topic, Map<TopicPartition, Long> ends) {
+    Optional<String> own =
+        admin().settings().of(SettingsOf.TOPIC, topic).stream()
+            .filter(setting -> setting.name().equals(POLICY) && setting.isOwn())
+            .findFirst()
+            .map(Setting::value);
+    admin()
+        .settings()
+        .change(SettingsOf.TOPIC, topic, Map.of(POLICY, Optional.of("compact,delete")));
+    try {
+      Deadline deadline = broker.observer().in(TestBroker.PATIENCE);
+      // Leaders hear of the change a moment later.
+      if (!broker.await(() -> trim(ends), deadline)) {
+        throw new AssertionError(
+            "the records of the compacted topic " + topic + " were not deleted");
+      }
+    } finally {
+      admin().settings().change(SettingsOf.TOPIC, topic, Map.of(POLICY, own));
+    }
+  }
+
+  /// Returns false if the policy of the topic forbids it.
+  private boolean trim(Map<TopicPartition, Long> ends) {
+    try {
+      admin().topics().trim(ends);
+      return true;
+    } catch (ClientException.Refused e) {
+      if (e.code() != ErrorCode.POLICY_VIOLATION) {
+        throw e;
+      }
+      return false;
+    }
+  }
+}
