@@ -121,6 +121,10 @@ final class DocsTest {
     Matcher links = LINK.matcher(text);
     while (links.find()) {
       Path target = links.group(2).isEmpty() ? page : page.resolveSibling(links.group(2));
+      // What the build makes, such as the API reference, may not be there yet.
+      if (links.group(2).contains("/target/")) {
+        continue;
+      }
       if (!Files.exists(target) || !hasHeading(target, links.group(3))) {
         missing.add(name + ": the link to " + links.group(1));
       }

@@ -25,52 +25,56 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compiles each example of the page on the Java client, runs it, and compares what it prints with
-/// what the page says.
+/// Compiles each example of the pages on the Java client, with the imports that they show. If a
+/// page says what an example prints, it is run and compared.
 @Timeout(120)
 final class ClientExamplesTest {
   @RegisterExtension static final TestBroker BROKER = TestBroker.with();
 
   private static final Pattern EXAMPLE =
-      Pattern.compile("```java\n(.*?)```\n\n```\n(.*?)```", Pattern.DOTALL);
-  private static final String BEFORE =
-      """
-      import io.millrace.client.*;
-      import io.millrace.client.admin.*;
-      import io.millrace.client.record.*;
-      import io.millrace.client.work.*;
-      import io.millrace.protocol.TopicPartition;
-      import java.time.*;
-      import java.util.*;
-      import java.util.concurrent.*;
-      public class Example {
-        public static void run(Client client) throws Exception {
-      """;
+      Pattern.compile(
+          "```java\n((?:import [^\n]*\n)*)(.*?)```\n(?:\n```\n(.*?)```)?", Pattern.DOTALL);
 
   @TempDir Path folder;
 
   @TestFactory
-  List<DynamicTest> theExamplesPrintWhatThePageSays() throws Exception {
-    String page = Files.readString(Repository.find().root().resolve("docs/java.md"));
+  List<DynamicTest> theExamplesPrintWhatThePagesSay() throws Exception {
     List<DynamicTest> tests = new ArrayList<>();
-    Matcher examples = EXAMPLE.matcher(page);
-    while (examples.find()) {
-      String code = examples.group(1);
-      String printed = examples.group(2);
-      tests.add(
-          DynamicTest.dynamicTest(
-              code.lines().findFirst().orElse(""), () -> assertThat(run(code)).isEqualTo(printed)));
+    String imports = "";
+    for (String page : List.of("java.md", "java-groups.md", "java-observability.md")) {
+      Matcher examples =
+          EXAMPLE.matcher(Files.readString(Repository.find().root().resolve("docs/" + page)));
+      while (examples.find()) {
+        String code = examples.group(2).strip();
+        if (code.isEmpty()) {
+          imports += examples.group(1);
+          continue;
+        }
+        String source = source(imports + examples.group(1), code);
+        String printed = examples.group(3);
+        tests.add(
+            DynamicTest.dynamicTest(
+                page + ": " + code.lines().findFirst().orElseThrow(),
+                () -> {
+                  compile(source);
+                  if (printed != null) {
+                    assertThat(run()).isEqualTo(printed);
+                  }
+                }));
+      }
     }
-    assertThat(tests).hasSize(13);
+    assertThat(tests).hasSize(23);
     return tests;
   }
 
-  private String run(String code) throws Exception {
-    boolean isWhole = code.contains("Client.connect");
-    // The first example has a client of its own.
-    String body = isWhole ? "{\n" + code + "}\n" : code;
-    String source = BEFORE.replace("Client client", isWhole ? "Client other" : "Client client");
-    compile(source + body.replace("127.0.0.1:9092", BROKER.bootstrap()) + "}}");
+  private static String source(String imports, String code) {
+    // Some examples have a client of their own.
+    String parameter = code.contains("Client.connect") ? "other" : "client";
+    return "%spublic class Example { public static void run(Client %s) throws Exception {%n%s%n}}"
+        .formatted(imports, parameter, code.replace("127.0.0.1:9092", BROKER.bootstrap()));
+  }
+
+  private String run() throws Exception {
     PrintStream before = System.out;
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     try (URLClassLoader loader = new URLClassLoader(new java.net.URL[] {folder.toUri().toURL()});
@@ -93,7 +97,8 @@ final class ClientExamplesTest {
           }
         };
     List<String> options =
-        List.of("-d", folder.toString(), "-cp", System.getProperty("java.class.path"));
+        List.of(
+            "-proc:none", "-d", folder.toString(), "-cp", System.getProperty("java.class.path"));
     boolean isGood = compiler.getTask(null, null, null, options, null, List.of(file)).call();
     assertThat(isGood).as("the example compiles:\n%s", source).isTrue();
   }
