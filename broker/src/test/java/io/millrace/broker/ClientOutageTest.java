@@ -12,6 +12,8 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.client.observe.ClientEvent.Kind;
 import io.millrace.host.Deadline;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeConfigsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.MetadataRequest;
@@ -20,6 +22,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -135,6 +138,65 @@ final class ClientOutageTest {
             try (Client client = scenario.connect(lag)) {
               assertThat(client.topic("news").send("key", "value").offset()).isZero();
               assertThat(scenario.host.clock().isPast(caughtUp)).isTrue();
+            }
+          });
+    }
+  }
+
+  /// The first broker knows only itself, and neither the topic nor its settings.
+  @Test
+  void aBrokerThatIsFarBehindDoesNotDecideAlone() {
+    Tap stale =
+        exchange -> {
+          if (!exchange.node().host().equals("b1")) {
+            return;
+          }
+          if (exchange.api() == ApiKey.METADATA) {
+            exchange.changeAnswer(
+                MetadataResponse.class,
+                answer ->
+                    withoutTopics(answer).toBuilder()
+                        .brokers(
+                            answer.brokers().stream().filter(node -> node.nodeId() == 1).toList())
+                        .build());
+          } else if (exchange.api() == ApiKey.DESCRIBE_CONFIGS) {
+            exchange.changeAnswer(
+                DescribeConfigsResponse.class,
+                answer -> answer.toBuilder().results(List.of()).build());
+          }
+        };
+    try (ClientScenario scenario = new ClientScenario(3)) {
+      scenario.run(
+          () -> {
+            try (Client admin = scenario.connect();
+                Client client = scenario.connect(stale)) {
+              admin.admin().topics().create(NewTopic.of("news").withPartitions(2));
+              assertThat(client.describe("news").partitions()).hasSize(2);
+            }
+          });
+    }
+  }
+
+  @Test
+  void aBrokerThatGoesAwayBeforeItHasConfirmedAMissingTopicDoesNotDecide() {
+    try (ClientScenario scenario = new ClientScenario(1)) {
+      scenario.run(
+          () -> {
+            AtomicBoolean isBehind = new AtomicBoolean(true);
+            Tap restart =
+                exchange -> {
+                  if (exchange.api() == ApiKey.METADATA && isBehind.get()) {
+                    exchange.changeAnswer(MetadataResponse.class, ClientOutageTest::withoutTopics);
+                  } else if (exchange.api() == ApiKey.DESCRIBE_CONFIGS) {
+                    isBehind.set(false);
+                    exchange.lose();
+                  }
+                };
+            try (Client admin = scenario.connect();
+                Client client = scenario.connect(restart)) {
+              admin.admin().topics().create(NewTopic.of("news").withPartitions(2));
+              assertThat(client.describe("news").partitions()).hasSize(2);
+              assertThat(isBehind).isFalse();
             }
           });
     }

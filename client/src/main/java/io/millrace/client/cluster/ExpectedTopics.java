@@ -1,6 +1,7 @@
 package io.millrace.client.cluster;
 
 import io.millrace.connection.ConnectionPool;
+import io.millrace.connection.UnsupportedApiException;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
@@ -53,8 +54,11 @@ final class ExpectedTopics {
           (DescribeConfigsResponse)
               pool.call(
                   node, VersionedRequest.of(ApiKey.DESCRIBE_CONFIGS, NEWEST, request), deadline);
-    } catch (IOException e) {
+    } catch (UnsupportedApiException e) {
       return Set.of();
+    } catch (IOException e) {
+      // The node is gone, so the next one decides.
+      return new TreeSet<>(missing);
     }
     Set<String> expected = new TreeSet<>();
     for (DescribeConfigsResult result : response.results()) {

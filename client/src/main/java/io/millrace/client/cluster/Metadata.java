@@ -451,7 +451,26 @@ public final class Metadata implements Closeable {
       Collections.rotate(all, rotation++);
     }
     all.addAll(settings.bootstrap());
+    if (isMinority(view.nodes().size()) && hasUndecidedTopic()) {
+      Collections.rotate(all, rotation);
+    }
     return all;
+  }
+
+  /// Whether so few nodes are less than half of the bootstrap addresses. A node that is behind may
+  /// know neither the other nodes nor their topics, and must not be the only one that is asked.
+  private boolean isMinority(int nodes) {
+    return 2 * nodes < settings.bootstrap().size();
+  }
+
+  private boolean hasUndecidedTopic() {
+    lock.lock();
+    try {
+      return troubles.values().stream()
+          .anyMatch(each -> each.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !each.isFinal());
+    } finally {
+      lock.unlock();
+    }
   }
 
   private static NavigableMap<Integer, Node> nodes(MetadataResponse response) {
@@ -587,7 +606,7 @@ public final class Metadata implements Closeable {
       wanted.remove(topic);
       begun.remove(topic);
     }
-    problem.confirm(witness, nodes, host.clock());
+    problem.confirm(witness, isMinority(nodes) ? settings.bootstrap().size() : nodes, host.clock());
   }
 
   @Override
