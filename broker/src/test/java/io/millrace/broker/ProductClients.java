@@ -65,6 +65,7 @@ final class ProductClients {
         host.with(new ClientWire(host, all)),
         ClientSettings.of(bootstrap)
             .clientId(host.name())
+            .logEvents(false)
             .committedOnly(readsCommitted)
             .requestTimeout(Duration.ofMillis(1_500))
             .deliveryTimeout(Duration.ofSeconds(8)));
