@@ -7,6 +7,7 @@ import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.LoginHandlers;
 import io.millrace.broker.api.NodeSecurityChecks;
 import io.millrace.broker.api.NodeUserCheck;
+import io.millrace.broker.api.OneChangePerUser;
 import io.millrace.broker.config.Budgets;
 import io.millrace.broker.listeners.Listeners;
 import io.millrace.broker.metrics.Exposition;
@@ -193,6 +194,7 @@ final class ConnectionsPart implements Part {
     List<ApiHandler<?>> all = new ArrayList<>(handlers);
     all.replaceAll(handler -> CheckedSettings.over(handler, checks));
     all.replaceAll(handler -> NodeUserCheck.over(handler, passwords));
+    all.replaceAll(OneChangePerUser::over);
     all.replaceAll(latest::before);
     return all;
   }

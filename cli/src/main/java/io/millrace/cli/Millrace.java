@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.cli.client.ClientCommands;
 import io.millrace.cli.log.LineLogging;
 import io.millrace.cli.stored.LogVerify;
+import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,7 +35,15 @@ public final class Millrace {
     System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
     System.setProperty("slf4j.internal.verbosity", "WARN");
     nameSelectors();
-    int exitCode = run(List.of(args));
+    List<String> typed;
+    try {
+      typed = Arguments.asTyped(List.of(args));
+    } catch (IllegalArgumentException e) {
+      System.err.println("millrace: " + e.getMessage());
+      System.exit(MISTAKE);
+      return;
+    }
+    int exitCode = run(typed);
     if (ClientCommands.arePart(List.of(args)) || isAboutMillrace(args)) {
       // Nothing has to be tidied up, and an orderly exit takes a fifth of a second.
       System.out.flush();
@@ -82,7 +91,8 @@ public final class Millrace {
       // The model of one command takes a tenth of the time that the model of all takes.
       CommandLine command = new CommandLine(single);
       command.setCommandName("millrace " + args.get(0) + " " + args.get(1));
-      return withHandlers(command).execute(args.subList(2, args.size()).toArray(String[]::new));
+      return withHandlers(command, args)
+          .execute(args.subList(2, args.size()).toArray(String[]::new));
     }
     StandardOutput stdout = new StandardOutput();
     PrintWriter out = new PrintWriter(stdout, true, StandardCharsets.UTF_8);
@@ -101,13 +111,19 @@ public final class Millrace {
   }
 
   /// picocli's view of the command, as far as `args` need it.
-  static CommandLine commandLine(List<String> args) {
+  public static CommandLine commandLine(List<String> args) {
     String first = args.isEmpty() ? "" : args.getFirst();
-    return withHandlers(MillraceCommand.commandLine(first.equals("completion") ? null : first));
+    return withHandlers(
+        MillraceCommand.commandLine(first.equals("completion") ? null : first), args);
   }
 
-  private static CommandLine withHandlers(CommandLine command) {
+  private static CommandLine withHandlers(CommandLine command, List<String> args) {
+    if (args.contains("--help") || args.contains("-h")) {
+      Examples.addTo(command);
+    }
     return command
+        // A key or a group may begin with @.
+        .setExpandAtFiles(false)
         .setParameterExceptionHandler(Millrace::explainMistake)
         .setExecutionExceptionHandler(
             (e, failed, parsed) -> {
@@ -118,7 +134,8 @@ public final class Millrace {
 
   private static int explainMistake(CommandLine.ParameterException mistake, String[] args) {
     CommandLine command = mistake.getCommandLine();
-    String text = String.valueOf(mistake.getMessage()).lines().findFirst().orElse("");
+    String text =
+        Printable.message(String.valueOf(mistake.getMessage()).lines().findFirst().orElse(""));
     command
         .getErr()
         .printf(

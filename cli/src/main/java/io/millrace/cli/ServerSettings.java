@@ -2,9 +2,9 @@ package io.millrace.cli;
 
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Machine;
-import io.millrace.broker.config.PropertiesText;
 import io.millrace.broker.config.ServerProperties;
-import io.millrace.broker.config.Surroundings;
+import io.millrace.cli.text.SettingUnits;
+import io.millrace.cli.text.UserFiles;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
 import java.io.IOException;
@@ -12,12 +12,10 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,11 +37,11 @@ final class ServerSettings {
   private ServerSettings() {}
 
   static BrokerConfig read(ServerOptions options) {
-    ServerProperties.Builder builder = ServerProperties.builder(new ProcessSurroundings());
+    ServerProperties.Builder builder = ServerProperties.builder(new UserFiles());
     if (options.config() != null) {
       builder.addFile(options.config(), text(options.config()));
     }
-    options.settings().forEach(builder::set);
+    options.settings().forEach(assignment -> builder.set(withoutUnit(assignment)));
     if (options.data() != null) {
       builder
           .remove(BrokerKeys.LOG_DIR)
@@ -72,22 +70,18 @@ final class ServerSettings {
     return BrokerConfig.of(properties, machine());
   }
 
-  /// The environment of this process, and files of this machine.
-  private static final class ProcessSurroundings implements Surroundings {
-    @Override
-    public Optional<String> variable(String name) {
-      return Optional.ofNullable(System.getenv(name));
+  private static String withoutUnit(String assignment) {
+    int equals = assignment.indexOf('=');
+    if (equals < 0) {
+      return assignment;
     }
-
-    @Override
-    public String text(Path file) throws IOException {
-      return PropertiesText.decode(file.toString(), Files.readAllBytes(file));
-    }
+    String name = assignment.substring(0, equals);
+    return name + "=" + SettingUnits.plain(name.strip(), assignment.substring(equals + 1));
   }
 
   private static String text(String file) {
     try {
-      return PropertiesText.decode(file, Files.readAllBytes(Path.of(file)));
+      return new UserFiles().text(Path.of(file));
     } catch (IOException | InvalidPathException e) {
       throw new InvalidConfigException(
           "cannot read the configuration file " + file + ": " + StartFailure.reason(e));

@@ -31,9 +31,13 @@ public interface Net {
   /// A host name or address, and a port.
   record Endpoint(String host, int port) {
     private static final int MAX_PORT = 65_535;
+    private static final String PLAINTEXT = "PLAINTEXT://";
 
-    /// Reads `HOST:PORT`.
+    /// Reads `HOST:PORT`, or `PLAINTEXT://HOST:PORT` as listeners are written.
     public static Endpoint parse(String text) {
+      if (text.regionMatches(true, 0, PLAINTEXT, 0, PLAINTEXT.length())) {
+        return parse(text.substring(PLAINTEXT.length()));
+      }
       int colon = text.lastIndexOf(':');
       try {
         Endpoint read =

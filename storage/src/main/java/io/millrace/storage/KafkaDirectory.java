@@ -1,6 +1,7 @@
 package io.millrace.storage;
 
 import io.millrace.host.Disk;
+import io.millrace.protocol.ShellWord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ public final class KafkaDirectory {
       if (mark.isPresent()) {
         throw new LogDirectoryException(
             "%s is a log directory of Apache Kafka, as its %s shows, and was left as it is: name another directory (--data or log.dirs). 'bin/millrace import --from %s --to NEW-DIRECTORY' takes over what it holds"
-                .formatted(directory, mark.get(), directory));
+                .formatted(directory, mark.get(), ShellWord.of(directory.toString())));
       }
     }
   }

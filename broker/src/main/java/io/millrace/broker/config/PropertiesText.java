@@ -29,7 +29,10 @@ public final class PropertiesText {
       text = new String(bytes, StandardCharsets.ISO_8859_1);
       checkSettings(fileName, text);
     }
-    return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
+    // Files that were joined have a mark where each of them began.
+    return text.indexOf(BYTE_ORDER_MARK) < 0
+        ? text
+        : text.replaceAll("(?m)^" + BYTE_ORDER_MARK + "+", "");
   }
 
   private static Charset charset(byte[] bytes) {

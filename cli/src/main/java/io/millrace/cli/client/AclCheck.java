@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.Printable;
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
 import java.io.PrintWriter;
@@ -28,7 +29,7 @@ final class AclCheck extends ClientCommand {
     }
     boolean isAllowed = true;
     for (AccessDecision decision : AccessDecision.all(client, asked)) {
-      out.println(decision.text());
+      out.println(Printable.message(decision.text()));
       isAllowed &= decision.isAllowed();
     }
     return isAllowed ? OK : MISTAKE;

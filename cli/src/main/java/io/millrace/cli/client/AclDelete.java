@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.Printable;
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
 import java.io.PrintWriter;
@@ -10,7 +11,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `millrace acl delete`
-@Command(name = "delete", description = "Deletes access rules.", mixinStandardHelpOptions = true)
+@Command(
+    name = "delete",
+    aliases = "rm",
+    description = "Deletes access rules.",
+    mixinStandardHelpOptions = true)
 final class AclDelete extends ClientCommand {
   @Mixin private final RuleArguments arguments = new RuleArguments();
 
@@ -36,7 +41,7 @@ final class AclDelete extends ClientCommand {
       return MISTAKE;
     }
     client.admin().accessRules().remove(rules);
-    out.println("deleted " + all);
+    out.println(Printable.message("deleted " + all));
     return OK;
   }
 }

@@ -9,7 +9,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `millrace acl list`
-@Command(name = "list", description = "Lists access rules.", mixinStandardHelpOptions = true)
+@Command(
+    name = "list",
+    aliases = "ls",
+    description = "Lists access rules.",
+    mixinStandardHelpOptions = true)
 final class AclList extends ClientCommand {
   @Parameters(arity = "0..1", paramLabel = "USER", description = "Only those about this user.")
   private String user = "";

@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.SettingUnits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,13 @@ final class Assignments {
     Map<String, String> values = new TreeMap<>();
     pairs(arguments).forEach(pair -> values.put(pair.getKey(), pair.getValue()));
     return values;
+  }
+
+  /// The same for settings of topics and brokers, whose values may have units.
+  static Map<String, String> settings(List<String> arguments) {
+    Map<String, String> settings = parse(arguments);
+    settings.replaceAll(SettingUnits::plain);
+    return settings;
   }
 
   /// The same in their order, and with names that come again.

@@ -12,8 +12,8 @@ import io.millrace.client.error.ClientException;
 import io.millrace.connection.NoResponseException;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.protocol.message.ErrorCode;
-import io.millrace.security.ClientSecurity;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -43,6 +45,9 @@ abstract class ClientCommand implements Callable<Integer> {
   /// How much longer it may take where somebody takes connections: the machine may be busy.
   private static final Duration SLOW_ANSWER = Duration.ofSeconds(30);
 
+  /// How soon a command that follows a topic sees partitions that are added.
+  private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(2);
+
   /// How results are printed.
   enum Output {
     table,
@@ -60,8 +65,11 @@ abstract class ClientCommand implements Callable<Integer> {
   /// Where results go.
   private StandardOutput stdout = new StandardOutput();
 
-  /// The settings of the file of `--config`. It is read once, since it may be a pipe.
-  private Map<String, String> config = Map.of();
+  private InputStream stdin = System.in;
+  private boolean isRedirected;
+
+  /// Null until the command runs.
+  private @Nullable ClusterAccess access;
 
   /// Stands in for the terminal in tests.
   private @Nullable PrintWriter screen;
@@ -79,9 +87,24 @@ abstract class ClientCommand implements Callable<Integer> {
     return stdout;
   }
 
-  /// For tests, which read the results.
+  final InputStream stdin() {
+    return stdin;
+  }
+
+  /// Whether results go to a terminal, wherever the input comes from.
+  final boolean isShownOnTerminal() {
+    return !isRedirected && Terminal.hasOutput();
+  }
+
+  /// Replaces standard output.
   void printTo(OutputStream out) {
     stdout = new StandardOutput(out);
+    isRedirected = true;
+  }
+
+  /// Replaces standard input.
+  void readFrom(InputStream in) {
+    stdin = in;
   }
 
   @Override
@@ -98,25 +121,58 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   private int call(PrintWriter out) throws Exception {
-    try (Client client =
-        Client.on(
-            JdkHost.brief((task, e) -> say(task + " failed: " + e)), settings(clientSettings()))) {
-      await(client);
+    ClusterAccess chosen = cluster.access(spec.commandLine());
+    access = chosen;
+    try (Client client = connect(chosen, this::settings)) {
       return run(client, out);
     } catch (ClientException e) {
       out.flush();
       say(e.getMessage());
-      return e instanceof ClientException.Refused refused && isMissing(refused.code())
-          ? NOT_FOUND
-          : MISTAKE;
+      return exitCode(e);
     } catch (IOException e) {
       out.flush();
       return explain(e);
     }
   }
 
+  static int exitCode(ClientException failure) {
+    return failure instanceof ClientException.Refused refused && isMissing(refused.code())
+        ? NOT_FOUND
+        : MISTAKE;
+  }
+
+  /// Returns a client whose cluster has answered.
+  final Client connect(ClusterAccess to, UnaryOperator<ClientSettings> adjustment) {
+    Notices notices = new Notices(this::say, isEndless() || terminal() != null);
+    ClientSettings usual =
+        ClientSettings.of(to.bootstrap())
+            .clientId("millrace-cli")
+            .security(to.security())
+            .requestTimeout(Duration.ofSeconds(15))
+            .discoveryInterval(DISCOVERY_INTERVAL)
+            .createTopics(false)
+            .logEvents(false)
+            .pushMetrics(false)
+            .listener(notices);
+    Client client =
+        Client.on(JdkHost.brief((task, e) -> say(task + " failed: " + e)), adjustment.apply(usual));
+    try {
+      await(client);
+    } catch (RuntimeException e) {
+      client.close();
+      throw e;
+    }
+    notices.enable();
+    return client;
+  }
+
+  /// Whether the command waits for a cluster that is away without ever giving up.
+  boolean isEndless() {
+    return false;
+  }
+
   /// Waits until the cluster answers.
-  static void await(Client client) {
+  private static void await(Client client) {
     try {
       client.awaitCluster(FIRST_ANSWER);
     } catch (ClientException.TimedOut e) {
@@ -131,50 +187,28 @@ abstract class ClientCommand implements Callable<Integer> {
     if (StandardOutput.isClosedByReader(failure)) {
       return OK;
     }
-    say(
-        switch (failure) {
-          case NoSuchFileException e -> "there is no file '" + e.getFile() + "'";
-          case AccessDeniedException e -> "file '" + e.getFile() + "' may not be read";
-          default -> failure.getMessage();
-        });
+    say(describe(failure));
     return MISTAKE;
+  }
+
+  static String describe(IOException failure) {
+    return switch (failure) {
+      case NoSuchFileException e -> "there is no file '" + e.getFile() + "'";
+      case AccessDeniedException e -> "file '" + e.getFile() + "' may not be read";
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 
   private static boolean isMissing(ErrorCode code) {
     return code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code == ErrorCode.GROUP_ID_NOT_FOUND;
   }
 
-  private ClientSettings clientSettings() {
-    Profile chosen = cluster.choose(spec.commandLine());
-    ClientSecurity security;
-    try {
-      config = SecurityFile.settings(chosen.config());
-      security = ClientSecurity.of(config);
-    } catch (IllegalArgumentException e) {
-      throw mistake("--config: " + e.getMessage());
-    }
-    try {
-      return ClientSettings.of(chosen.bootstrap())
-          .clientId("millrace-cli")
-          .security(security)
-          .requestTimeout(Duration.ofSeconds(15))
-          .createTopics(false);
-    } catch (IllegalArgumentException e) {
-      throw mistake("--bootstrap: " + e.getMessage());
-    }
+  final ClusterAccess access() {
+    return Objects.requireNonNull(access);
   }
 
   final Map<String, String> config() {
-    return config;
-  }
-
-  /// Reads the file of an option that says how connections are protected.
-  final ClientSecurity security(String option, @Nullable String file) {
-    try {
-      return SecurityFile.read(file);
-    } catch (IllegalArgumentException e) {
-      throw mistake(option + ": " + e.getMessage());
-    }
+    return access().settings();
   }
 
   /// For commands that need other settings.
@@ -191,7 +225,7 @@ abstract class ClientCommand implements Callable<Integer> {
 
   /// Says something to people, beside the output.
   final void say(@Nullable String what) {
-    spec.commandLine().getErr().println("millrace: " + what);
+    spec.commandLine().getErr().println("millrace: " + Printable.message(what));
     spec.commandLine().getErr().flush();
   }
 

@@ -1,7 +1,10 @@
 package io.millrace.cli.client;
 
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 
 /// The commands that people type most, by their two words.
 public final class ClientCommands {
@@ -27,13 +30,22 @@ public final class ClientCommands {
         };
   }
 
+  /// Replaces standard input and output for a command and its subcommands.
+  public static void redirect(CommandLine command, InputStream in, OutputStream out) {
+    if (command.getCommand() instanceof ClientCommand client) {
+      client.readFrom(in);
+      client.printTo(out);
+    }
+    command.getSubcommands().values().forEach(each -> redirect(each, in, out));
+  }
+
   /// Null if it is none of them.
   public static @Nullable Object find(String first, String second) {
     return switch (first + " " + second) {
-      case "topic list" -> new TopicList();
+      case "topic list", "topic ls" -> new TopicList();
       case "topic create" -> new TopicCreate();
       case "topic describe" -> new TopicDescribe();
-      case "group list" -> new GroupList();
+      case "group list", "group ls" -> new GroupList();
       case "group describe" -> new GroupDescribe();
       case "group lag" -> new GroupLag();
       default -> null;

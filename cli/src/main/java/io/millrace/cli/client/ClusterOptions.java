@@ -1,19 +1,22 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.Printable;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /// The options that name the cluster of a command.
 public final class ClusterOptions {
+  private static final String VARIABLE = "MILLRACE_BOOTSTRAP";
   private static final String LOCAL = "127.0.0.1:9092";
 
   @Option(
-      names = "--bootstrap",
+      names = {"-b", "--bootstrap"},
       paramLabel = "HOST:PORT",
       description =
-          "Some nodes of the cluster. Default: MILLRACE_BOOTSTRAP, else the profile in use, else "
+          "Some nodes of the cluster. Default: MILLRACE_BOOTSTRAP, else bootstrap.servers of --config, else the profile in use, else "
               + LOCAL
               + ".")
   private @Nullable String bootstrap;
@@ -32,13 +35,48 @@ public final class ClusterOptions {
       description = "A cluster that 'millrace profile add' has named.")
   private @Nullable String profile;
 
+  /// The names that Kafka's tools have for the two options above.
+  @Option(names = "--bootstrap-server", paramLabel = "HOST:PORT", hidden = true)
+  void setBootstrap(String addresses) {
+    bootstrap = addresses;
+  }
+
+  @Option(names = "--command-config", paramLabel = "FILE", hidden = true)
+  void setConfig(String file) {
+    config = file;
+  }
+
   /// The cluster that `command` works with.
-  public Profile choose(CommandLine command) {
+  public ClusterAccess access(CommandLine command) {
     try {
-      return choose(System.getenv());
+      return access(
+          System.getenv(),
+          notice -> command.getErr().println("millrace: " + Printable.message(notice)));
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(command, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  ClusterAccess access(Map<String, String> environment, Consumer<String> notices) {
+    Profile chosen = choose(environment);
+    Map<String, String> settings;
+    try {
+      settings = SecurityFile.settings(chosen.config());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("--config: " + e.getMessage(), e);
+    }
+    String inFile = settings.getOrDefault(SecurityFile.BOOTSTRAP, "").strip();
+    if (!inFile.isEmpty() && bootstrap == null && profile == null) {
+      if (environment.containsKey(VARIABLE)) {
+        if (config != null && !inFile.equals(chosen.bootstrap())) {
+          notices.accept(
+              "using %s of %s, not %s of --config".formatted(chosen.bootstrap(), VARIABLE, inFile));
+        }
+      } else if (config != null || new Profiles(environment).inUse() == null) {
+        return ClusterAccess.of(SecurityFile.BOOTSTRAP, inFile, "--config", settings);
+      }
+    }
+    return ClusterAccess.of("--bootstrap", chosen.bootstrap(), "--config", settings);
   }
 
   Profile choose(Map<String, String> environment) {
@@ -53,7 +91,7 @@ public final class ClusterOptions {
     if (profile != null) {
       return new Profiles(environment).get(profile);
     }
-    String address = environment.get("MILLRACE_BOOTSTRAP");
+    String address = environment.get(VARIABLE);
     if (bootstrap == null && address == null) {
       Profiles profiles = new Profiles(environment);
       String inUse = profiles.inUse();

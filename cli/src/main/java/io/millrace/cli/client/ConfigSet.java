@@ -31,7 +31,7 @@ final class ConfigSet extends ClientCommand {
   int run(Client client, PrintWriter out) {
     Map<String, Optional<String>> changes = new TreeMap<>();
     try {
-      Assignments.parse(settings)
+      Assignments.settings(settings)
           .forEach(
               (name, value) ->
                   changes.put(name, value.isEmpty() ? Optional.empty() : Optional.of(value)));

@@ -1,7 +1,6 @@
 package io.millrace.cli.client;
 
 import io.millrace.cli.text.Summary;
-import io.millrace.cli.text.Terminal;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Subscription;
@@ -82,13 +81,18 @@ public class Consume extends ClientCommand {
   }
 
   @Override
+  boolean isEndless() {
+    return selection.follows;
+  }
+
+  @Override
   int run(Client client, PrintWriter out) throws Exception {
     OutputStream lines = new BufferedOutputStream(stdout(), 1 << 16);
     AtomicLong printed = new AtomicLong();
     try {
       check();
       RecordPrinter printer =
-          new RecordPrinter(lines, output, Terminal.isPresent() && !isCount, decoding);
+          new RecordPrinter(lines, output, isShownOnTerminal() && !isCount, decoding);
       Predicate<StoredRecord<byte[], byte[]>> filter = selection.filter();
       RecordDecoder decoder = registry.decoder(this, decoding);
       Sink sink =

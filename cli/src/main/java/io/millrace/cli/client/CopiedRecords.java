@@ -8,11 +8,14 @@ import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
 import java.time.Duration;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Sends records to another topic, with their keys, headers and times.
 ///
 /// @param keepsPartitions whether they keep the numbers of their partitions, else they go by key
-public record CopiedRecords(Client to, String topic, boolean keepsPartitions) {
+/// @param oldTimes checks the times that records keep; null gives them the current time
+public record CopiedRecords(
+    Client to, String topic, boolean keepsPartitions, @Nullable RetentionWarning oldTimes) {
   /// How often it looks, while nothing comes, whether what was sent has arrived.
   private static final Duration LOOK = Duration.ofSeconds(1);
 
@@ -33,6 +36,9 @@ public record CopiedRecords(Client to, String topic, boolean keepsPartitions) {
         }
       } else if (filter.test(record)) {
         copied++;
+        if (oldTimes != null) {
+          oldTimes.check(record.time());
+        }
         underway.add(
             target.post(
                 new NewRecord<>(
@@ -40,7 +46,7 @@ public record CopiedRecords(Client to, String topic, boolean keepsPartitions) {
                     record.value(),
                     record.headers(),
                     keepsPartitions ? record.partition() : null,
-                    record.time())),
+                    oldTimes == null ? null : record.time())),
             stored -> {});
       }
     }

@@ -3,11 +3,11 @@ package io.millrace.cli.client;
 import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
 import io.millrace.client.Client;
-import io.millrace.client.ClientSettings;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.StoredRecord;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,8 @@ public final class Copy extends ClientCommand {
   @Option(
       names = "--to-bootstrap",
       paramLabel = "HOST:PORT",
-      description = "The cluster of the second topic. Default: the same.")
+      description =
+          "The cluster of the second topic. Default: bootstrap.servers of --to-config, else the same.")
   private @Nullable String otherCluster;
 
   @Option(
@@ -42,25 +43,47 @@ public final class Copy extends ClientCommand {
       description = "Keeps the numbers of partitions. Default: by key.")
   private boolean keepsPartitions;
 
+  @Option(
+      names = "--new-times",
+      description =
+          "Gives records the current time. Default: they keep theirs, by which retention deletes them.")
+  private boolean hasNewTimes;
+
   @Mixin private final Selection selection = new Selection();
 
   @Override
+  boolean isEndless() {
+    return selection.follows;
+  }
+
+  @Override
   int run(Client client, PrintWriter out) throws InterruptedException {
-    if (otherCluster == null) {
-      if (source.equals(target)) {
-        throw mistake("copying '" + source + "' onto itself would double it");
-      }
+    Map<String, String> settings;
+    try {
+      settings = SecurityFile.settings(otherConfig);
+    } catch (IllegalArgumentException e) {
+      throw mistake("--to-config: " + e.getMessage());
+    }
+    String addresses =
+        otherCluster != null
+            ? otherCluster
+            : settings.getOrDefault(SecurityFile.BOOTSTRAP, access().bootstrap());
+    ClusterAccess others;
+    try {
+      others =
+          otherCluster == null && otherConfig == null
+              ? access()
+              : ClusterAccess.of("--to-bootstrap", addresses, "--to-config", settings);
+    } catch (IllegalArgumentException e) {
+      throw mistake(String.valueOf(e.getMessage()));
+    }
+    if (source.equals(target) && others.bootstrap().equals(access().bootstrap())) {
+      throw mistake("copying '" + source + "' onto itself would double it");
+    }
+    if (otherCluster == null && otherConfig == null) {
       return copy(client, client, out);
     }
-    ClientSettings others;
-    try {
-      others = ClientSettings.of(otherCluster);
-    } catch (IllegalArgumentException e) {
-      throw mistake("--to-bootstrap: " + e.getMessage());
-    }
-    others.clientId("millrace-cli").security(security("--to-config", otherConfig));
-    try (Client other = Client.connect(others)) {
-      await(other);
+    try (Client other = connect(others, usual -> usual.createTopics(true))) {
       return copy(client, other, out);
     }
   }
@@ -76,8 +99,11 @@ public final class Copy extends ClientCommand {
             read.incrementAndGet();
             return filter.test(record);
           };
+      RetentionWarning oldTimes =
+          hasNewTimes ? null : new RetentionWarning(to, target, "--new-times", this::say);
       copied =
-          new CopiedRecords(to, target, keepsPartitions).copy(records, counting, selection.count);
+          new CopiedRecords(to, target, keepsPartitions, oldTimes)
+              .copy(records, counting, selection.count);
     } catch (IllegalArgumentException e) {
       throw mistake(String.valueOf(e.getMessage()));
     }

@@ -3,7 +3,6 @@ package io.millrace.cli.client;
 import io.millrace.cli.schema.Decoded;
 import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
-import io.millrace.cli.text.Terminal;
 import io.millrace.client.Client;
 import io.millrace.client.record.StoredRecord;
 import java.io.BufferedOutputStream;
@@ -44,7 +43,7 @@ public final class Find extends ClientCommand {
     OutputStream line = new BufferedOutputStream(stdout());
     RecordPrinter printer;
     try {
-      printer = new RecordPrinter(line, output, Terminal.isPresent(), decoding);
+      printer = new RecordPrinter(line, output, isShownOnTerminal(), decoding);
     } catch (IllegalArgumentException e) {
       throw mistake(String.valueOf(e.getMessage()));
     }

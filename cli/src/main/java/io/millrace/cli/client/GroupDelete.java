@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.Printable;
 import io.millrace.client.Client;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Parameters;
 /// `millrace group delete`
 @Command(
     name = "delete",
+    aliases = "rm",
     description = "Deletes groups with their offsets.",
     mixinStandardHelpOptions = true)
 final class GroupDelete extends ClientCommand {
@@ -27,7 +29,7 @@ final class GroupDelete extends ClientCommand {
     }
     for (String id : ids) {
       client.admin().groups().delete(id);
-      out.println("deleted " + id);
+      out.println(Printable.message("deleted " + id));
     }
     return OK;
   }

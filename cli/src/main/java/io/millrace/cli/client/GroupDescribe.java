@@ -33,8 +33,8 @@ final class GroupDescribe extends ClientCommand {
       out.printf(
           "%s, %s protocol, assignor %s, %d members, %s%n",
           group.state(),
-          group.type(),
-          group.assignor(),
+          Printable.text(group.type()),
+          Printable.text(group.assignor()),
           group.members().size(),
           lag.map(LagSample::summary).orElse("lag unknown"));
     }

@@ -131,7 +131,7 @@ final class GroupLag extends ClientCommand {
         now.seconds(),
         Printable.text(verdict.what()));
     if (!verdict.cure().isEmpty()) {
-      out.println("  " + verdict.cure());
+      out.println("  " + Printable.message(verdict.cure()));
     }
   }
 }

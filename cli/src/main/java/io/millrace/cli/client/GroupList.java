@@ -9,6 +9,7 @@ import picocli.CommandLine.Option;
 /// `millrace group list`
 @Command(
     name = "list",
+    aliases = "ls",
     description = "Lists groups, and how far each is behind.",
     mixinStandardHelpOptions = true)
 final class GroupList extends ClientCommand {

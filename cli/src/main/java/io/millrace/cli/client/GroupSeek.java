@@ -1,12 +1,12 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.UserFiles;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -53,13 +53,16 @@ final class GroupSeek extends ClientCommand {
     @Option(
         names = "--by",
         paramLabel = "N",
-        description = "So many records forward, or back with a minus sign.")
+        description = "So many offsets forward, or back with a minus sign.")
     @Nullable Long shift;
 
     @Option(names = "--to-group", paramLabel = "GROUP", description = "Where another group is.")
     @Nullable String group;
 
-    @Option(names = "--to-file", paramLabel = "FILE", description = "What group export printed.")
+    @Option(
+        names = "--to-file",
+        paramLabel = "FILE",
+        description = "What group export printed, or the CSV of kafka-consumer-groups --export.")
     @Nullable Path file;
 
     @Option(
@@ -126,7 +129,7 @@ final class GroupSeek extends ClientCommand {
     }
     if (target.position != null) {
       return Position.parse(target.position, Instant.now(), ZoneId.systemDefault())
-          .in(offsets, partitions);
+          .in(client, offsets, partitions);
     }
     long shift = target.shift == null ? 0 : target.shift;
     Map<TopicPartition, Long> starts = offsets.start(partitions);
@@ -179,28 +182,10 @@ final class GroupSeek extends ClientCommand {
     return offsets;
   }
 
-  private static Map<TopicPartition, Long> read(Path file) throws IOException {
-    Map<TopicPartition, Long> offsets = new TreeMap<>();
-    int number = 0;
+  private Map<TopicPartition, Long> read(Path file) throws IOException {
     boolean isStandardInput = file.toString().equals("-");
-    for (String line :
-        isStandardInput
-            ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()
-            : Files.readAllLines(file)) {
-      number++;
-      String[] cells = line.strip().split("[\t ]+", -1);
-      try {
-        if (!line.isBlank()) {
-          offsets.put(
-              new TopicPartition(cells[0], Integer.parseInt(cells[1])), Long.parseLong(cells[2]));
-        }
-      } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-        throw new IllegalArgumentException(
-            "line %d of %s is not a topic, a partition and an offset: %s"
-                .formatted(number, file, line),
-            e);
-      }
-    }
-    return offsets;
+    String name = isStandardInput ? "standard input" : file.toString();
+    byte[] bytes = isStandardInput ? stdin().readAllBytes() : Files.readAllBytes(file);
+    return OffsetsFile.parse(name, UserFiles.decode(name, bytes), id);
   }
 }

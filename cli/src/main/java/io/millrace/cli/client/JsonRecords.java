@@ -6,17 +6,20 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.millrace.cli.schema.SchemaId;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Reads records from lines of JSON, as `consume -o jsonl` writes them. Takes what other tools
@@ -35,14 +38,21 @@ public final class JsonRecords {
   private static final Set<String> NOT_NEEDED =
       Set.of("topic", "offset", "leaderEpoch", "tstype", "timestampType", "broker");
 
-  /// A record with the IDs of the schemas that its line names, 0 where it names none. A key or
+  /// A record with the IDs of the schemas that its line names, null where it names none. A key or
   /// value with a schema is the JSON that stands in the line, and is yet to be encoded.
-  record Line(NewRecord<byte[], byte[]> record, int keySchema, int valueSchema) {}
+  ///
+  /// @param wasStored whether the line has fields such as the offset, which only a record has that
+  ///   was read
+  record Line(
+      NewRecord<byte[], byte[]> record,
+      @Nullable SchemaId keySchema,
+      @Nullable SchemaId valueSchema,
+      boolean wasStored) {}
 
   /// Throws `IOException` with what is wrong with the line.
   public static NewRecord<byte[], byte[]> parse(String line) throws IOException {
     Line parsed = parseWithSchemas(line);
-    if (parsed.keySchema != 0 || parsed.valueSchema != 0) {
+    if (parsed.keySchema != null || parsed.valueSchema != null) {
       throw new IOException("it names a schema, which only 'millrace produce' encodes with");
     }
     return parsed.record;
@@ -69,8 +79,9 @@ public final class JsonRecords {
     byte[] value = null;
     CharBuffer keyJson = null;
     CharBuffer valueJson = null;
-    int keySchema = 0;
-    int valueSchema = 0;
+    SchemaId keySchema = null;
+    SchemaId valueSchema = null;
+    boolean wasStored = false;
     List<Header> headers = List.of();
     Integer partition = null;
     Instant time = null;
@@ -97,6 +108,7 @@ public final class JsonRecords {
             throw new IOException(
                 "'" + name + "' is none of key, value, headers, partition and time");
           }
+          wasStored = true;
           json.skipChildren();
         }
       }
@@ -104,20 +116,24 @@ public final class JsonRecords {
     if (valueJson == null) {
       throw new IOException("it has no value; \"value\": null deletes a key");
     }
-    if (keySchema != 0 && keyJson != null) {
+    if (keySchema != null && keyJson != null) {
       key = keyJson.toString().getBytes(StandardCharsets.UTF_8);
     }
-    if (valueSchema != 0) {
+    if (valueSchema != null) {
       value = valueJson.toString().getBytes(StandardCharsets.UTF_8);
     }
-    return new Line(new NewRecord<>(key, value, headers, partition, time), keySchema, valueSchema);
+    return new Line(
+        new NewRecord<>(key, value, headers, partition, time), keySchema, valueSchema, wasStored);
   }
 
-  private static int schema(JsonParser json) throws IOException {
+  private static SchemaId schema(JsonParser json) throws IOException {
+    if (json.getText().matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+      return new SchemaId(0, UUID.fromString(json.getText()));
+    }
     if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getIntValue() < 1) {
       throw new IOException("'" + json.getText() + "' is not the ID of a schema");
     }
-    return json.getIntValue();
+    return SchemaId.of(json.getIntValue());
   }
 
   /// Text, `{"base64": "..."}`, or any other JSON as it is.
@@ -230,13 +246,16 @@ public final class JsonRecords {
     if (json.currentToken() == JsonToken.VALUE_NULL) {
       return null;
     }
-    if (json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+    String text = json.getText();
+    Optional<Instant> time = Times.parse(text.strip(), Instant.now(), ZoneId.systemDefault());
+    if (time.isEmpty() && json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
       return Instant.ofEpochMilli(json.getLongValue());
     }
-    try {
-      return Instant.parse(json.getText());
-    } catch (DateTimeException e) {
-      throw new IOException("'" + json.getText() + "' is not a time", e);
-    }
+    return time.orElseThrow(
+        () ->
+            new IOException(
+                "'"
+                    + text
+                    + "' is not a time, such as 2026-12-24T18:00:00Z or milliseconds since 1970"));
   }
 }

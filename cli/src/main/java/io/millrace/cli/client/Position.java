@@ -1,28 +1,23 @@
 package io.millrace.cli.client;
 
+import io.millrace.client.Client;
+import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.protocol.TopicPartition;
-import java.time.DateTimeException;
-import java.time.Duration;
+import io.millrace.protocol.message.ErrorCode;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// A place in partitions as people write it: `start`, `end`, an offset, so many records before the
 /// end (`-5`), a time (`2026-12-18`, `2026-12-18T02:00`, `2026-12-18T02:00Z`,
 /// `2026-12-18T02:00+01:00`), or how long ago (`-90s`, `-15m`, `-1h`, `-7d`).
 public sealed interface Position {
-  String HELP = "start, end, OFFSET, -N records before the end, a time, or how long ago (-1h, -7d)";
+  String HELP =
+      "start (earliest), end (latest), OFFSET, -N records before the end, a time, or how long ago (-1h, -7d)";
 
   record Start() implements Position {}
 
@@ -34,17 +29,15 @@ public sealed interface Position {
 
   record Since(Instant time) implements Position {}
 
-  Pattern AGO = Pattern.compile("-(\\d{1,9})([smhd])");
-
   /// No partition has so many records, but milliseconds since 1970 have as many digits.
   long FIRST_MILLISECONDS = 100_000_000_000L;
 
   /// Throws `IllegalArgumentException` for anything else.
   static Position parse(String text, Instant now, ZoneId zone) {
-    if (text.equals("start")) {
+    if (List.of("start", "earliest", "beginning").contains(text)) {
       return new Start();
     }
-    if (text.equals("end")) {
+    if (List.of("end", "latest").contains(text)) {
       return new End();
     }
     if (text.matches("\\d{1,18}") && Long.parseLong(text) < FIRST_MILLISECONDS) {
@@ -54,54 +47,36 @@ public sealed interface Position {
       return new Last(Long.parseLong(text.substring(1)));
     }
     return new Since(
-        time(text, now, zone)
+        Times.parse(text, now, zone)
             .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is none of " + HELP)));
   }
 
-  /// A time alone, or how long ago. Empty for anything else.
-  static Optional<Instant> time(String text, Instant now, ZoneId zone) {
-    if (text.equals("now")) {
-      return Optional.of(now);
-    }
-    if (text.matches("\\d{12,15}")) {
-      return Optional.of(Instant.ofEpochMilli(Long.parseLong(text)));
-    }
-    Matcher ago = AGO.matcher(text);
-    if (ago.matches()) {
-      long count = Long.parseLong(ago.group(1));
-      return Optional.of(
-          now.minus(
-              switch (ago.group(2)) {
-                case "s" -> Duration.ofSeconds(count);
-                case "m" -> Duration.ofMinutes(count);
-                case "h" -> Duration.ofHours(count);
-                default -> Duration.ofDays(count);
-              }));
-    }
-    return Stream.<Function<String, Instant>>of(
-            each -> OffsetDateTime.parse(each.replace(' ', 'T')).toInstant(),
-            each -> LocalDateTime.parse(each.replace(' ', 'T')).atZone(zone).toInstant(),
-            each -> LocalDate.parse(each).atStartOfDay(zone).toInstant())
-        .flatMap(
-            format -> {
-              try {
-                return Stream.of(format.apply(text));
-              } catch (DateTimeException e) {
-                return Stream.empty();
-              }
-            })
-        .findFirst();
-  }
-
   /// Where that is in each partition.
-  default Map<TopicPartition, Long> in(Offsets offsets, Collection<TopicPartition> partitions) {
+  ///
+  /// @param offsets says where partitions end: with open transactions or without
+  default Map<TopicPartition, Long> in(
+      Client client, Offsets offsets, Collection<TopicPartition> partitions) {
     return switch (this) {
       case Start start -> offsets.start(partitions);
       case End end -> offsets.end(partitions);
       case Since since -> offsets.since(partitions, since.time);
       case At at -> within(offsets, partitions, (first, last) -> at.offset);
-      case Last last -> within(offsets, partitions, (first, end) -> end - last.records);
+      case Last last -> last(client, offsets, partitions, last.records);
     };
+  }
+
+  private static Map<TopicPartition, Long> last(
+      Client client, Offsets offsets, Collection<TopicPartition> partitions, long records) {
+    try {
+      // Counting reads, so it begins where this client's reading ends.
+      return client.lastRecords(client.offsets().end(partitions), records);
+    } catch (ClientException.Refused e) {
+      if (e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+        throw e;
+      }
+      // An administrator may trim a topic without the right to read it.
+      return within(offsets, partitions, (first, end) -> end - records);
+    }
   }
 
   /// Chooses an offset between the first and the last one.

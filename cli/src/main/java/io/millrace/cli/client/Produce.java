@@ -1,5 +1,7 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.client.SentLines.Place;
+import io.millrace.cli.schema.SchemaId;
 import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
@@ -8,6 +10,7 @@ import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Topic;
 import io.millrace.client.Transactions;
+import io.millrace.client.error.ClientException;
 import io.millrace.client.record.Format;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
@@ -28,7 +31,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,10 +40,13 @@ import picocli.CommandLine.Parameters;
 /// `millrace produce`
 @Command(name = "produce", description = Summary.PRODUCE, mixinStandardHelpOptions = true)
 public final class Produce extends ClientCommand {
+  private static final Path STANDARD_INPUT = Path.of("-");
+
   /// The format of records in the input.
   enum Input {
     text,
     jsonl,
+    json,
     raw
   }
 
@@ -56,7 +61,7 @@ public final class Produce extends ClientCommand {
       paramLabel = "FORMAT",
       description = {
         "text: a line is a value. jsonl: a line is a record, as consume -o jsonl prints it.",
-        "raw: a file is a value."
+        "json: the same, also in an array. raw: a file is a value."
       })
   private Input input = Input.text;
 
@@ -114,8 +119,6 @@ public final class Produce extends ClientCommand {
 
   @Mixin private final RegistryOptions registry = new RegistryOptions();
 
-  private final RecordEncoder encoder = new RecordEncoder(need -> registry.required(this, need));
-
   /// Sends a record somewhere.
   private interface Target {
     CompletableFuture<Receipt> send(NewRecord<byte[], byte[]> record);
@@ -135,19 +138,37 @@ public final class Produce extends ClientCommand {
   @Override
   int run(Client client, PrintWriter out) throws Exception {
     check();
+    RecordEncoder encoder = new RecordEncoder(this, registry, topic);
     if (schema != null) {
-      encoder.choose(schema, topic);
+      encoder.choose(schema);
     }
     Topic<byte[], byte[]> target = client.topic(topic, Format.bytes(), Format.bytes());
-    if (isTransaction) {
-      String id = "millrace-cli-" + Long.toHexString(System.nanoTime());
-      try (Transactions transactions = client.transactions(id)) {
-        transactions.run(transaction -> sendAll(record -> transaction.send(target, record), out));
+    SentLines sent = new SentLines(isVerbose ? out::println : _ -> {});
+    Sending sending = new Sending(client, encoder, sent);
+    try {
+      if (isTransaction) {
+        String id = "millrace-cli-" + Long.toHexString(System.nanoTime());
+        try (Transactions transactions = client.transactions(id)) {
+          new StoppableTransaction(this::say)
+              .run(
+                  transactions,
+                  transaction -> sending.all(record -> transaction.send(target, record)));
+        }
+      } else {
+        sending.all(target::post);
       }
-    } else {
-      sendAll(target::post, out);
+      return OK;
+    } catch (IOException e) {
+      say(sent.report(describe(e), isTransaction));
+      return MISTAKE;
+    } catch (ClientException e) {
+      // A commit that was not answered may have succeeded.
+      say(
+          sending.isComplete
+              ? e.getMessage()
+              : sent.report(String.valueOf(e.getMessage()), isTransaction));
+      return exitCode(e);
     }
-    return OK;
   }
 
   private void check() {
@@ -163,11 +184,15 @@ public final class Produce extends ClientCommand {
     if (schema != null && !schema.equals("latest") && !isId(schema)) {
       throw mistake("--schema: '" + schema + "' is neither latest nor the ID of a schema");
     }
-    if (schema == null && input != Input.jsonl && registry.isGiven()) {
-      throw mistake("--registry is for --schema: add --schema latest, or an ID");
+    if (schema == null && !isJson() && registry.isGiven()) {
+      throw mistake(registry.given() + " is for --schema: add --schema latest, or an ID");
     }
     commonHeaders();
     commonTime();
+  }
+
+  private boolean isJson() {
+    return input == Input.jsonl || input == Input.json;
   }
 
   private static boolean isId(String text) {
@@ -187,7 +212,7 @@ public final class Produce extends ClientCommand {
   private @Nullable Instant commonTime() {
     return time == null
         ? null
-        : Position.time(time, Instant.now(), ZoneId.systemDefault())
+        : Times.parse(time, Instant.now(), ZoneId.systemDefault())
             .orElseThrow(
                 () ->
                     mistake(
@@ -197,112 +222,130 @@ public final class Produce extends ClientCommand {
                             + " -1h"));
   }
 
-  private void sendAll(Target target, PrintWriter out) throws Exception {
-    Underway underway = new Underway();
-    AtomicLong stored = new AtomicLong();
-    Pace pace = new Pace(rate);
-    Sink sink =
-        record -> {
-          pace.await();
-          underway.add(
-              target.send(record), isVerbose ? out::println : _ -> stored.incrementAndGet());
-          underway.check();
-        };
-    // The line would overwrite typed input and printed receipts.
-    boolean isTyped = (files.isEmpty() || files.contains(Path.of("-"))) && Terminal.hasInput();
-    try (var _ =
-        new ProgressLine(
-            isVerbose || isTyped ? null : terminal(),
-            () -> "%,d records stored".formatted(stored.get()))) {
-      readAll(sink);
-      underway.await();
-    }
-  }
+  /// Turns the input into records, and sends them.
+  private final class Sending {
+    private final RecordEncoder encoder;
+    private final SentLines sent;
+    private final ReadPartitions partitions;
+    private final RetentionWarning retention;
+    private final Pace pace = new Pace(rate);
+    private volatile boolean isComplete;
 
-  private void readAll(Sink sink) throws Exception {
-    if (files.isEmpty()) {
-      read(System.in, "standard input", sink);
+    Sending(Client client, RecordEncoder encoder, SentLines sent) {
+      this.encoder = encoder;
+      this.sent = sent;
+      this.partitions = new ReadPartitions(client, topic, Produce.this::say);
+      this.retention = new RetentionWarning(client, topic, "--at now", Produce.this::say);
     }
-    for (Path file : files) {
-      if (file.toString().equals("-")) {
-        read(System.in, "standard input", sink);
-      } else if (Files.isDirectory(file)) {
-        throw new IOException("'" + file + "' is a directory");
+
+    void all(Target target) throws IOException, InterruptedException {
+      List<Path> all = files.isEmpty() ? List.of(STANDARD_INPUT) : files;
+      // The line would overwrite typed input and printed receipts.
+      boolean isTyped = all.contains(STANDARD_INPUT) && Terminal.hasInput();
+      try (var _ =
+          new ProgressLine(
+              isVerbose || isTyped ? null : terminal(),
+              () -> "%,d records stored".formatted(sent.stored()))) {
+        for (Path file : all) {
+          if (file.equals(STANDARD_INPUT)) {
+            read(stdin(), "standard input", target);
+          } else if (Files.isDirectory(file)) {
+            throw new IOException("'" + file + "' is a directory");
+          } else {
+            try (InputStream in = Files.newInputStream(file)) {
+              read(in, file.toString(), target);
+            }
+          }
+        }
+        sent.await();
+      }
+      isComplete = true;
+    }
+
+    private void read(InputStream in, String name, Target target)
+        throws IOException, InterruptedException {
+      if (input == Input.raw) {
+        send(new Place(name, 0), in.readAllBytes(), target);
+      } else if (isJson()) {
+        JsonItems items = new JsonItems(new ByteLines(in), name);
+        for (JsonItems.Item item = items.next(); item != null; item = items.next()) {
+          send(new Place(name, item.line()), item.json(), target);
+        }
       } else {
-        try (InputStream in = Files.newInputStream(file)) {
-          read(in, file.toString(), sink);
+        // An empty line is no JSON, but it may be a tombstone.
+        boolean takesEmpty = schema == null || hasTombstones;
+        ByteLines lines = new ByteLines(in);
+        int number = 0;
+        for (byte[] line = lines.next(); line != null; line = lines.next()) {
+          number++;
+          if (line.length > 0 || takesEmpty) {
+            send(new Place(name, number), line, target);
+          }
         }
       }
     }
-  }
 
-  private interface Sink {
-    void accept(NewRecord<byte[], byte[]> record) throws Exception;
-  }
-
-  private void read(InputStream in, String name, Sink sink) throws Exception {
-    if (input == Input.raw) {
-      byte[] all = in.readAllBytes();
+    private void send(Place place, byte[] bytes, Target target)
+        throws IOException, InterruptedException {
       NewRecord<byte[], byte[]> record;
       try {
-        record = complete(bytes(key), all);
+        record = isJson() ? json(bytes) : text(bytes);
       } catch (IOException e) {
-        throw new IOException(name + ": " + e.getMessage(), e);
+        throw new IOException(place + ": " + e.getMessage(), e);
       }
-      sink.accept(record);
-      return;
+      pace.await();
+      sent.send(place, () -> target.send(record));
     }
-    // An empty line is no JSON, but it may be a tombstone.
-    boolean takesEmpty = input == Input.text && (schema == null || hasTombstones);
-    ByteLines lines = new ByteLines(in);
-    int number = 0;
-    for (byte[] line = lines.next(); line != null; line = lines.next()) {
-      number++;
-      if (line.length > 0 || takesEmpty) {
-        sink.accept(record(line, number, name));
+
+    private NewRecord<byte[], byte[]> json(byte[] line) throws IOException {
+      JsonRecords.Line parsed =
+          JsonRecords.parseWithSchemas(
+              Printable.utf8(ByteBuffer.wrap(line))
+                  .orElseThrow(() -> new IOException("it is not in UTF-8, as JSON is")));
+      NewRecord<byte[], byte[]> record = parsed.record();
+      List<Header> all = new ArrayList<>(record.headers());
+      if (key != null) {
+        all.removeIf(header -> header.name().equals(SchemaId.header(false)));
       }
+      all.addAll(commonHeaders());
+      Instant at = commonTime();
+      if (at == null) {
+        at = record.time();
+        retention.check(at);
+      }
+      byte[] ofKey = key == null ? record.key() : bytes(key);
+      return encoder.encode(
+          new NewRecord<>(
+              ofKey, orTombstone(record.value()), all, partition(parsed, ofKey != null), at),
+          key == null ? parsed.keySchema() : null,
+          parsed.valueSchema());
     }
-  }
 
-  private NewRecord<byte[], byte[]> record(byte[] line, int number, String name)
-      throws IOException {
-    try {
-      return input == Input.text ? text(line) : json(line);
-    } catch (IOException e) {
-      throw new IOException("line " + number + " of " + name + ": " + e.getMessage(), e);
+    private @Nullable Integer partition(JsonRecords.Line line, boolean hasKey) {
+      Integer named = line.record().partition();
+      if (partition != null || isByKey) {
+        return partition;
+      }
+      return named != null && line.wasStored() ? partitions.choose(named, hasKey) : named;
     }
-  }
 
-  private NewRecord<byte[], byte[]> json(byte[] line) throws IOException {
-    JsonRecords.Line parsed =
-        JsonRecords.parseWithSchemas(
-            Printable.utf8(ByteBuffer.wrap(line))
-                .orElseThrow(() -> new IOException("it is not in UTF-8, as JSON is")));
-    NewRecord<byte[], byte[]> record = parsed.record();
-    List<Header> all = new ArrayList<>(record.headers());
-    all.addAll(commonHeaders());
-    Instant at = commonTime();
-    return new NewRecord<>(
-        key == null ? encoder.key(record.key(), parsed.keySchema()) : bytes(key),
-        encoder.value(orTombstone(record.value()), parsed.valueSchema()),
-        all,
-        partition != null ? partition : isByKey ? null : record.partition(),
-        at == null ? record.time() : at);
-  }
+    private NewRecord<byte[], byte[]> text(byte[] line) throws IOException {
+      byte[] between =
+          bytes(separator == null || input == Input.raw ? null : separator.replace("\\t", "\t"));
+      int at = between == null ? -1 : ByteLines.indexOf(line, between);
+      return at < 0 || between == null
+          ? complete(bytes(key), line)
+          : complete(
+              Arrays.copyOf(line, at), Arrays.copyOfRange(line, at + between.length, line.length));
+    }
 
-  private NewRecord<byte[], byte[]> text(byte[] line) throws IOException {
-    byte[] between = bytes(separator == null ? null : separator.replace("\\t", "\t"));
-    int at = between == null ? -1 : ByteLines.indexOf(line, between);
-    return at < 0 || between == null
-        ? complete(bytes(key), line)
-        : complete(
-            Arrays.copyOf(line, at), Arrays.copyOfRange(line, at + between.length, line.length));
-  }
-
-  private NewRecord<byte[], byte[]> complete(byte @Nullable [] ofKey, byte @Nullable [] ofValue)
-      throws IOException {
-    return new NewRecord<>(
-        ofKey, encoder.value(orTombstone(ofValue), 0), commonHeaders(), partition, commonTime());
+    private NewRecord<byte[], byte[]> complete(byte @Nullable [] ofKey, byte[] ofValue)
+        throws IOException {
+      return encoder.encode(
+          new NewRecord<>(ofKey, orTombstone(ofValue), commonHeaders(), partition, commonTime()),
+          null,
+          null);
+    }
   }
 
   private byte @Nullable [] orTombstone(byte @Nullable [] value) {

@@ -1,7 +1,6 @@
 package io.millrace.cli.client;
 
 import io.millrace.cli.text.Summary;
-import io.millrace.host.Net;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,7 +60,11 @@ public final class ProfileCommand implements Callable<Integer> {
     }
   }
 
-  @Command(name = "list", description = "Lists profiles.", mixinStandardHelpOptions = true)
+  @Command(
+      name = "list",
+      aliases = "ls",
+      description = "Lists profiles.",
+      mixinStandardHelpOptions = true)
   static final class Listing extends Action {
     @Option(names = "-o", paramLabel = "FORMAT", description = "${COMPLETION-CANDIDATES}")
     private ClientCommand.Output output = ClientCommand.Output.table;
@@ -87,11 +90,10 @@ public final class ProfileCommand implements Callable<Integer> {
     private String name = "";
 
     @Option(
-        names = "--bootstrap",
+        names = {"-b", "--bootstrap"},
         paramLabel = "HOST:PORT",
-        required = true,
-        description = "Some nodes of the cluster.")
-    private String bootstrap = "";
+        description = "Some nodes of the cluster. Default: bootstrap.servers of --config.")
+    private @Nullable String bootstrap;
 
     @Option(
         names = "--config",
@@ -103,9 +105,15 @@ public final class ProfileCommand implements Callable<Integer> {
     void run(Profiles profiles, PrintWriter out) {
       String path = config == null ? null : config.toAbsolutePath().toString();
       // A mistake shows now, and not with every later command.
-      var _ = Net.Endpoint.parseAll(bootstrap);
-      var _ = SecurityFile.read(path);
-      profiles.add(name, new Profile(bootstrap, path));
+      Map<String, String> settings = SecurityFile.settings(path);
+      SecurityFile.check(settings);
+      String addresses = bootstrap == null ? settings.get(SecurityFile.BOOTSTRAP) : bootstrap;
+      if (addresses == null) {
+        throw new IllegalArgumentException(
+            "Name the cluster with --bootstrap, or with bootstrap.servers in the file of --config");
+      }
+      var _ = ClusterAccess.withoutListeners(addresses, settings);
+      profiles.add(name, new Profile(addresses.strip(), path));
       out.println("added " + name);
     }
   }
@@ -127,6 +135,7 @@ public final class ProfileCommand implements Callable<Integer> {
 
   @Command(
       name = "delete",
+      aliases = "rm",
       description = "Forgets a profile. Its file of settings stays.",
       mixinStandardHelpOptions = true)
   static final class Delete extends Action {

@@ -1,7 +1,7 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.UserFiles;
 import java.io.IOException;
-import java.io.Reader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +30,8 @@ final class Profiles {
     }
     file = Path.of(base, "millrace", "profiles.properties");
     if (Files.exists(file)) {
-      try (Reader reader = Files.newBufferedReader(file)) {
-        entries.load(reader);
+      try {
+        entries.putAll(UserFiles.properties(file));
       } catch (IOException | IllegalArgumentException e) {
         throw new IllegalArgumentException("'" + file + "' cannot be read: " + e, e);
       }

@@ -3,9 +3,13 @@ package io.millrace.cli.client;
 import io.millrace.cli.client.RecordPrinter.Decoding;
 import io.millrace.cli.schema.Decoded;
 import io.millrace.cli.schema.SchemaException;
+import io.millrace.cli.schema.SchemaId;
 import io.millrace.cli.schema.Schemas;
+import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -20,13 +24,19 @@ final class RecordDecoder {
 
   private final @Nullable Decoding decoding;
   private final @Nullable Schemas schemas;
+  private final RegistryOptions registry;
   private final Consumer<String> warnings;
-  private final Set<Integer> warnedOf = ConcurrentHashMap.newKeySet();
+  private final Set<Optional<SchemaId>> warnedOf = ConcurrentHashMap.newKeySet();
 
   /// @param schemas null if there is no registry
-  RecordDecoder(@Nullable Decoding decoding, @Nullable Schemas schemas, Consumer<String> warnings) {
+  RecordDecoder(
+      @Nullable Decoding decoding,
+      @Nullable Schemas schemas,
+      RegistryOptions registry,
+      Consumer<String> warnings) {
     this.decoding = decoding;
     this.schemas = schemas;
+    this.registry = registry;
     this.warnings = warnings;
   }
 
@@ -44,18 +54,22 @@ final class RecordDecoder {
     if (bytes == null || decoding == null || !decoding.usesSchemas()) {
       return null;
     }
-    int id = Schemas.idOf(bytes);
+    Optional<SchemaId> inHeader = inHeaders(record.headers(), isValue);
+    Optional<SchemaId> id = inHeader.or(() -> SchemaId.inFrontOf(bytes));
     boolean isRequired = isValue && decoding == Decoding.avro;
-    if (id == 0 && !isRequired) {
+    if (id.isEmpty() && !isRequired) {
       return null;
     }
     String what = (isValue ? "the value of " : "the key of ") + record.place();
     if (schemas == null) {
-      warn(0, what + " seems to have a schema. " + RegistryOptions.MISSING);
+      warn(Optional.empty(), what + " seems to have a schema. " + RegistryOptions.MISSING);
       return null;
     }
     try {
-      return schemas.decode(bytes);
+      String subject = registry.subject(record.topic(), isValue);
+      return inHeader.isPresent()
+          ? schemas.decodeBody(subject, inHeader.get(), bytes)
+          : schemas.decode(subject, bytes);
     } catch (SchemaException e) {
       String problem = what + " cannot be decoded: " + e.getMessage();
       if (isValue && e instanceof SchemaException.Unsupported) {
@@ -69,7 +83,17 @@ final class RecordDecoder {
     }
   }
 
-  private void warn(int schemaId, String what) {
+  /// The ID in the last header that is meant for it, as deserializers take it.
+  static Optional<SchemaId> inHeaders(List<Header> headers, boolean isValue) {
+    for (Header header : headers.reversed()) {
+      if (header.name().equals(SchemaId.header(isValue))) {
+        return Optional.ofNullable(header.value()).flatMap(SchemaId::inHeader);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void warn(Optional<SchemaId> schemaId, String what) {
     if (warnedOf.size() < MAX_WARNINGS && warnedOf.add(schemaId)) {
       warnings.accept(what);
     }

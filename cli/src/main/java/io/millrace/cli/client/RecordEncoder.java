@@ -1,30 +1,42 @@
 package io.millrace.cli.client;
 
 import io.millrace.cli.schema.SchemaException;
+import io.millrace.cli.schema.SchemaId;
 import io.millrace.cli.schema.Schemas;
+import io.millrace.client.record.Header;
+import io.millrace.client.record.NewRecord;
 import java.io.IOException;
-import java.util.function.Function;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the JSON that `produce` reads with the schema that `--schema` or a line names.
+/// Encodes the JSON that `produce` reads with the schema that `--schema` or a line names. The
+/// registry is not asked unless something needs it.
 final class RecordEncoder {
-  private final Function<String, Schemas> registry;
+  private final ClientCommand command;
+  private final RegistryOptions registry;
+  private final String topic;
   private @Nullable Schemas schemas;
 
-  /// The schema of all values; 0 for none.
-  private int chosen;
+  /// The schema of all values.
+  private @Nullable SchemaId chosen;
 
-  /// @param registry is told what needs it. It is not asked unless something does
-  RecordEncoder(Function<String, Schemas> registry) {
+  RecordEncoder(ClientCommand command, RegistryOptions registry, String topic) {
+    this.command = command;
     this.registry = registry;
+    this.topic = topic;
   }
 
   /// Fetches the schema of `--schema`, so that a wrong one is told before any input is read.
-  void choose(String schema, String topic) throws IOException {
+  void choose(String schema) throws IOException {
     Schemas known = schemas("--schema");
+    String subject = registry.subject(topic, true);
     try {
-      chosen = schema.equals("latest") ? known.latest(topic + "-value") : Integer.parseInt(schema);
-      known.check(chosen);
+      SchemaId id =
+          SchemaId.of(schema.equals("latest") ? known.latest(subject) : Integer.parseInt(schema));
+      known.check(subject, id);
+      chosen = id;
     } catch (SchemaException e) {
       throw new IOException(
           "--schema " + schema + ": " + e.getMessage() + ". Register a schema, or name another ID",
@@ -32,22 +44,42 @@ final class RecordEncoder {
     }
   }
 
-  /// @param named the schema that the line names; 0 for none
-  byte @Nullable [] key(byte @Nullable [] json, int named) throws IOException {
-    return encode("key", json, named);
+  /// Returns the record with its key and value encoded, where they have a schema.
+  NewRecord<byte[], byte[]> encode(
+      NewRecord<byte[], byte[]> record,
+      @Nullable SchemaId keySchema,
+      @Nullable SchemaId valueSchema)
+      throws IOException {
+    if (keySchema == null && valueSchema == null && chosen == null) {
+      return record;
+    }
+    List<Header> headers = new ArrayList<>(record.headers());
+    byte[] key = encode(false, record.key(), keySchema, headers);
+    byte[] value = encode(true, record.value(), chosen == null ? valueSchema : chosen, headers);
+    return new NewRecord<>(key, value, headers, record.partition(), record.time());
   }
 
-  /// @param named the schema that the line names; 0 for none
-  byte @Nullable [] value(byte @Nullable [] json, int named) throws IOException {
-    return encode("value", json, chosen == 0 ? named : chosen);
-  }
-
-  private byte @Nullable [] encode(String part, byte @Nullable [] json, int id) throws IOException {
-    if (json == null || id == 0) {
+  /// The ID goes in front, unless a header has it or it is a GUID. A header with another ID is
+  /// removed, since readers would believe it.
+  private byte @Nullable [] encode(
+      boolean isValue, byte @Nullable [] json, @Nullable SchemaId id, List<Header> headers)
+      throws IOException {
+    if (json == null || id == null) {
       return json;
     }
+    boolean isInHeader = RecordDecoder.inHeaders(headers, isValue).equals(Optional.of(id));
+    if (!isInHeader) {
+      headers.removeIf(header -> header.name().equals(SchemaId.header(isValue)));
+      if (id.guid() != null) {
+        headers.add(new Header(SchemaId.header(isValue), id.bytes()));
+        isInHeader = true;
+      }
+    }
+    String part = isValue ? "value" : "key";
+    Schemas known = schemas("a line with " + part + "Schema");
+    String subject = registry.subject(topic, isValue);
     try {
-      return schemas("a line with " + part + "Schema").encode(id, json);
+      return isInHeader ? known.encodeBody(subject, id, json) : known.encode(subject, id, json);
     } catch (SchemaException e) {
       throw new IOException("the " + part + " cannot be encoded: " + e.getMessage(), e);
     }
@@ -55,7 +87,7 @@ final class RecordEncoder {
 
   private Schemas schemas(String need) {
     if (schemas == null) {
-      schemas = registry.apply(need);
+      schemas = registry.required(command, need);
     }
     return schemas;
   }

@@ -247,7 +247,7 @@ public final class RecordPrinter {
     if (decoded == null) {
       line.put(name, wrap(bytes));
     } else {
-      line.raw(name, decoded.json()).put(name + "Schema", decoded.schemaId());
+      line.raw(name, decoded.json()).raw(name + "Schema", decoded.schemaId().json());
     }
   }
 

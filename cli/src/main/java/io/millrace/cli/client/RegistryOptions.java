@@ -22,6 +22,19 @@ final class RegistryOptions {
               + ", else schema.registry.url in the file of --config, which also has the login.")
   private @Nullable String url;
 
+  @Option(
+      names = "--schema-context",
+      paramLabel = "NAME",
+      description =
+          "The context of the schemas in the registry. Default: the registry looks for it.")
+  private @Nullable String context;
+
+  /// The subject of the keys or values of a topic.
+  String subject(String topic, boolean isValue) {
+    String name = context == null ? "" : context.replaceAll("^:?\\.?|:$", "");
+    return (name.isEmpty() ? "" : ":." + name + ":") + topic + (isValue ? "-value" : "-key");
+  }
+
   /// @param need what the registry is needed for, as the message names it if there is none
   Schemas required(ClientCommand command, String need) {
     Schemas schemas = find(command);
@@ -33,19 +46,25 @@ final class RegistryOptions {
 
   RecordDecoder decoder(ClientCommand command, @Nullable Decoding decoding) {
     if (decoding == null || !decoding.usesSchemas()) {
-      if (url != null) {
-        throw command.mistake("--registry is for --decode auto or avro: add one of them");
+      if (isGiven()) {
+        throw command.mistake(given() + " is for --decode auto or avro: add one of them");
       }
-      return new RecordDecoder(decoding, null, command::say);
+      return new RecordDecoder(decoding, null, this, command::say);
     }
     return new RecordDecoder(
         decoding,
         decoding == Decoding.avro ? required(command, "--decode avro") : find(command),
+        this,
         command::say);
   }
 
   boolean isGiven() {
-    return url != null;
+    return url != null || context != null;
+  }
+
+  /// The name of an option that was given.
+  String given() {
+    return url != null ? "--registry" : "--schema-context";
   }
 
   private @Nullable Schemas find(ClientCommand command) {

@@ -1,49 +1,129 @@
 package io.millrace.cli.client;
 
+import io.millrace.broker.config.ValueProviders;
+import io.millrace.cli.text.UserFiles;
+import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.security.ClientSecurity;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The file that says how commands protect their connections: the one that Kafka's tools take as
-/// `--command-config`.
+/// The file that says how commands reach a cluster: the one that Kafka's tools take as
+/// `--command-config`. Methods throw `IllegalArgumentException` with a line for people.
 public final class SecurityFile {
+  static final String BOOTSTRAP = "bootstrap.servers";
+  private static final String PROTOCOL = "security.protocol";
+
+  /// The settings that commands use. A file may have others, for an application.
+  private static final Pattern USED =
+      Pattern.compile(
+          "(bootstrap|security|sasl|ssl|schema\\.registry|basic\\.auth|bearer\\.auth)\\..*");
+
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*):[^}]*\\}");
+
+  /// The classes of the providers by their customary names.
+  private static final Map<String, String> USUAL_PROVIDERS =
+      Map.of("env", "EnvVar", "file", "File", "dir", "Directory", "directory", "Directory");
+
   private SecurityFile() {}
 
-  /// Reads a file; without one, nothing is protected.
-  ///
-  /// @throws IllegalArgumentException with a line for people
-  public static ClientSecurity read(@Nullable String file) {
-    return file == null || file.isEmpty() ? ClientSecurity.NONE : ClientSecurity.of(settings(file));
+  /// How connections are protected. Fetches the first token, if the settings ask for tokens.
+  static ClientSecurity security(Map<String, String> settings) {
+    if (!usesTokens(settings)) {
+      return ClientSecurity.of(settings);
+    }
+    return new ClientSecurity(
+        transport(settings).tls(), Optional.of(new TokenSource(settings).credentials()));
   }
 
-  /// All that a file says; nothing without one.
-  ///
-  /// @throws IllegalArgumentException with a line for people
+  /// Checks the settings without asking any server.
+  static void check(Map<String, String> settings) {
+    var _ = usesTokens(settings) ? new TokenSource(settings) : ClientSecurity.of(settings);
+  }
+
+  private static boolean usesTokens(Map<String, String> settings) {
+    return List.of("SASL_SSL", "SASL_PLAINTEXT").contains(protocol(settings))
+        && settings.getOrDefault("sasl.mechanism", "").strip().equals("OAUTHBEARER");
+  }
+
+  static String protocol(Map<String, String> settings) {
+    return settings.getOrDefault(PROTOCOL, "PLAINTEXT").strip().toUpperCase(Locale.ROOT);
+  }
+
+  private static ClientSecurity transport(Map<String, String> settings) {
+    Map<String, String> withoutSasl = new TreeMap<>(settings);
+    withoutSasl.put(PROTOCOL, protocol(settings).substring("SASL_".length()));
+    return ClientSecurity.of(withoutSasl);
+  }
+
+  /// The settings of a file with their variables replaced; none without a file.
   static Map<String, String> settings(@Nullable String file) {
     if (file == null || file.isEmpty()) {
       return Map.of();
     }
-    Properties properties = new Properties();
-    try (Reader reader = Files.newBufferedReader(Path.of(file), StandardCharsets.UTF_8)) {
-      properties.load(reader);
+    Properties properties;
+    try {
+      properties = UserFiles.properties(Path.of(file));
     } catch (NoSuchFileException | InvalidPathException e) {
       throw new IllegalArgumentException("there is no file '" + file + "'", e);
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException("'" + file + "' cannot be read: " + e.getMessage(), e);
     }
     Map<String, String> settings = new TreeMap<>();
-    properties
-        .stringPropertyNames()
-        .forEach(name -> settings.put(name, properties.getProperty(name)));
+    for (String name : properties.stringPropertyNames()) {
+      checkName(name);
+      settings.put(name, properties.getProperty(name));
+    }
+    ValueProviders providers = new ValueProviders(settings, new UserFiles());
+    settings.replaceAll(
+        (name, value) -> USED.matcher(name).matches() ? resolve(providers, name, value) : value);
     return settings;
+  }
+
+  /// Text that is copied from a web page may have invisible characters. With one in its name,
+  /// `security.protocol` would be ignored.
+  private static void checkName(String name) {
+    String visible = name.replaceAll("[^!-~]", "");
+    if (!visible.equals(name) && USED.matcher(visible).matches()) {
+      throw new IllegalArgumentException(
+          "the name of " + visible + " has a character that is not ASCII: type it again");
+    }
+  }
+
+  /// Other text in braces stays, as with Kafka's clients: it may be part of a password.
+  private static String resolve(ValueProviders providers, String name, String value) {
+    return VARIABLE
+        .matcher(value)
+        .replaceAll(
+            variable ->
+                Matcher.quoteReplacement(
+                    valueOf(providers, name, variable.group(), variable.group(1))));
+  }
+
+  private static String valueOf(
+      ValueProviders providers, String name, String variable, String provider) {
+    if (!provider.isEmpty() && providers.has("config.providers", provider)) {
+      try {
+        return providers.resolve(name, variable);
+      } catch (InvalidConfigException e) {
+        throw new IllegalArgumentException(e.getMessage(), e);
+      }
+    }
+    if (USUAL_PROVIDERS.containsKey(provider)) {
+      throw new IllegalArgumentException(
+          "%s: '%s' needs config.providers=%s and config.providers.%s.class=org.apache.kafka.common.config.provider.%sConfigProvider"
+              .formatted(name, variable, provider, provider, USUAL_PROVIDERS.get(provider)));
+    }
+    return variable;
   }
 }

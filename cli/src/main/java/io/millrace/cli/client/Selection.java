@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -98,7 +99,8 @@ final class Selection {
     Position first = position(from, new Position.Start(), "--from");
     Position last = position(to, new Position.End(), "--to");
     List<TopicPartition> all = new ArrayList<>();
-    for (TopicView view : Glob.topics(client, topics)) {
+    Collection<TopicView> views = Glob.topics(client, topics);
+    for (TopicView view : views) {
       if (partitions.isEmpty()) {
         all.addAll(Partitions.of(view));
       }
@@ -109,9 +111,14 @@ final class Selection {
     boolean isAbsolute = first instanceof Position.At || first instanceof Position.Since;
     // Before the ends, which may move on: so many records before the end would lie beyond them.
     Map<TopicPartition, Long> starts =
-        first.in(isAbsolute ? client.admin().offsets() : offsets, all);
-    Map<TopicPartition, Long> ends = follows && to == null ? Map.of() : last.in(offsets, all);
-    return client.stream(starts, ends);
+        first.in(client, isAbsolute ? client.admin().offsets() : offsets, all);
+    boolean isEndless = follows && to == null;
+    RecordStream records =
+        client.stream(starts, isEndless ? Map.of() : last.in(client, offsets, all));
+    if (isEndless && partitions.isEmpty()) {
+      views.forEach(records::followNewPartitions);
+    }
+    return records;
   }
 
   /// Throws `IllegalArgumentException` with a line for people.

@@ -9,6 +9,11 @@ import picocli.CommandLine.Command;
 @Command(name = "tail", description = Summary.TAIL, mixinStandardHelpOptions = true)
 public final class Tail extends Consume {
   @Override
+  boolean isEndless() {
+    return selection.to == null;
+  }
+
+  @Override
   int run(Client client, PrintWriter out) throws Exception {
     selection.follows = selection.to == null;
     if (selection.from == null) {

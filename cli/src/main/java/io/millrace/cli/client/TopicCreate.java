@@ -62,7 +62,7 @@ final class TopicCreate extends ClientCommand {
       replicas = replicas < 0 ? view.partition(0).replicas().size() : replicas;
     }
     try {
-      all.putAll(Assignments.parse(settings));
+      all.putAll(Assignments.settings(settings));
     } catch (IllegalArgumentException e) {
       throw mistake("-c: " + e.getMessage());
     }

@@ -12,6 +12,7 @@ import picocli.CommandLine.Parameters;
 /// `millrace topic delete`
 @Command(
     name = "delete",
+    aliases = "rm",
     description = "Deletes topics with all their records.",
     mixinStandardHelpOptions = true)
 final class TopicDelete extends ClientCommand {

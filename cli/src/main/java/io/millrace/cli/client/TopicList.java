@@ -11,7 +11,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `millrace topic list`
-@Command(name = "list", description = "Lists topics.", mixinStandardHelpOptions = true)
+@Command(
+    name = "list",
+    aliases = "ls",
+    description = "Lists topics.",
+    mixinStandardHelpOptions = true)
 final class TopicList extends ClientCommand {
   @Parameters(
       arity = "0..1",

@@ -37,7 +37,7 @@ final class TopicSet extends ClientCommand {
     }
     Map<String, Optional<String>> changes = new TreeMap<>();
     try {
-      Assignments.parse(settings)
+      Assignments.settings(settings)
           .forEach((setting, value) -> changes.put(setting, Optional.of(value)));
     } catch (IllegalArgumentException e) {
       throw mistake(String.valueOf(e.getMessage()));

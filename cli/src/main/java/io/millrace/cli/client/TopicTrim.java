@@ -54,7 +54,7 @@ final class TopicTrim extends ClientCommand {
     List<TopicPartition> partitions = Partitions.of(client.describe(name));
     Offsets offsets = client.admin().offsets();
     Map<TopicPartition, Long> starts = offsets.start(partitions);
-    Map<TopicPartition, Long> to = position.in(offsets, partitions);
+    Map<TopicPartition, Long> to = position.in(client, offsets, partitions);
     long records =
         to.entrySet().stream()
             .mapToLong(each -> each.getValue() - starts.getOrDefault(each.getKey(), 0L))

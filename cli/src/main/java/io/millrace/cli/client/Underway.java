@@ -24,6 +24,14 @@ final class Underway {
   ///
   /// @param onStored is told where it is
   void add(CompletableFuture<Receipt> receipt, Consumer<Receipt> onStored) {
+    add(receipt, onStored, _ -> {});
+  }
+
+  /// The same, with somebody who is told of a failure before anybody else.
+  void add(
+      CompletableFuture<Receipt> receipt,
+      Consumer<Receipt> onStored,
+      Consumer<Throwable> onFailure) {
     lock.lock();
     try {
       count++;
@@ -35,6 +43,8 @@ final class Underway {
             (stored, reason) -> {
               if (reason == null) {
                 onStored.accept(stored);
+              } else {
+                onFailure.accept(reason);
               }
               end(reason);
             });
@@ -66,12 +76,17 @@ final class Underway {
 
   /// Waits until all are acknowledged or have failed, and throws what went wrong.
   void await() throws InterruptedException {
+    settle();
+    check();
+  }
+
+  /// Waits until all are acknowledged or have failed.
+  void settle() throws InterruptedException {
     lock.lock();
     try {
       while (count > 0) {
         allEnded.await();
       }
-      check();
     } finally {
       lock.unlock();
     }

@@ -1,12 +1,11 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.Terminal;
 import io.millrace.client.Client;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -31,13 +30,18 @@ final class UserAdd extends ClientCommand {
       return MISTAKE;
     }
     client.admin().users().set(user, password);
-    out.println(user + " can log in");
+    out.println(Printable.message(user + " can log in"));
     return OK;
   }
 
   private @Nullable String password() throws IOException {
-    return Terminal.isPresent()
-        ? Terminal.readPassword("Password of " + user + ": ")
-        : new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+    if (Terminal.isPresent()) {
+      return Terminal.readPassword("Password of " + user + ": ");
+    }
+    byte[] line = new ByteLines(stdin()).next();
+    return line == null
+        ? null
+        : Printable.utf8(ByteBuffer.wrap(line))
+            .orElseThrow(() -> new IOException("the password is not in UTF-8"));
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.cli.text.Printable;
 import io.millrace.client.Client;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Parameters;
 /// `millrace user delete`
 @Command(
     name = "delete",
+    aliases = "rm",
     description = "Deletes users. Their access rules stay.",
     mixinStandardHelpOptions = true)
 final class UserDelete extends ClientCommand {
@@ -27,7 +29,7 @@ final class UserDelete extends ClientCommand {
     }
     for (String user : users) {
       client.admin().users().delete(user);
-      out.println("deleted " + user);
+      out.println(Printable.message("deleted " + user));
     }
     return OK;
   }

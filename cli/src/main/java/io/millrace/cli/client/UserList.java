@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 /// `millrace user list`
 @Command(
     name = "list",
+    aliases = "ls",
     description = "Lists users, and how they can log in.",
     mixinStandardHelpOptions = true)
 final class UserList extends ClientCommand {

@@ -121,7 +121,7 @@ final class GroupPages {
     }
     Map<TopicPartition, Long> wanted =
         Position.parse(given.text("to"), Instant.now(), ZoneId.systemDefault())
-            .in(client.admin().offsets(), partitions);
+            .in(client, client.admin().offsets(), partitions);
     client.admin().groups().seek(id, wanted);
     lines.add(new JsonLine().put("partitions", wanted.size()));
   }

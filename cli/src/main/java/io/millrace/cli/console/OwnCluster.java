@@ -41,7 +41,9 @@ public final class OwnCluster implements Supplier<Client> {
                 ClientSettings.of(address())
                     .clientId("millrace-console")
                     .requestTimeout(PATIENCE)
-                    .createTopics(false));
+                    .createTopics(false)
+                    .logEvents(false)
+                    .pushMetrics(false));
       }
       return client;
     } finally {

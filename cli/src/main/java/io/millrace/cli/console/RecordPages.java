@@ -6,6 +6,7 @@ import io.millrace.cli.client.NewestRecord;
 import io.millrace.cli.client.Partitions;
 import io.millrace.cli.client.Position;
 import io.millrace.cli.client.RecordPrinter;
+import io.millrace.cli.client.RetentionWarning;
 import io.millrace.cli.text.JsonLine;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.TopicView;
@@ -49,7 +50,7 @@ final class RecordPages {
     Offsets offsets = client.offsets();
     Map<TopicPartition, Long> from =
         Position.parse(given.text("from", "-100"), Instant.now(), ZoneId.systemDefault())
-            .in(offsets, partitions);
+            .in(client, offsets, partitions);
     boolean follows = given.text("follow", "no").equals("yes");
     Map<TopicPartition, Long> ends = follows ? Map.of() : offsets.end(partitions);
     String wanted = given.text("find", "").toLowerCase(Locale.ROOT);
@@ -59,6 +60,9 @@ final class RecordPages {
     long bytes = 0;
     long newsNs = System.nanoTime() + NEWS.toNanos();
     try (RecordStream records = client.stream(from, ends)) {
+      if (follows && index < 0) {
+        records.followNewPartitions(topic);
+      }
       while (found < MOST_RECORDS && bytes < MOST_BYTES) {
         StoredRecord<byte[], byte[]> record = records.next(client.in(NEWS));
         if (record == null && !follows && records.isAtEnd()) {
@@ -111,13 +115,20 @@ final class RecordPages {
     List<TopicPartition> partitions = Partitions.of(client.describe(source));
     Map<TopicPartition, Long> from =
         Position.parse(given.text("from", "start"), Instant.now(), ZoneId.systemDefault())
-            .in(offsets, partitions);
+            .in(client, offsets, partitions);
     String wanted = given.text("find", "").toLowerCase(Locale.ROOT);
     try (RecordStream records = client.stream(from, offsets.end(partitions))) {
+      JsonLine answer = new JsonLine();
+      var retention =
+          new RetentionWarning(
+              client,
+              target,
+              "'millrace copy --new-times'",
+              warning -> answer.put("warning", warning));
       long copied =
-          new CopiedRecords(client, target, false)
+          new CopiedRecords(client, target, false, retention)
               .copy(records, record -> contains(record, wanted), Long.MAX_VALUE);
-      lines.add(new JsonLine().put("records", copied));
+      lines.add(answer.put("records", copied));
     }
   }
 

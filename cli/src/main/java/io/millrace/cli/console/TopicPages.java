@@ -3,6 +3,7 @@ package io.millrace.cli.console;
 import io.millrace.cli.client.Partitions;
 import io.millrace.cli.client.Position;
 import io.millrace.cli.text.JsonLine;
+import io.millrace.cli.text.SettingUnits;
 import io.millrace.client.Client;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.admin.Setting;
@@ -86,7 +87,7 @@ final class TopicPages {
     Map<TopicPartition, Long> starts = client.admin().offsets().start(partitions);
     Map<TopicPartition, Long> to =
         Position.parse(given.text("before"), Instant.now(), ZoneId.systemDefault())
-            .in(client.admin().offsets(), partitions);
+            .in(client, client.admin().offsets(), partitions);
     client.admin().topics().trim(to);
     lines.add(
         new JsonLine()
@@ -99,7 +100,7 @@ final class TopicPages {
 
   /// Changes a setting, or takes it away if there is no value.
   static void set(Client client, SettingsOf kind, String of, Parameters given) {
-    String value = given.text("value", "");
+    String value = SettingUnits.plain(given.text("name"), given.text("value", ""));
     client
         .admin()
         .settings()

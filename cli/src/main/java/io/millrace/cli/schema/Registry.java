@@ -52,33 +52,58 @@ final class Registry {
     this.limit = limit;
   }
 
-  Entry byId(int id) throws IOException {
-    return get("/schemas/ids/" + id, "schema " + id);
+  /// @param subject lets the registry find the context that the number belongs to; may be empty
+  Entry byId(SchemaId id, String subject) throws IOException {
+    String what = "schema " + id;
+    if (id.guid() != null) {
+      return get("/schemas/guids/" + id, what, subject);
+    }
+    String path = "/schemas/ids/" + id;
+    if (subject.isEmpty()) {
+      return get(path, what, "");
+    }
+    try {
+      return get(path + "?subject=" + encoded(subject), what, subject);
+    } catch (SchemaException e) {
+      // Subjects need not be named after topics, and some registries insist on the one that is
+      // asked for.
+      String context = context(subject);
+      return get(context.isEmpty() ? path : path + "?subject=" + encoded(context), what, context);
+    }
+  }
+
+  /// The `:.NAME:` that a subject begins with; empty in the default context.
+  private static String context(String subject) {
+    return subject.startsWith(":.") ? subject.substring(0, subject.indexOf(':', 1) + 1) : "";
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   Entry latest(String subject) throws IOException {
-    return get(versions(subject) + "latest", "subject '" + subject + "'");
+    return get(versions(subject) + "latest", "subject '" + subject + "'", subject);
   }
 
   /// With versions that are marked as deleted, since records outlive them.
   Entry referenced(Reference reference) throws IOException {
     return get(
         versions(reference.subject) + reference.version + "?deleted=true",
-        "version " + reference.version + " of subject '" + Json.excerpt(reference.subject) + "'");
+        "version " + reference.version + " of subject '" + Json.excerpt(reference.subject) + "'",
+        reference.subject);
   }
 
   private static String versions(String subject) {
-    return "/subjects/"
-        + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20")
-        + "/versions/";
+    return "/subjects/" + encoded(subject) + "/versions/";
   }
 
-  private Entry get(String path, String what) throws IOException {
+  /// @param subject has the context of the schema, unless the answer names another
+  private Entry get(String path, String what, String subject) throws IOException {
     List<Node> nodes = settings.nodes();
     for (int left = nodes.size() - 1; ; left--) {
       Node node = nodes.get(current);
       try {
-        return entry(node, ask(node, path), what);
+        return entry(node, ask(node, path), what, subject);
       } catch (SchemaException | InterruptedIOException e) {
         throw e;
       } catch (IOException e) {
@@ -90,7 +115,8 @@ final class Registry {
     }
   }
 
-  private static Entry entry(Node node, Answer answer, String what) throws IOException {
+  private static Entry entry(Node node, Answer answer, String what, String subject)
+      throws IOException {
     String who = "the registry at " + node;
     if (answer.status == 401 || answer.status == 403) {
       throw new IOException(
@@ -130,8 +156,13 @@ final class Registry {
                       : "Check its address"));
     }
     List<Reference> references = new ArrayList<>();
+    // A reference without a context is in that of the schema that has it.
+    String context = context(body.path("subject").asText(subject));
     for (JsonNode each : body.path("references")) {
-      references.add(new Reference(each.path("subject").asText(), each.path("version").asInt()));
+      String other = each.path("subject").asText();
+      references.add(
+          new Reference(
+              context(other).isEmpty() ? context + other : other, each.path("version").asInt()));
     }
     // Registries leave the type out for Avro, which was the only one at first.
     return new Entry(

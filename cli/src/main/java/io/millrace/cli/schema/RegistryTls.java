@@ -74,7 +74,10 @@ final class RegistryTls {
     try {
       byte[] bytes = Files.readAllBytes(Path.of(location));
       KeyStore store = KeyStore.getInstance("PKCS12");
-      if (!new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")) {
+      // PEM is ASCII, so a file that was saved as UTF-16 differs only by its zeros.
+      String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
+      int pem = text.indexOf("-----BEGIN ");
+      if (pem < 0) {
         String password = file.get(passwordOf(setting));
         store.load(
             new ByteArrayInputStream(bytes), password == null ? null : password.toCharArray());
@@ -84,7 +87,9 @@ final class RegistryTls {
         store.load(null, null);
         for (Certificate each :
             CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(bytes))) {
+                .generateCertificates(
+                    new ByteArrayInputStream(
+                        text.substring(pem).getBytes(StandardCharsets.ISO_8859_1)))) {
           store.setCertificateEntry("authority-" + store.size(), each);
         }
       }

@@ -1,11 +1,13 @@
 package io.millrace.cli.schema;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,11 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.avro.Schema;
+import org.apache.avro.io.EncoderFactory;
 
 /// Decodes and encodes keys and values in the wire format of Confluent's schema registry: a zero,
-/// the ID of a schema in four bytes, and then Avro or JSON. Several threads may use it.
+/// the ID of a schema in four bytes, and then Avro or JSON. The ID may be in a header instead.
+/// Several threads may use it.
 public final class Schemas {
-  private static final int HEADER_BYTES = 5;
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(15);
 
   /// A schema with more references, or with more text in all of them, is refused.
@@ -33,12 +36,23 @@ public final class Schemas {
   /// What an ID stands for.
   private sealed interface Known {}
 
-  private record Avro(Schema schema) implements Known {}
+  private record Avro(Schema schema) implements Known {
+    /// Whether the whole key or value is `bytes`, which serializers write without Avro's length.
+    boolean isBare() {
+      return schema.getType() == Schema.Type.BYTES;
+    }
+  }
 
   private record JsonSchema() implements Known {}
 
   /// Remembered too: a binary key may look like the wire format, and each would cost a request.
   private record Unusable(SchemaException reason) implements Known {}
+
+  /// Each context of a registry has numbers of its own, and the subject says which context is
+  /// meant.
+  ///
+  /// @param subject empty if it is not known
+  private record Name(SchemaId id, String subject) {}
 
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -46,7 +60,7 @@ public final class Schemas {
   private final Registry registry;
 
   @GuardedBy("lock")
-  private final Map<Integer, Known> cache = new HashMap<>();
+  private final Map<Name, Known> cache = new HashMap<>();
 
   @GuardedBy("lock")
   private long cachedChars;
@@ -59,55 +73,72 @@ public final class Schemas {
     this.registry = new Registry(settings, requestLimit);
   }
 
-  /// The ID that a key or value begins with; 0, which no schema has, if it is not in the wire
-  /// format.
-  public static int idOf(byte[] bytes) {
-    return bytes.length < HEADER_BYTES || bytes[0] != 0
-        ? 0
-        : Math.max(0, ByteBuffer.wrap(bytes).getInt(1));
-  }
-
-  /// Makes JSON of a key or value, with the schema that it names.
+  /// Makes JSON of a key or value that begins with the ID of its schema.
   ///
+  /// @param subject such as `TOPIC-value`, or `:.CONTEXT:TOPIC-value`; empty if it is not known
   /// @throws SchemaException if these bytes cannot be decoded
   /// @throws IOException if the registry fails
-  public Decoded decode(byte[] bytes) throws IOException {
-    int id = idOf(bytes);
-    if (id == 0) {
-      throw new SchemaException("it does not begin with a zero and the ID of a schema");
-    }
-    Known known = usable(id);
+  public Decoded decode(String subject, byte[] bytes) throws IOException {
+    SchemaId id =
+        SchemaId.inFrontOf(bytes)
+            .orElseThrow(
+                () -> new SchemaException("it does not begin with a zero and the ID of a schema"));
+    return decodeBody(subject, id, Arrays.copyOfRange(bytes, id.bytes().length, bytes.length));
+  }
+
+  /// The same for a key or value whose ID is elsewhere.
+  public Decoded decodeBody(String subject, SchemaId id, byte[] body) throws IOException {
+    Known known = usable(new Name(id, subject));
     try {
       return new Decoded(
           id,
           known instanceof Avro avro
-              ? AvroReader.json(avro.schema, bytes, HEADER_BYTES)
-              : Json.compact(Json.utf8(ByteBuffer.wrap(bytes).position(HEADER_BYTES))));
+              ? AvroReader.json(avro.schema, avro.isBare() ? withLength(body) : body, 0)
+              : Json.compact(Json.utf8(ByteBuffer.wrap(body))));
     } catch (SchemaException e) {
       throw misfit(id, e);
     }
   }
 
-  /// With a JSON Schema, any JSON is taken: it is not checked against the schema.
+  /// Returns the ID and then the encoded JSON. With a JSON Schema, any JSON is taken: it is not
+  /// checked against the schema.
   ///
   /// @throws SchemaException if this JSON cannot be encoded
   /// @throws IOException if the registry fails
-  public byte[] encode(int id, byte[] json) throws IOException {
-    Known known = usable(id);
+  public byte[] encode(String subject, SchemaId id, byte[] json) throws IOException {
+    byte[] front = id.bytes();
+    byte[] body = encodeBody(subject, id, json);
+    return ByteBuffer.allocate(front.length + body.length).put(front).put(body).array();
+  }
+
+  /// The same without the ID.
+  public byte[] encodeBody(String subject, SchemaId id, byte[] json) throws IOException {
+    Known known = usable(new Name(id, subject));
     try {
       String text = Json.utf8(ByteBuffer.wrap(json));
-      byte[] body =
-          known instanceof Avro avro
-              ? AvroWriter.bytes(avro.schema, Json.tree(text))
-              : Json.compact(text).getBytes(StandardCharsets.UTF_8);
-      return ByteBuffer.allocate(HEADER_BYTES + body.length)
-          .put((byte) 0)
-          .putInt(id)
-          .put(body)
-          .array();
+      if (known instanceof Avro avro) {
+        byte[] body = AvroWriter.bytes(avro.schema, Json.tree(text));
+        return avro.isBare() ? withoutLength(body) : body;
+      }
+      return Json.compact(text).getBytes(StandardCharsets.UTF_8);
     } catch (SchemaException e) {
       throw misfit(id, e);
     }
+  }
+
+  private static byte[] withLength(byte[] bytes) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    EncoderFactory.get().directBinaryEncoder(out, null).writeBytes(bytes);
+    return out.toByteArray();
+  }
+
+  /// The length is a varint, whose last byte is the first without the high bit.
+  private static byte[] withoutLength(byte[] bytes) {
+    int last = 0;
+    while (bytes[last] < 0) {
+      last++;
+    }
+    return Arrays.copyOfRange(bytes, last + 1, bytes.length);
   }
 
   /// The ID of the newest schema of a subject.
@@ -121,29 +152,29 @@ public final class Schemas {
   }
 
   /// Throws if nothing can be encoded with this schema.
-  public void check(int id) throws IOException {
-    var _ = usable(id);
+  public void check(String subject, SchemaId id) throws IOException {
+    var _ = usable(new Name(id, subject));
   }
 
-  private static SchemaException misfit(int id, SchemaException reason) {
+  private static SchemaException misfit(SchemaId id, SchemaException reason) {
     return new SchemaException("it does not fit schema " + id + ": " + reason.getMessage(), reason);
   }
 
-  private Known usable(int id) throws IOException {
+  private Known usable(Name name) throws IOException {
     lock.lock();
     try {
-      Known known = cache.get(id);
+      Known known = cache.get(name);
       if (known == null) {
         if (cache.size() >= MAX_CACHED || cachedChars >= MAX_CACHED_CHARS) {
           cache.clear();
           cachedChars = 0;
         }
         try {
-          known = fetch(id);
+          known = fetch(name.id, name.subject);
         } catch (SchemaException e) {
           known = new Unusable(e);
         }
-        cache.put(id, known);
+        cache.put(name, known);
       }
       if (known instanceof Unusable unusable) {
         throw unusable.reason;
@@ -155,14 +186,14 @@ public final class Schemas {
   }
 
   @GuardedBy("lock")
-  private Known fetch(int id) throws IOException {
-    Registry.Entry entry = registry.byId(id);
+  private Known fetch(SchemaId id, String subject) throws IOException {
+    Registry.Entry entry = registry.byId(id, subject);
     if (entry.type().equals("JSON")) {
       return new JsonSchema();
     }
     if (!entry.type().equals("AVRO")) {
       throw new SchemaException.Unsupported(
-          "schema %d is %s, and only Avro and JSON Schema are supported"
+          "schema %s is %s, and only Avro and JSON Schema are supported"
               .formatted(
                   id, entry.type().equals("PROTOBUF") ? "Protobuf" : Json.excerpt(entry.type())));
     }

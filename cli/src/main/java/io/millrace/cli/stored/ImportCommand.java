@@ -8,6 +8,7 @@ import io.millrace.metadata.log.KafkaMetadata;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.ShellWord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.ImportedLog;
@@ -246,7 +247,7 @@ public final class ImportCommand implements Callable<Integer> {
   /// @param hadSeveral whether the metadata may have had a directory of their own, which the
   ///   settings still name
   private static void printNext(PrintWriter out, int nodeId, Path target, boolean hadSeveral) {
-    String path = Printable.text(target.toString());
+    String path = ShellWord.of(target.toString());
     out.printf(
         "%nSettings of Kafka's server.properties are not in its directories. Among them are limits such as%n"
             + "log.retention.hours, by which old records are deleted. So start with the same file:%n%n"

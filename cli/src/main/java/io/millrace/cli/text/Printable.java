@@ -8,6 +8,7 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Escapes users' text for a terminal. This applies to characters that the terminal would obey or
 /// misrepresent: control characters, invisible ones, and changes of direction.
@@ -18,6 +19,22 @@ public final class Printable {
   public static String text(String text) {
     StringBuilder out = new StringBuilder(text.length());
     append(out, text);
+    return out.toString();
+  }
+
+  /// A message that may contain users' text, on one line. Quotes and backslashes stay as they are.
+  public static String message(@Nullable String message) {
+    StringBuilder out = new StringBuilder();
+    String.valueOf(message)
+        .codePoints()
+        .forEach(
+            code -> {
+              if (isHarmless(code)) {
+                out.appendCodePoint(code);
+              } else {
+                append(out, Character.toString(code));
+              }
+            });
     return out.toString();
   }
 

@@ -26,6 +26,11 @@ public final class Terminal {
     return isTerminal(0);
   }
 
+  /// Whether standard output goes to a terminal, also if input is redirected.
+  public static boolean hasOutput() {
+    return isTerminal(1);
+  }
+
   /// Whether standard error goes to a terminal, also if input or output is redirected.
   public static boolean hasErrors() {
     return isTerminal(2);
@@ -35,7 +40,9 @@ public final class Terminal {
   private static boolean isTerminal(int descriptor) {
     try {
       String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
-      return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
+      return device.startsWith("/dev/pts/")
+          || device.startsWith("/dev/tty")
+          || device.equals("/dev/console");
     } catch (IOException e) {
       return isPresent();
     }
@@ -44,14 +51,16 @@ public final class Terminal {
   /// Asks for something that must not be seen. Null without a terminal.
   public static @Nullable String readPassword(String question) {
     Console console = console();
-    char[] answer = console == null ? null : console.readPassword("%s", question);
+    char[] answer =
+        console == null ? null : console.readPassword("%s", Printable.message(question));
     return answer == null ? null : new String(answer);
   }
 
   /// Asks a question that is answered with yes or no. Without a terminal the answer is no.
   public static boolean confirms(String question) {
     Console console = console();
-    String answer = console == null ? null : console.readLine("%s [y/N] ", question);
+    String answer =
+        console == null ? null : console.readLine("%s [y/N] ", Printable.message(question));
     return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
   }
 }

@@ -217,7 +217,7 @@ function showWork(topic, section) {
       const pattern = wanted.value.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
       showCommand('copy', topic, to.value, `--from=${since.value}`, ...(pattern ? ['--grep', `(?i)${pattern}`] : []));
       const answer = await change('copy', { topic, to: to.value, from: since.value, find: wanted.value });
-      say(`${number.format(answer.records)} records were copied to ${to.value}.`);
+      say(`${number.format(answer.records)} records were copied to ${to.value}.${answer.warning ? ` But ${answer.warning}.` : ''}`);
     }, toLabel, sinceLabel, withLabel, element('button', {}, 'Copy records')),
     form(async () => {
       if (confirm(`Delete the records of ${topic} before ${before.value}?`)) {

@@ -30,7 +30,7 @@ final class JsonRecordsTest {
       strings = {
         "{\"value\":1,\"partition\":\"first\"}",
         "{\"value\":1,\"partition\":{}}",
-        "{\"value\":1,\"ts\":1766000000.5}",
+        "{\"value\":1,\"ts\":17660.5}",
         "{\"value\":1,\"ts\":true}"
       })
   void whatCannotBeMeantIsRefused(String line) {

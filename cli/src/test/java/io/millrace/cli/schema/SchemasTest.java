@@ -50,9 +50,10 @@ final class SchemasTest {
         "inner",
         "a/b c");
     for (int i = 0; i < 2; i++) {
-      assertThat(schemas.decode(hex("00000000030200")).json())
+      assertThat(schemas.decode("", hex("00000000030200")).json())
           .isEqualTo("{\"i\":{\"e\":\"B\"},\"e\":\"A\"}");
-      assertThatThrownBy(() -> schemas.check(9)).hasMessageEndingWith("has no schema 9");
+      assertThatThrownBy(() -> schemas.check("", SchemaId.of(9)))
+          .hasMessageEndingWith("has no schema 9");
     }
     assertThat(registry.requests())
         .containsExactly(
@@ -61,7 +62,7 @@ final class SchemasTest {
             "/subjects/a%2Fb%20c/versions/1?deleted=true",
             "/schemas/ids/9");
     registry.add(4, "events", "AVRO", "['x.I','x.E']", "inner");
-    assertThat(schemas.decode(hex("00000000040202")).json()).isEqualTo("{\"x.E\":\"B\"}");
+    assertThat(schemas.decode("", hex("00000000040202")).json()).isEqualTo("{\"x.E\":\"B\"}");
   }
 
   @Test
@@ -69,18 +70,21 @@ final class SchemasTest {
     registry.add(1, "circle", "AVRO", "['Nothing']", "circle");
     registry.add(2, "lost", "AVRO", "'int'", "gone");
     registry.add(3, "junk", "AVRO", "{");
-    assertThatThrownBy(() -> schemas.check(1)).hasMessageStartingWith("schema 1 cannot be used");
-    assertThatThrownBy(() -> schemas.check(2)).hasMessageContaining("version 1 of subject 'gone'");
-    assertThatThrownBy(() -> schemas.check(3)).hasMessageStartingWith("schema 3 cannot be used");
+    assertThatThrownBy(() -> schemas.check("", SchemaId.of(1)))
+        .hasMessageStartingWith("schema 1 cannot be used");
+    assertThatThrownBy(() -> schemas.check("", SchemaId.of(2)))
+        .hasMessageContaining("version 1 of subject 'gone'");
+    assertThatThrownBy(() -> schemas.check("", SchemaId.of(3)))
+        .hasMessageStartingWith("schema 3 cannot be used");
   }
 
   @Test
   void jsonBehindTheHeaderBecomesOneHarmlessLine() throws IOException {
     registry.add(1, "json", "JSON", "{}");
     String json = "\0\0\0\0\1{ \"a\":\n[1.10, \"\233\", {}] }";
-    assertThat(schemas.decode(json.getBytes(StandardCharsets.UTF_8)).json())
+    assertThat(schemas.decode("", json.getBytes(StandardCharsets.UTF_8)).json())
         .isEqualTo("{\"a\":[1.10,\"\\u009b\",{}]}");
-    assertThatThrownBy(() -> schemas.decode(hex("0000000001" + "5b".repeat(10_000))))
+    assertThatThrownBy(() -> schemas.decode("", hex("0000000001" + "5b".repeat(10_000))))
         .isInstanceOf(SchemaException.class);
   }
 
@@ -90,12 +94,14 @@ final class SchemasTest {
     registry.answer("/schemas/ids/2", 500, "{\"error_code\":50001,\"message\":\"store\"}");
     registry.answer("/schemas/ids/3", 200, " ".repeat((4 << 20) + 1));
     registry.answer("/schemas/ids/4", 302, "moved");
-    assertThatThrownBy(() -> schemas.check(1))
+    assertThatThrownBy(() -> schemas.check("", SchemaId.of(1)))
         .isNotInstanceOf(SchemaException.class)
         .hasMessageContaining("HTTP 404");
-    assertThatThrownBy(() -> schemas.check(2)).hasMessageContaining("HTTP 500 (store)");
-    assertThatThrownBy(() -> schemas.check(3)).hasMessageContaining("more than 4194304 bytes");
-    assertThatThrownBy(() -> schemas.check(4)).hasMessageContaining("HTTP 302");
+    assertThatThrownBy(() -> schemas.check("", SchemaId.of(2)))
+        .hasMessageContaining("HTTP 500 (store)");
+    assertThatThrownBy(() -> schemas.check("", SchemaId.of(3)))
+        .hasMessageContaining("more than 4194304 bytes");
+    assertThatThrownBy(() -> schemas.check("", SchemaId.of(4))).hasMessageContaining("HTTP 302");
     assertThat(registry.requests()).doesNotContain("/moved");
   }
 
@@ -104,7 +110,7 @@ final class SchemasTest {
     registry.answer("/failing/schemas/ids/1", 503, "no");
     registry.add(1, "s", "AVRO", "'int'");
     Schemas two = new Schemas(at(registry.url() + "/failing, " + registry.url() + "/"));
-    assertThat(two.decode(hex("000000000102")).json()).isEqualTo("1");
+    assertThat(two.decode("", hex("000000000102")).json()).isEqualTo("1");
   }
 
   @Test
@@ -112,7 +118,8 @@ final class SchemasTest {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       Schemas waiting =
           new Schemas(at("http://127.0.0.1:" + silent.getLocalPort()), Duration.ofMillis(20));
-      assertThatThrownBy(() -> waiting.check(1)).hasMessageContaining("not answered in 20 ms");
+      assertThatThrownBy(() -> waiting.check("", SchemaId.of(1)))
+          .hasMessageContaining("not answered in 20 ms");
     }
   }
 

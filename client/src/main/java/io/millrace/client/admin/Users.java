@@ -13,7 +13,6 @@ import io.millrace.protocol.message.DescribeUserScramCredentialsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.security.sasl.Scram;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,16 +52,17 @@ public final class Users {
     return users;
   }
 
-  /// Adds a user, or gives it another password.
+  /// Adds a user, or gives it another password, for each SCRAM mechanism. The protocol allows one
+  /// change of a user in a request, so after a failure the call has to be repeated: a mechanism may
+  /// still have the old password.
   public void set(String user, String password) {
-    List<ScramCredentialUpsertion> changes = new ArrayList<>();
     for (Scram scram : Scram.values()) {
       byte[] salt =
           ByteBuffer.allocate(2 * Long.BYTES)
               .putLong(cluster.host().entropy().nextLong())
               .putLong(cluster.host().entropy().nextLong())
               .array();
-      changes.add(
+      ScramCredentialUpsertion change =
           ScramCredentialUpsertion.builder()
               .name(user)
               .mechanism(scram.id())
@@ -70,14 +70,14 @@ public final class Users {
               .salt(ByteBuffer.wrap(salt))
               .saltedPassword(
                   ByteBuffer.wrap(scram.saltedPassword(password, salt, Scram.MIN_ITERATIONS)))
-              .build());
+              .build();
+      alter(
+          "setting the password of user '" + user + "' for " + scram.mechanism(),
+          AlterUserScramCredentialsRequest.builder().upsertions(List.of(change)).build());
     }
-    alter(
-        "setting the password of user '" + user + "'",
-        AlterUserScramCredentialsRequest.builder().upsertions(changes).build());
   }
 
-  /// Removes a user. Whoever is logged in stays so until the connection ends.
+  /// Removes a user, one mechanism after the other.
   public void delete(String user) {
     String what = "deleting user '" + user + "'";
     List<String> known = list().getOrDefault(user, List.of());
@@ -85,20 +85,14 @@ public final class Users {
       throw ClientException.Refused.because(
           what, ErrorCode.RESOURCE_NOT_FOUND, "there is no such user");
     }
-    alter(
-        what,
-        AlterUserScramCredentialsRequest.builder()
-            .deletions(
-                known.stream()
-                    .flatMap(mechanism -> Scram.forMechanism(mechanism).stream())
-                    .map(
-                        scram ->
-                            ScramCredentialDeletion.builder()
-                                .name(user)
-                                .mechanism(scram.id())
-                                .build())
-                    .toList())
-            .build());
+    for (Scram scram : Scram.values()) {
+      if (known.contains(scram.mechanism())) {
+        ScramCredentialDeletion deletion =
+            ScramCredentialDeletion.builder().name(user).mechanism(scram.id()).build();
+        alter(
+            what, AlterUserScramCredentialsRequest.builder().deletions(List.of(deletion)).build());
+      }
+    }
   }
 
   private void alter(String what, AlterUserScramCredentialsRequest request) {

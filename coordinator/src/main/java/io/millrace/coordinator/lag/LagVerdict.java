@@ -1,6 +1,7 @@
 package io.millrace.coordinator.lag;
 
 import io.millrace.coordinator.group.context.Rebalances;
+import io.millrace.protocol.ShellWord;
 import io.millrace.protocol.TopicPartition;
 import java.util.Comparator;
 import java.util.List;
@@ -67,8 +68,8 @@ public record LagVerdict(
       return new LagVerdict(
           Cause.NOBODY_CONSUMES,
           "nobody consumes",
-          "start a consumer; it goes on from the committed offsets. 'millrace group seek %s --to end' skips what waits"
-              .formatted(facts.group()));
+          "start a consumer; it goes on from the committed offsets. 'millrace group seek %s' skips what waits"
+              .formatted(seekArguments(facts.group())));
     } else if (isFresh(facts)) {
       return new LagVerdict(Cause.NONE, "it keeps up, what waits has just come", "");
     }
@@ -77,6 +78,13 @@ public record LagVerdict(
         .or(() -> rebalancing(facts))
         .or(() -> onePartition(facts))
         .orElseGet(() -> facts.speed().map(speed -> tooSlow(facts, speed)).orElse(NOT_KNOWN_YET));
+  }
+
+  /// Any client chooses the id of its group. One that begins with a dash would be taken for an
+  /// option.
+  private static String seekArguments(String group) {
+    String word = ShellWord.of(group);
+    return group.startsWith("-") ? "--to end -- " + word : word + " --to end";
   }
 
   private static final LagVerdict NOT_KNOWN_YET =

@@ -99,8 +99,9 @@ final class Stores {
     return new ByteArrayInputStream(copy);
   }
 
+  /// PEM is ASCII, so a file that was saved as UTF-16 differs only by its zeros.
   private static String text(ByteBuffer bytes) {
-    return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
+    return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString().replace("\0", "");
   }
 
   private static KeyStore load(StoreSource source, ByteBuffer bytes) throws TlsException {

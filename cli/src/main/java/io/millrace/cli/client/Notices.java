@@ -1,0 +1,71 @@
+package io.millrace.cli.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.observe.ClientEvent;
+import io.millrace.client.observe.ClientListener;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/// Tells the user of a command about the events of its client that nothing else reports. A failure
+/// that ends the command is not among them.
+final class Notices implements ClientListener {
+  /// A broker that is away fails many requests, and one line says it for all.
+  private static final Duration REPETITION = Duration.ofMinutes(1);
+
+  private final Consumer<String> out;
+  private final boolean tellsOfRetries;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// False until the cluster has answered: a wrong address is reported by the command.
+  private volatile boolean isEnabled;
+
+  @GuardedBy("lock")
+  private boolean isRetrying;
+
+  @GuardedBy("lock")
+  private long toldNanos;
+
+  /// @param tellsOfRetries false for scripts, which get one line if a command gives up
+  Notices(Consumer<String> out, boolean tellsOfRetries) {
+    this.out = out;
+    this.tellsOfRetries = tellsOfRetries;
+  }
+
+  void enable() {
+    isEnabled = true;
+  }
+
+  @Override
+  public void onEvent(ClientEvent event) {
+    if (!isEnabled || event.level() == System.Logger.Level.DEBUG) {
+      return;
+    }
+    boolean isTold =
+        switch (event.kind()) {
+          case RETRYING -> tellsOfRetries && isNews(true);
+          case RECOVERED -> tellsOfRetries && isNews(false);
+          case RECORDS_SKIPPED, OFFSET_REWOUND -> true;
+          case COMMIT_FAILED, PARTITIONS_LOST -> tellsOfRetries;
+          default -> false;
+        };
+    if (isTold) {
+      out.accept(event.message());
+    }
+  }
+
+  private boolean isNews(boolean retries) {
+    lock.lock();
+    try {
+      long now = System.nanoTime();
+      boolean isNews = retries != isRetrying || (retries && now - toldNanos > REPETITION.toNanos());
+      if (isNews) {
+        isRetrying = retries;
+        toldNanos = now;
+      }
+      return isNews;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

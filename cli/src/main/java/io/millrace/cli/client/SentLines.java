@@ -1,0 +1,98 @@
+package io.millrace.cli.client;
+
+import io.millrace.client.error.ClientException;
+import io.millrace.client.record.Receipt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The records that `produce` has sent, so that a failure can say where it was and what is stored.
+final class SentLines {
+  /// A place in the input.
+  ///
+  /// @param line 0 for a whole file
+  record Place(String file, int line) {
+    @Override
+    public String toString() {
+      return line == 0 ? file : "line " + line + " of " + file;
+    }
+  }
+
+  private record Failure(long index, Place place, ClientException reason) {}
+
+  private final Consumer<Receipt> onStored;
+  private final Underway underway = new Underway();
+  private final AtomicLong sent = new AtomicLong();
+  private final AtomicLong stored = new AtomicLong();
+
+  /// The failure that comes first in the input.
+  private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
+
+  SentLines(Consumer<Receipt> onStored) {
+    this.onStored = onStored;
+  }
+
+  /// Sends a record. Throws what has failed so far.
+  void send(Place place, Supplier<CompletableFuture<Receipt>> sending) {
+    long index = sent.getAndIncrement();
+    CompletableFuture<Receipt> receipt;
+    try {
+      receipt = sending.get();
+    } catch (ClientException e) {
+      receipt = CompletableFuture.failedFuture(e);
+    }
+    underway.add(
+        receipt,
+        where -> {
+          stored.incrementAndGet();
+          onStored.accept(where);
+        },
+        reason -> {
+          if (reason instanceof ClientException refusal) {
+            Failure own = new Failure(index, place, refusal);
+            failure.updateAndGet(first -> first == null || index < first.index ? own : first);
+          }
+        });
+    underway.check();
+  }
+
+  long stored() {
+    return stored.get();
+  }
+
+  /// Waits until all records are stored or have failed, and throws what has failed.
+  void await() throws InterruptedException {
+    underway.await();
+  }
+
+  /// Waits for what was sent, and returns the line that reports the end of the command.
+  ///
+  /// @param problem what has ended it, unless a record before that has failed
+  String report(String problem, boolean isTransaction) throws InterruptedException {
+    underway.settle();
+    Failure first = failure.get();
+    String what = first == null ? problem : first.place + ": " + first.reason.getMessage();
+    long count = stored.get();
+    if (isTransaction) {
+      return what + ". The transaction was aborted, so nothing was stored";
+    }
+    // A record that has timed out may be stored all the same.
+    String state =
+        first != null && first.reason instanceof ClientException.TimedOut
+            ? "acknowledged"
+            : "stored";
+    if (count == 0) {
+      return what + ". Nothing was " + state;
+    }
+    if (first == null || count == first.index) {
+      return count == 1
+          ? "%s. The 1 record before it was %s".formatted(what, state)
+          : "%s. The %,d records before it were %s".formatted(what, count, state);
+    }
+    return "%s. The %,d records before it were %s, and %,d of the %,d that were sent after it"
+        .formatted(what, first.index, state, count - first.index, sent.get() - first.index - 1);
+  }
+}
