@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -29,6 +30,7 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.errors.DuplicateResourceException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.junit.jupiter.api.AfterAll;
@@ -188,6 +190,28 @@ final class LoginTest {
     }
     try (Admin admin = admin(1, "SCRAM-SHA-512", "carl", "c")) {
       assertRefused(admin);
+    }
+  }
+
+  @Test
+  void aRequestChangesAUserOnlyOnce() throws Exception {
+    var sha256 = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+    var sha512 = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
+    try (Admin admin = admin(1, "SCRAM-SHA-512", "admin", "admin-secret")) {
+      var results =
+          admin
+              .alterUserScramCredentials(
+                  List.of(
+                      new UserScramCredentialUpsertion("twice", sha256, "p"),
+                      new UserScramCredentialUpsertion("twice", sha512, "p"),
+                      new UserScramCredentialUpsertion("once", sha512, "p")))
+              .values();
+      assertThatThrownBy(() -> Objects.requireNonNull(results.get("twice")).get())
+          .hasCauseInstanceOf(DuplicateResourceException.class);
+      Objects.requireNonNull(results.get("once")).get();
+      assertThat(admin.describeUserScramCredentials().users().get())
+          .contains("once")
+          .doesNotContain("twice");
     }
   }
 

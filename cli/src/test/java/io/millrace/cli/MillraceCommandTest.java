@@ -1,9 +1,12 @@
 package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -25,6 +28,37 @@ final class MillraceCommandTest {
     assertThat(help).contains("-V, --version   Print version information and exit.", "  topic ");
     assertThat(MillraceCommand.commandLine(null).getUsageMessage(CommandLine.Help.Ansi.OFF))
         .isEqualTo(help);
+  }
+
+  @Test
+  void everyCommandHasExamplesThatParse() {
+    CommandLine all = MillraceCommand.commandLine(null);
+    Examples.addTo(all);
+    for (CommandLine command : all.getSubcommands().values()) {
+      if (!List.of("bench", "chaos").contains(command.getCommandName())) {
+        assertThat(command.getUsageMessage()).contains("Examples:");
+        command
+            .getSubcommands()
+            .values()
+            .forEach(each -> assertThat(each.getUsageMessage()).contains("Examples:"));
+      }
+    }
+    for (String line : Examples.LINES) {
+      String arguments = line.replaceAll(".*millrace | > .*", "").replaceAll("'[^']*'", "word");
+      assertThat(
+              MillraceCommand.commandLine(null).parseArgs(arguments.split(" ", -1)).hasSubcommand())
+          .isTrue();
+    }
+  }
+
+  @Test
+  void argumentsThatTheLocaleHasDamagedAreRecoveredOrRefused() {
+    List<String> damaged = List.of("-k", "m\ufffd\ufffdller", "");
+    String line = "java\0Main\0-k\0m\u00fcller\0\0";
+    assertThat(Arguments.recover(damaged, line.getBytes(StandardCharsets.UTF_8)))
+        .containsExactly("-k", "m\u00fcller", "");
+    assertThatThrownBy(() -> Arguments.recover(damaged, line.getBytes(StandardCharsets.ISO_8859_1)))
+        .hasMessageContaining("is not UTF-8");
   }
 
   @Test

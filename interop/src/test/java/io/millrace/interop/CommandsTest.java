@@ -93,6 +93,44 @@ final class CommandsTest {
     assertThat(sh("millrace topic list > /dev/full").exitCode()).isEqualTo(1);
   }
 
+  /// The key is written with escapes, so that the locale of this test does not matter.
+  @Test
+  void theShellAndTheLocaleChangeNothing() throws Exception {
+    String key = "\"$(printf 'm\\303\\274ller')\"";
+    sh("cd() { echo no; }; pwd() { echo no; }; builtin() { :; }; export -f cd pwd builtin; unset LANG LC_ALL LC_CTYPE;"
+            + " echo \"\" | millrace produce keys -k "
+            + key
+            + "; echo \"\" | LANG=xx_XX.UTF-8 millrace produce keys -k "
+            + key)
+        .good();
+    assertThat(sh("millrace consume keys --decode hex -o '%k\\n'").good())
+        .isEqualTo("6dc3bc6c6c6572\n".repeat(2));
+  }
+
+  @Test
+  void aTerminalGetsEscapedTextAlsoIfInputIsAPipe() throws Exception {
+    sh("printf 'a\\033[2K' | millrace produce escapes").good();
+    assertThat(sh("script -qec 'true | millrace consume escapes' /dev/null < /dev/null").good())
+        .contains("a\\u{1b}[2K");
+  }
+
+  /// SIGTERM stands in for Ctrl-C, which a shell without a terminal hides from background jobs.
+  @Test
+  void aSignalAbortsATransaction() throws Exception {
+    BROKER.clients().createTopic("aborted", 1);
+    Shell.Result result =
+        sh(
+            """
+            mkfifo input; millrace produce aborted --transaction < input & exec 3> input; echo lost >&3
+            until [ -n "$(millrace consume aborted --uncommitted)" ]; do sleep 0.1; done
+            kill $!; exec 3>&-; wait $!
+            """);
+    assertThat(result.err()).contains("The transaction was aborted");
+    assertThat(result.exitCode()).isEqualTo(143);
+    sh("echo kept | millrace produce aborted").good();
+    assertThat(sh("millrace consume aborted -f -n 1").good()).isEqualTo("kept\n");
+  }
+
   /// Each is one line that says what is wrong, and changes nothing.
   @ParameterizedTest
   @CsvSource(

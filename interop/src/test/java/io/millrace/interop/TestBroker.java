@@ -42,7 +42,11 @@ final class TestBroker implements BeforeAllCallback, AfterAllCallback {
 
   /// Apache Kafka's broker, whatever the others are.
   static TestBroker kafka() {
-    return new TestBroker(Repository.find(), BrokerKind.KAFKA, Map.of());
+    return kafka(Map.of());
+  }
+
+  static TestBroker kafka(Map<String, String> settings) {
+    return new TestBroker(Repository.find(), BrokerKind.KAFKA, settings);
   }
 
   /// The broker of Apache Kafka 3.9, which has classic groups and the first version of

@@ -51,7 +51,9 @@ final class SentLines {
           onStored.accept(where);
         },
         reason -> {
-          if (reason instanceof ClientException refusal) {
+          // Records that an abort takes with it say nothing about its cause.
+          if (reason instanceof ClientException refusal
+              && !(reason instanceof ClientException.Aborted)) {
             Failure own = new Failure(index, place, refusal);
             failure.updateAndGet(first -> first == null || index < first.index ? own : first);
           }

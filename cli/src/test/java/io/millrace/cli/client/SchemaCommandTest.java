@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.schema.StandInRegistry;
 import io.millrace.client.record.Format;
+import io.millrace.client.record.Header;
+import io.millrace.client.record.NewRecord;
 import io.millrace.test.TestBroker;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -115,6 +117,55 @@ final class SchemaCommandTest {
     assertThat(mistake(new Produce(), "other", lines, "--schema=latest", config))
         .contains("has no subject 'other-value'");
     assertThat(mistake(new Produce(), "fruit", lines, "--schema=0")).contains("neither latest");
+  }
+
+  @Test
+  void theSchemaBytesHasNoLength() throws IOException {
+    registry.add(11, "blobs-value", "AVRO", "'bytes'");
+    String text = "\"" + "h".repeat(100) + "\"";
+    good(new Produce(), "blobs", file(text, "\"\""), "--schema=latest", config);
+    assertThat(good(new Consume(), "blobs", "--decode=hex"))
+        .isEqualTo("000000000b" + "68".repeat(100) + "\n000000000b\n");
+    assertThat(good(new Consume(), "blobs", "--decode=avro", config)).isEqualTo(text + "\n\"\"\n");
+  }
+
+  @Test
+  void idsMayBeInHeaders() throws IOException {
+    String guid = "00000000-0000-0001-0000-000000000002";
+    registry.answer("/schemas/guids/" + guid, 200, "{\"schema\":\"\\\"string\\\"\"}");
+    HexFormat hex = HexFormat.of();
+    List<Header> headers =
+        List.of(
+            new Header("__key_schema_id", hex.parseHex("01" + guid.replace("-", ""))),
+            new Header("__value_schema_id", hex.parseHex("0000000007")));
+    broker
+        .client()
+        .topic("headed", Format.bytes(), Format.bytes())
+        .send(
+            new NewRecord<>(
+                hex.parseHex("026b"), hex.parseHex(PLUM_BYTES.substring(10)), headers, null, null));
+    String lines = good(new Consume(), "headed", "--decode=avro", "-o=jsonl", config);
+    assertThat(lines).contains("\"key\":\"k\",\"keySchema\":\"" + guid + "\",\"value\":" + PLUM);
+    good(new Produce(), "headed-copy", file(lines), "-i=jsonl", config);
+    assertThat(good(new Consume(), "headed-copy", "-o=jsonl").replace("-copy", ""))
+        .isEqualTo(good(new Consume(), "headed", "-o=jsonl"));
+  }
+
+  @Test
+  void eachContextHasItsOwnIds() throws IOException {
+    String inner = "{'type':'enum','name':'E','symbols':['A','B']}";
+    registry.add(20, ":.eu:inner", "AVRO", inner);
+    String outer =
+        "{\"id\":7,\"subject\":\":.eu:far-value\",\"schema\":\"\\\"E\\\"\",\"references\":[{\"subject\":\"inner\",\"version\":1}]}";
+    registry.answer("/schemas/ids/7?subject=far-value", 200, outer);
+    registry.answer("/schemas/ids/7?subject=:.eu:near-value", 200, outer);
+    registry.answer("/subjects/:.eu:near-value/versions/latest", 200, outer);
+    send("far", "6b", "000000000702");
+    send("home", "6b", PLUM_BYTES);
+    assertThat(good(new Consume(), "far", "home", "--decode=avro", config).lines())
+        .containsExactlyInAnyOrder("\"B\"", PLUM);
+    good(new Produce(), "near", file("\"B\""), "--schema=latest", "--schema-context=eu", config);
+    assertThat(good(new Consume(), "near", "--decode=hex")).isEqualTo("000000000702\n");
   }
 
   @Test

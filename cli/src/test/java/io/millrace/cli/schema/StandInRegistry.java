@@ -52,7 +52,8 @@ public final class StandInRegistry implements AutoCloseable {
     answer("/subjects/" + subject + "/versions/latest", 200, body.toString());
   }
 
-  void answer(String path, int status, String body) {
+  /// @param path with a query, if the answer is only for that
+  public void answer(String path, int status, String body) {
     answers.put(path, new Answer(status, body));
   }
 
@@ -73,7 +74,9 @@ public final class StandInRegistry implements AutoCloseable {
     Answer answer =
         wanted != null && !wanted.equals(exchange.getRequestHeaders().getFirst("Authorization"))
             ? new Answer(401, "{\"error_code\":401}")
-            : answers.getOrDefault(path, new Answer(404, "{\"error_code\":" + code + "}"));
+            : answers.getOrDefault(
+                path + "?" + exchange.getRequestURI().getQuery(),
+                answers.getOrDefault(path, new Answer(404, "{\"error_code\":" + code + "}")));
     byte[] body = answer.body.getBytes(StandardCharsets.UTF_8);
     try (exchange) {
       // On a connection that stays, each answer would wait for a delayed acknowledgement.

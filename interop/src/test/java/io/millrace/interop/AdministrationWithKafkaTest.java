@@ -1,0 +1,320 @@
+package io.millrace.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.Millrace;
+import io.millrace.cli.client.ClientCommands;
+import io.millrace.client.Client;
+import io.millrace.client.admin.AccessRule;
+import io.millrace.client.admin.Admin;
+import io.millrace.client.admin.NewTopic;
+import io.millrace.client.admin.Setting;
+import io.millrace.client.admin.SettingsOf;
+import io.millrace.protocol.TopicPartition;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.MethodRefEntry;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import picocli.CommandLine;
+
+/// Every admin call of the client and every command with Apache Kafka. The commands run in this
+/// process. Kafka applies a change some time after it has answered, so the tests wait for effects.
+@Timeout(120)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class AdministrationWithKafkaTest {
+  @RegisterExtension
+  static final TestBroker BROKER =
+      TestBroker.kafka(
+          Map.of(
+              "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+              "super.users", "User:ANONYMOUS",
+              "group.initial.rebalance.delay.ms", "0"));
+
+  /// The commands that do not ask a running cluster.
+  private static final List<String> LOCAL =
+      List.of("server", "cluster up", "log", "import", "profile", "completion", "bench", "chaos");
+
+  private static final Set<String> RUN = ConcurrentHashMap.newKeySet();
+  private static Client client;
+  private static Admin admin;
+  private static int node;
+
+  @BeforeAll
+  static void connect() {
+    client = Client.connect(BROKER.bootstrap());
+    admin = client.admin();
+    node = client.nodes().getFirst().id();
+  }
+
+  @AfterAll
+  static void close() {
+    client.close();
+  }
+
+  private static int execute(
+      String line, String input, ByteArrayOutputStream out, StringWriter err) {
+    List<String> words = List.of((line + " -b " + BROKER.bootstrap()).split(" ", -1));
+    CommandLine command =
+        Millrace.commandLine(words)
+            .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
+            .setErr(new PrintWriter(err, true));
+    ClientCommands.redirect(
+        command, new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out);
+    int exitCode = command.execute(words.toArray(String[]::new));
+    RUN.add(
+        command.getParseResult().asCommandLineList().getLast().getCommandSpec().qualifiedName());
+    return exitCode;
+  }
+
+  /// Returns the output of a command that has to succeed.
+  private static String run(String line, String input) {
+    var out = new ByteArrayOutputStream();
+    var err = new StringWriter();
+    int exitCode = execute(line, input, out, err);
+    assertThat(exitCode).as("%s: %s", line, err).isZero();
+    return out.toString(StandardCharsets.UTF_8);
+  }
+
+  private static String run(String line) {
+    return run(line, "");
+  }
+
+  private static String refusal(String line) {
+    var err = new StringWriter();
+    int exitCode = execute(line, "", new ByteArrayOutputStream(), err);
+    assertThat(exitCode).as("%s: %s", line, err).isOne();
+    return err.toString();
+  }
+
+  private static void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      Thread.sleep(50);
+    }
+  }
+
+  private static void awaitTopic(String name, int partitions) throws InterruptedException {
+    await(
+        () ->
+            admin.topics().list().stream()
+                .anyMatch(
+                    each -> each.name().equals(name) && each.partitions().size() == partitions));
+  }
+
+  private static boolean has(List<Setting> settings, String name, String value) {
+    return settings.stream()
+        .anyMatch(each -> each.name().equals(name) && value.equals(each.value()));
+  }
+
+  @Test
+  void callsForTopicsAndOffsets() throws InterruptedException {
+    admin.topics().create(NewTopic.of("calls").withPartitions(1));
+    admin.topics().grow("calls", 2);
+    awaitTopic("calls", 2);
+    TopicPartition first = new TopicPartition("calls", 0);
+    List<TopicPartition> only = List.of(first);
+    run("produce calls -p 0", "a\nb\nc");
+    admin.topics().lead(first, node);
+    admin.topics().trim(Map.of(first, 1L));
+    assertThat(admin.topics().sizes().get(first)).isPositive();
+    assertThat(admin.offsets().start(only)).containsEntry(first, 1L);
+    assertThat(admin.offsets().onceUntil(client.in(Duration.ofMinutes(1))).end(only))
+        .containsEntry(first, 3L);
+    assertThat(admin.offsets().stable(only)).containsEntry(first, 3L);
+    assertThat(admin.offsets().since(only, Instant.now().plus(Duration.ofDays(1))))
+        .containsEntry(first, 3L);
+    assertThat(admin.offsets().backlog(Map.of(first, 1L))).as("only Millrace tells it").isEmpty();
+    admin
+        .settings()
+        .change(SettingsOf.TOPIC, "calls", Map.of("retention.ms", Optional.of("7200000")));
+    await(() -> has(admin.settings().of(SettingsOf.TOPIC, "calls"), "retention.ms", "7200000"));
+    assertThat(has(admin.settings().ofAnyBroker(), "node.id", Integer.toString(node))).isTrue();
+
+    admin.groups().seek("callers", Map.of(first, 2L));
+    assertThat(admin.groups().offsets("callers")).isEqualTo(Map.of(first, 2L));
+    assertThat(admin.groups().list()).extracting("id").contains("callers");
+    assertThat(admin.groups().describe("callers").members()).isEmpty();
+    assertThat(admin.groups().history("callers").departures()).isEmpty();
+    admin.groups().delete("callers");
+    assertThat(admin.groups().offsets("callers")).isEmpty();
+    admin.topics().delete("calls");
+    await(() -> admin.topics().list().stream().noneMatch(each -> each.name().equals("calls")));
+  }
+
+  @Test
+  void callsForUsersAndAcls() throws InterruptedException {
+    admin.users().set("ann", "secret");
+    await(() -> admin.users().list().getOrDefault("ann", List.of()).size() == 2);
+    admin.users().delete("ann");
+    await(() -> !admin.users().list().containsKey("ann"));
+    var rule =
+        new AccessRule(
+            "User:ann",
+            AccessRule.Operation.READ,
+            AccessRule.Resource.GROUP,
+            "g",
+            true,
+            "*",
+            false);
+    admin.accessRules().add(List.of(rule));
+    await(() -> admin.accessRules().list().contains(rule));
+    admin.accessRules().remove(List.of(rule));
+    await(() -> !admin.accessRules().list().contains(rule));
+  }
+
+  @Test
+  void commandsForTopicsAndRecords() throws InterruptedException {
+    run("topic create orders -p 2 -c retention.ms=1d");
+    awaitTopic("orders", 2);
+    run("topic create spare --like orders");
+    run("topic set orders retention.bytes=1GB --partitions 3");
+    awaitTopic("orders", 3);
+    assertThat(run("topic describe orders")).contains("retention.bytes=1073741824");
+    run("topic unset orders retention.bytes");
+    await(() -> !run("topic describe orders").contains("retention.bytes"));
+    run("produce orders -s : -p 2", "a:1\nb:2");
+    run("produce orders -s : -p 2 --transaction", "a:3");
+    await(() -> run("consume orders").equals("1\n2\n3\n"));
+    assertThat(run("tail orders -n 2 --to end")).isEqualTo("2\n3\n");
+    assertThat(run("find orders --key a")).isEqualTo("3\n");
+    assertThat(run("copy orders spare")).isEqualTo("copied 3 records\n");
+    run("produce created -i jsonl", run("consume orders -o jsonl"));
+    assertThat(run("topic list created --sizes -o jsonl")).contains("\"records\":3,");
+    run("topic trim orders --before -1 --yes");
+    assertThat(run("consume orders")).isEqualTo("3\n");
+    run("topic delete spare --yes");
+    await(() -> !run("topic list").contains("spare"));
+  }
+
+  @Test
+  void commandsForGroups() {
+    run("produce jobs", "1\n2\n3");
+    assertThat(run("consume jobs -g workers -n 1")).isEqualTo("1\n");
+    assertThat(run("group list --lagging")).contains("workers");
+    assertThat(run("group describe workers")).contains("0 members");
+    assertThat(run("group lag workers")).contains("workers is 2 records", "nobody consumes");
+    run("group seek others --to-file - --yes", run("group export workers"));
+    run("group seek others --by 1 --yes");
+    assertThat(run("group export others")).isEqualTo("jobs\t0\t2\n");
+    run("group delete workers --yes");
+    assertThat(run("group list")).doesNotContain("workers");
+  }
+
+  @Test
+  void commandsForUsersAclsAndSettings() throws InterruptedException {
+    run("user add bob", "secret");
+    await(() -> run("user list").matches("(?s).*bob +SCRAM-SHA-\\d+, SCRAM-SHA-\\d+.*"));
+    run("acl add bob read topic:logs-*");
+    await(() -> run("acl list bob").contains("logs-"));
+    assertThat(run("acl check bob read topic:logs-eu")).contains("bob");
+    run("acl delete bob read topic:logs-* --yes");
+    await(() -> !run("acl list bob").contains("logs-"));
+    run("user delete bob --yes");
+    await(() -> !run("user list").contains("bob"));
+    run("config set all log.retention.ms=3d");
+    await(() -> run("config get " + node).contains("259200000"));
+  }
+
+  /// One broker with a fixed quorum can only refuse to be drained or to get a voter.
+  @Test
+  void commandsForTheCluster() {
+    run("produce held", "1");
+    assertThat(run("cluster status")).contains(BROKER.bootstrap());
+    assertThat(run("cluster replicate --factor 1")).contains("at least 1 replicas");
+    assertThat(refusal("cluster drain --broker " + node)).contains("add a broker");
+    assertThat(refusal("cluster add-voter --voter 9@" + BROKER.bootstrap()))
+        .contains("UNSUPPORTED_VERSION");
+  }
+
+  @Test
+  void theConsole() throws Exception {
+    run("produce shown", "1");
+    var out = new ByteArrayOutputStream();
+    Thread console =
+        Thread.ofPlatform()
+            .daemon()
+            .start(() -> execute("console --port 0", "", out, new StringWriter()));
+    await(() -> out.toString(StandardCharsets.UTF_8).endsWith("\n"));
+    String address = out.toString(StandardCharsets.UTF_8).replace("the console is at", "").strip();
+    try (InputStream topics = URI.create(address + "/api/topics").toURL().openStream()) {
+      assertThat(new String(topics.readAllBytes(), StandardCharsets.UTF_8)).contains("shown");
+    } finally {
+      console.interrupt();
+      console.join();
+    }
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void everyCommandHasRun() {
+    Set<String> commands = new TreeSet<>();
+    collect(Millrace.commandLine(List.of("completion")), commands);
+    assertThat(RUN).containsExactlyInAnyOrderElementsOf(commands);
+  }
+
+  private static void collect(CommandLine command, Set<String> names) {
+    String name = command.getCommandSpec().qualifiedName();
+    if (LOCAL.stream().noneMatch(local -> name.equals("millrace " + local))) {
+      command.getSubcommands().values().forEach(each -> collect(each, names));
+      if (command.getSubcommands().isEmpty()) {
+        names.add(name);
+      }
+    }
+  }
+
+  /// The constant pool of this class names the methods that it calls.
+  @Test
+  void everyAdminMethodIsCalled() throws IOException {
+    Set<String> called = new TreeSet<>();
+    try (InputStream own = getClass().getResourceAsStream(getClass().getSimpleName() + ".class")) {
+      for (var entry :
+          ClassFile.of().parse(Objects.requireNonNull(own).readAllBytes()).constantPool()) {
+        if (entry instanceof MethodRefEntry method) {
+          called.add(
+              method.owner().asInternalName().replace('/', '.')
+                  + "."
+                  + method.name()
+                  + method.type());
+        }
+      }
+    }
+    Set<String> offered = new TreeSet<>();
+    for (RecordComponent part : Admin.class.getRecordComponents()) {
+      for (Method method : part.getType().getDeclaredMethods()) {
+        if (Modifier.isPublic(method.getModifiers())) {
+          MethodType type =
+              MethodType.methodType(method.getReturnType(), method.getParameterTypes());
+          offered.add(part.getType().getName() + "." + method.getName() + type.descriptorString());
+        }
+      }
+    }
+    assertThat(offered).isNotEmpty().isSubsetOf(called);
+  }
+}
