@@ -242,7 +242,7 @@ final class AdministrationWithKafkaTest {
     await(() -> run("config get " + node).contains("259200000"));
   }
 
-  /// One broker with a fixed quorum can only refuse to be drained or to get a voter.
+  /// A cluster of one node can only refuse to be drained or to get a voter.
   @Test
   void commandsForTheCluster() {
     run("produce held", "1");
@@ -250,7 +250,7 @@ final class AdministrationWithKafkaTest {
     assertThat(run("cluster replicate --factor 1")).contains("at least 1 replicas");
     assertThat(refusal("cluster drain --broker " + node)).contains("add a broker");
     assertThat(refusal("cluster add-voter --voter 9@" + BROKER.bootstrap()))
-        .contains("UNSUPPORTED_VERSION");
+        .contains("node 9 does not follow the metadata");
   }
 
   @Test

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// stand one in a line, in an array, or indented over several lines as `jq` prints them.
 final class JsonItems {
   /// @param line where it begins, from 1
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Item(byte[] json, int line) {}
 
   private final ByteLines lines;

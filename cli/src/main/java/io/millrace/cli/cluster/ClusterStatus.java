@@ -109,7 +109,7 @@ final class ClusterStatus extends AdminCommand {
     }
   }
 
-  private static ApiMessage quorumRequest() {
+  static ApiMessage quorumRequest() {
     return DescribeQuorumRequest.builder()
         .topics(
             List.of(

@@ -52,7 +52,7 @@ public final class StandInRegistry implements AutoCloseable {
     answer("/subjects/" + subject + "/versions/latest", 200, body.toString());
   }
 
-  /// @param path with a query, if the answer is only for that
+  /// Sets the answer for a path. If the path has a query, the answer is only for that.
   public void answer(String path, int status, String body) {
     answers.put(path, new Answer(status, body));
   }
