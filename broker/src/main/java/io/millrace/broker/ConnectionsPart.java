@@ -194,7 +194,9 @@ final class ConnectionsPart implements Part {
     List<ApiHandler<?>> all = new ArrayList<>(handlers);
     all.replaceAll(handler -> CheckedSettings.over(handler, checks));
     all.replaceAll(handler -> NodeUserCheck.over(handler, passwords));
-    all.replaceAll(OneChangePerUser::over);
+    if (!isForController) {
+      all.replaceAll(OneChangePerUser::over);
+    }
     all.replaceAll(latest::before);
     return all;
   }

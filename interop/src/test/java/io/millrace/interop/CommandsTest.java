@@ -110,7 +110,8 @@ final class CommandsTest {
   @Test
   void aTerminalGetsEscapedTextAlsoIfInputIsAPipe() throws Exception {
     sh("printf 'a\\033[2K' | millrace produce escapes").good();
-    assertThat(sh("script -qec 'true | millrace consume escapes' /dev/null < /dev/null").good())
+    assertThat(
+            sh("script -qec 'true | \"$LAUNCHER\" consume escapes' /dev/null < /dev/null").good())
         .contains("a\\u{1b}[2K");
   }
 
@@ -121,7 +122,7 @@ final class CommandsTest {
     Shell.Result result =
         sh(
             """
-            mkfifo input; millrace produce aborted --transaction < input & exec 3> input; echo lost >&3
+            mkfifo input; "$LAUNCHER" produce aborted --transaction < input & exec 3> input; echo lost >&3
             until [ -n "$(millrace consume aborted --uncommitted)" ]; do sleep 0.1; done
             kill $!; exec 3>&-; wait $!
             """);

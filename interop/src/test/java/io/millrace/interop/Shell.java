@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Runs lines of a shell in which `millrace` is the command.
+/// Runs lines of a shell in which `millrace` is the command, and `$LAUNCHER` its path.
 ///
 /// @param folder where they run, and what they print is kept
 record Shell(Path folder, String bootstrap) {
@@ -34,6 +34,7 @@ record Shell(Path folder, String bootstrap) {
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
     shell.environment().put("MILLRACE_BOOTSTRAP", bootstrap);
+    shell.environment().put("LAUNCHER", launcher.toString());
     Process process = shell.start();
     process.getOutputStream().close();
     int exitCode = process.waitFor();

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Refuses several changes to one user in one request, as Kafka does (KIP-554). It stands before
-/// the forwarding to the controller, which does not know the client's software.
+/// Refuses several changes to one user in one request, as Kafka does (KIP-554). It stands on the
+/// listeners for clients only: the controller does not know the software behind a forwarded
+/// request.
 public final class OneChangePerUser implements HandlerDecorator<AlterUserScramCredentialsRequest> {
-  /// Released versions of this client change both mechanisms of a user in one request. Nodes that
-  /// forward such a request have the same name.
+  /// Released versions of this client change both mechanisms of a user in one request.
   private static final String OWN_CLIENT = "millrace-client";
 
   private final ApiHandler<AlterUserScramCredentialsRequest> handler;

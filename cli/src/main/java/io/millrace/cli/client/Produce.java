@@ -228,6 +228,10 @@ public final class Produce extends ClientCommand {
     private final SentLines sent;
     private final ReadPartitions partitions;
     private final RetentionWarning retention;
+
+    /// Scripts restore old records, and take a line on standard error for a failure.
+    private final boolean warnsOfRetention = terminal() != null;
+
     private final Pace pace = new Pace(rate);
     private volatile boolean isComplete;
 
@@ -311,7 +315,9 @@ public final class Produce extends ClientCommand {
       Instant at = commonTime();
       if (at == null) {
         at = record.time();
-        retention.check(at);
+        if (warnsOfRetention) {
+          retention.check(at);
+        }
       }
       byte[] ofKey = key == null ? record.key() : bytes(key);
       return encoder.encode(

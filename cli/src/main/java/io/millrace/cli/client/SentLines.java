@@ -89,12 +89,12 @@ final class SentLines {
     if (count == 0) {
       return what + ". Nothing was " + state;
     }
-    if (first == null || count == first.index) {
+    if (first == null || count <= first.index) {
       return count == 1
           ? "%s. The 1 record before it was %s".formatted(what, state)
           : "%s. The %,d records before it were %s".formatted(what, count, state);
     }
-    return "%s. The %,d records before it were %s, and %,d of the %,d that were sent after it"
-        .formatted(what, first.index, state, count - first.index, sent.get() - first.index - 1);
+    return "%s. Records %s: %,d before it, and %,d of the %,d that were sent after it"
+        .formatted(what, state, first.index, count - first.index, sent.get() - first.index - 1);
   }
 }

@@ -185,8 +185,11 @@ final class RecordCommandsTest {
     assertThat(typed("copy archive missing --to-bootstrap", broker.bootstrap()).notices())
         .contains("--new-times");
     String lines = typed("consume archive -o jsonl").good();
-    assertThat(typed("produce daily -i jsonl").input(lines).notices()).contains("--at now");
-    assertThat(typed("produce daily -i jsonl --at now").input(lines).notices()).isEmpty();
+    assertThat(typed("produce daily -i jsonl").input(lines).notices()).isEmpty();
+    assertThat(typed("produce daily -i jsonl").input(lines).atTerminal().notices())
+        .contains("--at now");
+    assertThat(typed("produce daily -i jsonl --at now").input(lines).atTerminal().notices())
+        .isEmpty();
     assertThat(typed("copy archive fresh --new-times").notices()).isEmpty();
     assertThat(typed("consume fresh --from -1d").good()).isEqualTo("a\nb\n");
   }

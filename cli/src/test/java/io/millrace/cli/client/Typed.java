@@ -17,6 +17,7 @@ final class Typed {
   private final StringWriter err = new StringWriter();
   private final List<String> words;
   private byte[] input = {};
+  private boolean isAtTerminal;
 
   Typed(String... words) {
     this.words = List.of(words);
@@ -31,9 +32,20 @@ final class Typed {
     return input(text.getBytes(StandardCharsets.UTF_8));
   }
 
+  /// Has standard error count as a terminal.
+  Typed atTerminal() {
+    isAtTerminal = true;
+    return this;
+  }
+
   int run() {
     CommandLine command = Millrace.commandLine(words).setErr(new PrintWriter(err, true));
     ClientCommands.redirect(command, new ByteArrayInputStream(input), out);
+    for (CommandLine each : command.getSubcommands().values()) {
+      if (isAtTerminal && each.getCommand() instanceof ClientCommand client) {
+        client.showProgressOn(new PrintWriter(new StringWriter()));
+      }
+    }
     return command.execute(words.toArray(String[]::new));
   }
 
