@@ -77,7 +77,9 @@ public final class Copy extends ClientCommand {
     } catch (IllegalArgumentException e) {
       throw mistake(String.valueOf(e.getMessage()));
     }
-    if (source.equals(target) && others.bootstrap().equals(access().bootstrap())) {
+    if (otherCluster == null
+        && source.equals(target)
+        && others.bootstrap().equals(access().bootstrap())) {
       throw mistake("copying '" + source + "' onto itself would double it");
     }
     if (otherCluster == null && otherConfig == null) {
