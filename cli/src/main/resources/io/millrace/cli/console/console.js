@@ -81,9 +81,20 @@ function say(text, isAlarm = false) {
 
 /** Shows the command that does the same. */
 function showCommand(...words) {
-  const quoted = words.map((word) =>
-    /^[\w.,:=@%+/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-  document.getElementById('command').textContent = `bin/millrace ${quoted.join(' ')}`;
+  document.getElementById('command').textContent = `bin/millrace ${words.map(shellWord).join(' ')}`;
+}
+
+/** One word for bash and zsh, without characters that a terminal would obey when it is pasted. */
+function shellWord(word) {
+  if (/^[\w.,:=@%+/-]+$/.test(word)) {
+    return word;
+  }
+  if (!/\p{C}/u.test(word)) {
+    return `'${word.replaceAll("'", "'\\''")}'`;
+  }
+  const escaped = (letter) =>
+    [...new TextEncoder().encode(letter)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
+  return `$'${word.replace(/[\p{C}'\\!]/gu, escaped)}'`;
 }
 
 /** Runs what a button or a form does, and shows what went wrong. */
