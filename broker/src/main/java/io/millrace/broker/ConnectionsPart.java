@@ -3,6 +3,7 @@ package io.millrace.broker;
 import io.millrace.broker.api.ApiVersionsHandler;
 import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.Route;
+import io.millrace.broker.api.access.OneChangePerUser;
 import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.broker.api.access.NodeUserCheck;
 import io.millrace.broker.api.setting.CheckedSettings;
@@ -189,7 +190,8 @@ final class ConnectionsPart implements Part {
             route
                 .decorate(handler -> CheckedSettings.over(handler, checks))
                 .decorate(handler -> NodeUserCheck.over(handler, passwords))
-                .decorate(latest::before));
+                .decorate(handler -> isForController ? handler : OneChangePerUser.over(handler))
+.decorate(latest::before));
     return all;
   }
 

@@ -37,7 +37,7 @@ final class ClientScenario implements AutoCloseable {
       all.put(internal + ".replication.factor", Integer.toString(brokers));
     }
     all.put("transaction.state.log.min.isr", "1");
-    all.putAll(TestBroker.settings(settings));
+    all.putAll(InProcessBroker.settings(settings));
     cluster =
         new SimulatedCluster(
             simulation,

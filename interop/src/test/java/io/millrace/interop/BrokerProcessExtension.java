@@ -41,9 +41,13 @@ final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallbac
     this.settings = settings;
   }
 
-  /// Apache Kafka's broker, whichever broker the other tests use.
+  /// Apache Kafka's broker, whatever the others are.
   static BrokerProcessExtension kafka() {
-    return new BrokerProcessExtension(Repository.find(), BrokerKind.KAFKA, Map.of());
+    return kafka(Map.of());
+  }
+
+  static BrokerProcessExtension kafka(Map<String, String> settings) {
+    return new BrokerProcessExtension(Repository.find(), BrokerKind.KAFKA, settings);
   }
 
   /// The broker of Apache Kafka 3.9, which has classic groups and the first version of

@@ -3,6 +3,7 @@ package io.millrace.storage.directory;
 import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.health.LogDirectoryException;
+import io.millrace.protocol.ShellWord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -45,8 +46,8 @@ public final class KafkaDirectory {
       Optional<String> mark = markOf(disk, directory);
       if (mark.isPresent()) {
         throw new LogDirectoryException(
-            "%s is a log directory of Apache Kafka, as its %s shows, and was left as it is: name another directory (--data or log.dirs). 'bin/millrace import --from %s --to NEW-DIRECTORY' imports its data"
-                .formatted(directory, mark.get(), directory));
+            "%s is a log directory of Apache Kafka, as its %s shows, and was left as it is: name another directory (--data or log.dirs). 'bin/millrace import --from %s --to NEW-DIRECTORY' takes over what it holds"
+                .formatted(directory, mark.get(), ShellWord.of(directory.toString())));
       }
     }
   }
