@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.millrace.broker.web.WebCall;
+import io.millrace.http.WebCall;
 import io.millrace.cli.text.JsonLine;
 import io.millrace.cli.text.UserFiles;
 import io.millrace.host.jdk.JdkHost;
