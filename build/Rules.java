@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 /// Usage: `Rules TARGET CLASSPATH`: the module's build folder, and its compile class path. Prints
 /// any violations, and exits with code 1 if there are some.
 public final class Rules {
-  private static final int MOST_IN_A_KNOT = 5;
-  private static final int MOST_PARAMETERS = 8;
+  private static final int MAX_IN_A_CYCLE = 5;
+  private static final int MAX_PARAMETERS = 8;
 
   private static final int MAX_TYPES_IN_A_PACKAGE = 40;
 
@@ -166,11 +166,11 @@ public final class Rules {
     Map<String, Set<String>> written = new TreeMap<>(uses);
     written.keySet().removeAll(generated);
     for (Set<String> knot : Knots.of(written)) {
-      if (knot.size() > MOST_IN_A_KNOT) {
+      if (knot.size() > MAX_IN_A_CYCLE) {
         Knots.Cut cut = Knots.cut(written, knot);
         report(
             "%d classes form a dependency cycle, and the maximum is %d: %s. Cut it where %s uses %s, which leaves %d.",
-            knot.size(), MOST_IN_A_KNOT, String.join(", ", knot), cut.from(), cut.to(), cut.left());
+            knot.size(), MAX_IN_A_CYCLE, String.join(", ", knot), cut.from(), cut.to(), cut.left());
       }
     }
   }
@@ -191,10 +191,10 @@ public final class Rules {
       }
     }
     int parameters = parameters(method);
-    if (name.equals("<init>") && parameters > MOST_PARAMETERS) {
+    if (name.equals("<init>") && parameters > MAX_PARAMETERS) {
       report(
           "%s has a constructor with %d parameters, and the maximum is %d.",
-          owner, parameters, MOST_PARAMETERS);
+          owner, parameters, MAX_PARAMETERS);
     }
   }
 

@@ -76,7 +76,7 @@
                 <argument>-J-XX:+UseSerialGC</argument>
                 <argument>-classpath</argument>
                 <classpath/>
-                <argument>@build/apidocs.args</argument>
+                <argument>@test/apidocs.args</argument>
               </arguments>
             </configuration>
           </execution>

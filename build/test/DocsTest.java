@@ -84,7 +84,8 @@ final class DocsTest {
 
   private static List<String> missing(Path root) throws IOException {
     var names = new DocsTest();
-    for (Path source : files(root, "(.*\\.java|pom\\.xml|(broker|topic|group|client-metrics)\\.txt)")) {
+    for (Path source :
+        files(root, "(.*\\.java|pom\\.xml|(broker|topic|group|client-metrics)\\.txt)")) {
       names.read(Files.readString(source));
     }
     for (Path page : files(root, ".*\\.md")) {

@@ -33,14 +33,16 @@ final class RulesTest {
 
   @Test
   void aCrowdedPackage() throws IOException {
-    compile(IntStream.range(0, 40).mapToObj(i -> "package a; class T%d { class Nested {} }".formatted(i)).toArray(String[]::new));
+    compile(
+        IntStream.range(0, 40)
+            .mapToObj(i -> "package a; class T%d { class Nested {} }".formatted(i))
+            .toArray(String[]::new));
     assertThat(check()).isEmpty();
     compile("package a; class OneMore {}");
     assertThat(check()).singleElement().asString().contains("Package a has 41 types");
   }
 
-  
-@Test
+  @Test
   void aKnot() throws IOException {
     compile(
         "class A { B b; }",

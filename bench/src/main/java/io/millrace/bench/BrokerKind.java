@@ -1,12 +1,12 @@
 package io.millrace.bench;
 
-import io.millrace.nodes.KafkaPeer;
+import io.millrace.bench.peer.KafkaPeer;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeAddress;
 import io.millrace.nodes.NodeLog;
 import io.millrace.nodes.NodeProcess;
 import io.millrace.nodes.NodeProgram;
-import io.millrace.nodes.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.millrace.bench;
 
 import io.millrace.bench.load.Clients;
 import io.millrace.bench.load.GroupClient;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.Repository;
 import java.util.List;
 
 /// A large group in which one member leaves while another joins, with both group protocols and

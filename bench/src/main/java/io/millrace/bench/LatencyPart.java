@@ -2,8 +2,8 @@ package io.millrace.bench;
 
 import io.millrace.bench.load.Clients;
 import io.millrace.bench.load.LatencyClient;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.Repository;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.millrace.bench;
 
 import io.millrace.bench.load.Clients;
 import io.millrace.bench.load.ProcessUsage;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.Repository;
 import java.io.IOException;
 import java.time.Duration;
 import org.apache.kafka.clients.admin.Admin;

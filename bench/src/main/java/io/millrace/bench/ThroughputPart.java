@@ -3,8 +3,8 @@ package io.millrace.bench;
 import io.millrace.bench.load.AssignedConsumer;
 import io.millrace.bench.load.Clients;
 import io.millrace.bench.load.ProcessUsage;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.Repository;
 import java.io.IOException;
 import java.util.List;
 

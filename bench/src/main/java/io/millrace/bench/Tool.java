@@ -1,6 +1,6 @@
 package io.millrace.bench;
 
-import io.millrace.nodes.Repository;
+import io.millrace.bench.peer.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

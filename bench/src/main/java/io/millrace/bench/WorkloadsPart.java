@@ -1,8 +1,8 @@
 package io.millrace.bench;
 
 import io.millrace.bench.load.Clients;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.Repository;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package io.millrace.broker;
 
 import io.millrace.broker.config.ListenerSecurity;
-import io.millrace.broker.config.LoginSettings;
 import io.millrace.broker.config.NetworkConfig;
+import io.millrace.broker.config.SaslSettings;
 import io.millrace.broker.listeners.Listeners;
-import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.login.ListenerAuthenticator;
 import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.login.TokenSecrets;
 import io.millrace.metadata.CommittedMetadata;
@@ -26,7 +26,7 @@ final class Authentication {
 
   private final Node node;
   private final NetworkConfig network;
-  private final Map<String, ListenerLogins> byListener = new TreeMap<>();
+  private final Map<String, ListenerAuthenticator> byListener = new TreeMap<>();
 
   Authentication(Node node, CommittedMetadata metadata, Listeners listeners) {
     this.node = node;
@@ -39,14 +39,16 @@ final class Authentication {
       boolean isForNodes =
           listener.name().equals(network.interBroker())
               || listeners.controllers().contains(listener);
-      ListenerLogins.Role ofNodes =
-          node.isAlone() ? ListenerLogins.Role.FUTURE_NODES : ListenerLogins.Role.NODES;
+      ListenerAuthenticator.Role ofNodes =
+          node.isAlone()
+              ? ListenerAuthenticator.Role.FUTURE_NODES
+              : ListenerAuthenticator.Role.NODES;
       byListener.put(
           listener.name(),
-          new ListenerLogins(
+          new ListenerAuthenticator(
               node.host(),
               listener.settings().security(),
-              isForNodes ? ofNodes : ListenerLogins.Role.CLIENTS,
+              isForNodes ? ofNodes : ListenerAuthenticator.Role.CLIENTS,
               metadata,
               secrets,
               saltSecret,
@@ -54,14 +56,14 @@ final class Authentication {
     }
   }
 
-  ListenerLogins at(String listener) {
+  ListenerAuthenticator at(String listener) {
     return Objects.requireNonNull(byListener.get(listener));
   }
 
   /// The passwords with which nodes authenticate to each other, by user.
   Map<String, String> nodePasswords() {
     TreeMap<String, String> passwords = new TreeMap<>();
-    for (LoginSettings logins : betweenNodes()) {
+    for (SaslSettings logins : betweenNodes()) {
       logins
           .ownUser()
           .ifPresent(
@@ -72,11 +74,11 @@ final class Authentication {
     return passwords;
   }
 
-  private List<LoginSettings> betweenNodes() {
+  private List<SaslSettings> betweenNodes() {
     List<ListenerSecurity> both = List.of(network.nodes().brokers(), network.nodes().controllers());
     return node.isAlone()
         ? List.of()
-        : both.stream().flatMap(each -> each.logins().stream()).toList();
+        : both.stream().flatMap(each -> each.sasl().stream()).toList();
   }
 
   /// Throws `IOException` with an error message for the operator.
@@ -88,7 +90,7 @@ final class Authentication {
           BrokerKeys.SASL_MECHANISM_INTER_BROKER_PROTOCOL,
           BrokerKeys.SASL_MECHANISM_CONTROLLER_PROTOCOL);
     }
-    for (ListenerLogins logins : byListener.values()) {
+    for (ListenerAuthenticator logins : byListener.values()) {
       logins.start();
     }
   }
@@ -98,7 +100,7 @@ final class Authentication {
   }
 
   void stop() throws InterruptedException {
-    for (ListenerLogins logins : byListener.values()) {
+    for (ListenerAuthenticator logins : byListener.values()) {
       logins.stop();
     }
   }

@@ -34,7 +34,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.replication.Partitions;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
-import io.millrace.storage.file.PatientDisk;
+import io.millrace.storage.file.DescriptorRetryDisk;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -117,7 +117,8 @@ public final class BrokerServer {
             config.settings().get(BrokerKeys.METRICS_MAX_SERIES));
     this.console = console;
     this.resources = new NodeResources(config.node().budgets());
-    this.host = host.with(new PatientDisk(host.disk(), host.clock(), resources.openFiles()));
+    this.host =
+        host.with(new DescriptorRetryDisk(host.disk(), host.clock(), resources.openFiles()));
     this.net = new SecureNet(host, config);
     this.config = config;
     this.logs = logs;

@@ -3,9 +3,9 @@ package io.millrace.broker;
 import io.millrace.broker.api.ApiVersionsHandler;
 import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.Route;
-import io.millrace.broker.api.access.OneChangePerUser;
 import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.broker.api.access.NodeUserCheck;
+import io.millrace.broker.api.access.OneChangePerUser;
 import io.millrace.broker.api.setting.CheckedSettings;
 import io.millrace.broker.api.setting.NodeSecurityChecks;
 import io.millrace.broker.config.Budgets;
@@ -141,7 +141,7 @@ final class ConnectionsPart implements Part {
         "millrace_certificate_end_timestamp_seconds",
         "When the certificate of a listener with TLS expires, in seconds since 1970.");
     for (Listeners.Bound listener : listeners.all()) {
-      Optional<Instant> end = listener.tls().flatMap(Tls::end);
+      Optional<Instant> end = listener.tls().flatMap(Tls::expiry);
       if (end.isPresent()) {
         page.sample(Labels.of("listener", listener.name()), end.get().getEpochSecond());
       }
@@ -191,7 +191,7 @@ final class ConnectionsPart implements Part {
                 .decorate(handler -> CheckedSettings.over(handler, checks))
                 .decorate(handler -> NodeUserCheck.over(handler, passwords))
                 .decorate(handler -> isForController ? handler : OneChangePerUser.over(handler))
-.decorate(latest::before));
+                .decorate(latest::before));
     return all;
   }
 

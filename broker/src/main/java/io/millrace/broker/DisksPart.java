@@ -64,7 +64,9 @@ final class DisksPart implements Part {
     long before = hanging;
     hanging = node.directories().all().stream().filter(each -> each.state().hangs()).count();
     if (hanging > before) {
-      partitions.led().stream().filter(LedPartition::givesWay).forEach(LedPartition::wakeReaders);
+      partitions.led().stream()
+          .filter(LedPartition::redirectsClients)
+          .forEach(LedPartition::wakeReaders);
       // A connection may be stuck in a disk call, blocking all its later requests. Its client would
       // have to time out before it looked up leaders and coordinators again.
       closeClients.run();

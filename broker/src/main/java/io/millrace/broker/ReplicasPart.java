@@ -76,7 +76,7 @@ final class ReplicasPart implements Part {
             node.settings(),
             metadata,
             partitions,
-            new Replication.Ways(
+            new Replication.Channels(
                 new PeerLeaderConnections(peers, host.clock()),
                 isrChanges,
                 self::brokerEpoch,

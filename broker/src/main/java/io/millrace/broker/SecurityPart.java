@@ -78,6 +78,6 @@ final class SecurityPart implements Part {
 
   @Override
   public void onImage(ImageDelta delta) {
-    authorizer.ifPresent(acls -> acls.warnOfIdleRules(delta));
+    authorizer.ifPresent(acls -> acls.warnOfUnmatchableAcls(delta));
   }
 }

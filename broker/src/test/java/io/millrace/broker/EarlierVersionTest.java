@@ -74,7 +74,7 @@ final class EarlierVersionTest {
       try (InProcessBroker broker = start(data, FORMAT_1, name, "PLAINTEXT://127.0.0.1:0");
           BrokerClient client = broker.connect()) {
         assertHasCommonContent(client, start, FORMAT_1);
-        assertThat(broker.led()).hasSize(10).noneMatch(each -> each.log().damage().isOpen());
+        assertThat(broker.led()).hasSize(10).noneMatch(each -> each.log().damage().isUnresolved());
       }
     }
   }
@@ -106,7 +106,7 @@ final class EarlierVersionTest {
         assertHasJournaledRecords(client);
         assertHasCompactedRecords(client);
         assertHasUser(broker);
-        assertThat(broker.led()).hasSize(14).noneMatch(each -> each.log().damage().isOpen());
+        assertThat(broker.led()).hasSize(14).noneMatch(each -> each.log().damage().isUnresolved());
       }
     }
   }

@@ -2,7 +2,7 @@ package io.millrace.broker;
 
 import io.millrace.broker.ClientWire.Exchange;
 import io.millrace.broker.ClientWire.Tap;
-import io.millrace.client.group.ClassicAssignments;
+import io.millrace.client.internal.group.ClassicAssignments;
 import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;

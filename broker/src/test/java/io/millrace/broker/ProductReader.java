@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 /// The reader of Millrace's own client: all partitions in one stream, now and then from the start.
 final class ProductReader {
   private static final Duration POLL = Duration.ofMillis(200);
-  private static final int MOST_RECORDS = 20;
+  private static final int MAX_RECORDS = 20;
 
   private final Client client;
   private final Host host;
@@ -88,7 +88,7 @@ final class ProductReader {
     StoredRecord<byte[], byte[]> record = records.next(client.in(POLL));
     while (record != null) {
       reads.add(record);
-      record = reads.size() < MOST_RECORDS ? records.next(client.in(Duration.ZERO)) : null;
+      record = reads.size() < MAX_RECORDS ? records.next(client.in(Duration.ZERO)) : null;
     }
     history.complete(process, Event.Type.OK, work(reads.stream().<Mop>map(history::read).toList()));
     return reads;

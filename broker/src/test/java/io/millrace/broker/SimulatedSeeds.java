@@ -16,7 +16,7 @@ final class SimulatedSeeds {
   static final int LIMIT_SECONDS = 12 * 3600;
 
   /// More seeds than this are run by several JVMs in parallel.
-  private static final int MOST_HERE = 100;
+  private static final int MAX_HERE = 100;
 
   /// How many of each JVM's seeds are also run by another, for comparison.
   private static final int COMPARED = 20;
@@ -71,7 +71,7 @@ final class SimulatedSeeds {
   static void check(Class<?> program, int count, LongFunction<Result> run)
       throws InterruptedException {
     Range seeds = Range.of(System.getProperty("seeds", "0-" + (count - 1)));
-    if (seeds.count() > MOST_HERE) {
+    if (seeds.count() > MAX_HERE) {
       checkInJvms(program, seeds);
       return;
     }

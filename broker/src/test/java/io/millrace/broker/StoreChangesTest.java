@@ -296,9 +296,9 @@ final class StoreChangesTest {
     try (Listeners second = new Listeners(net, config)) {
       Tls tls = second.clients().getLast().tls().orElseThrow();
       second.stores().follow(40, new TreeMap<>(), false);
-      assertThat(tls.end().orElseThrow()).asString().startsWith("2021-");
+      assertThat(tls.expiry().orElseThrow()).asString().startsWith("2021-");
       second.stores().follow(40, new TreeMap<>(), true);
-      assertThat(tls.end().orElseThrow()).asString().startsWith("21");
+      assertThat(tls.expiry().orElseThrow()).asString().startsWith("21");
     }
   }
 }

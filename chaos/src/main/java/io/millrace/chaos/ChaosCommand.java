@@ -1,8 +1,8 @@
 package io.millrace.chaos;
 
+import io.millrace.bench.peer.Repository;
 import io.millrace.chaos.cluster.ChaosSettings;
 import io.millrace.chaos.cluster.Scenario;
-import io.millrace.nodes.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -27,8 +27,8 @@ import org.apache.kafka.common.config.ConfigResource;
 /// Creates, configures and deletes topics, one change after another. Tracks the allowed states:
 /// acknowledged changes must be present, and all others may be.
 final class MetadataChanges {
-  private static final int MOST_TOPICS = 30;
-  private static final int MOST_PARTITIONS = 12;
+  private static final int MAX_TOPICS = 30;
+  private static final int MAX_PARTITIONS = 12;
   private static final int PAUSE_MS = 50;
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -86,7 +86,7 @@ final class MetadataChanges {
             .map(Map.Entry::getKey)
             .toList();
     int dice = random.nextInt(10);
-    if (present.size() < 2 || (dice < 5 && present.size() < MOST_TOPICS)) {
+    if (present.size() < 2 || (dice < 5 && present.size() < MAX_TOPICS)) {
       return create(admin);
     }
     String name = present.get(random.nextInt(present.size()));
@@ -95,7 +95,7 @@ final class MetadataChanges {
 
   private boolean create(Admin admin) throws InterruptedException {
     String name = "topic-" + created++;
-    Topic topic = new Topic(1 + random.nextInt(MOST_PARTITIONS));
+    Topic topic = new Topic(1 + random.nextInt(MAX_PARTITIONS));
     topic.retention.add("1000000000");
     topic.mayBeThere = true;
     topics.put(name, topic);

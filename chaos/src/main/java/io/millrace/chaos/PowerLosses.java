@@ -17,7 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 final class PowerLosses {
   private static final Duration READY = Duration.ofMinutes(2);
   private static final int FIRST_CHANGE_MS = 30_000;
-  private static final int MOST_MS_OF_WORK = 1_500;
+  private static final int MAX_MS_OF_WORK = 1_500;
 
   private final ChaosSettings settings;
   private final boolean hasQuorum;
@@ -84,7 +84,7 @@ final class PowerLosses {
       for (int i = 0; i < FIRST_CHANGE_MS && changes.acknowledged() == before; i++) {
         Thread.sleep(1);
       }
-      Thread.sleep(random.nextInt(MOST_MS_OF_WORK));
+      Thread.sleep(random.nextInt(MAX_MS_OF_WORK));
       for (NodeProcess node : nodes) {
         node.pause();
       }

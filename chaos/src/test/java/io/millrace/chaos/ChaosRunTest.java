@@ -2,9 +2,9 @@ package io.millrace.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bench.peer.Repository;
 import io.millrace.chaos.cluster.ChaosSettings;
 import io.millrace.chaos.cluster.Scenario;
-import io.millrace.nodes.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

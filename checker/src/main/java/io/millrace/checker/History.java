@@ -22,7 +22,8 @@ public final class History {
   /// Records that a process begins an operation.
   public Event invoke(long nanos, int process, Action action) {
     if (open.containsKey(process)) {
-      throw new IllegalStateException("process " + process + " already has an operation in progress");
+      throw new IllegalStateException(
+          "process " + process + " already has an operation in progress");
     }
     Event event = add(nanos, process, Event.Type.INVOKE, action);
     open.put(process, event);

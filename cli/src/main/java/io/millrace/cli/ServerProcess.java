@@ -136,7 +136,7 @@ final class ServerProcess {
     System.out.flush();
     boolean hasRules = !config.settings().get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
     for (Listener listener : config.network().listeners()) {
-      if (!hasRules && !listener.isLoopback() && listener.letsStrangersIn()) {
+      if (!hasRules && !listener.isLoopback() && listener.allowsAnonymous()) {
         LOG.warn(
             "Listener {} lets everybody on the network do everything. docs/security.md says how to"
                 + " set up logins and access rules",

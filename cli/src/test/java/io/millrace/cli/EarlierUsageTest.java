@@ -96,6 +96,6 @@ final class EarlierUsageTest {
   @ParameterizedTest
   @ValueSource(strings = {"fsync", "replicated"})
   void acceptsTheDurabilityOfATopic(String mode) {
-    assertThat(TopicConfigs.table().complaint("durability", mode)).isEmpty();
+    assertThat(TopicConfigs.table().validationError("durability", mode)).isEmpty();
   }
 }

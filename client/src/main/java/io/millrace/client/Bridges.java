@@ -1,18 +1,18 @@
 package io.millrace.client;
 
 import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.internal.produce.TransactionalProducer;
+import io.millrace.client.internal.work.CheckpointHandler;
+import io.millrace.client.internal.work.Handler;
+import io.millrace.client.internal.work.HandlerCalls;
+import io.millrace.client.internal.work.RecordsHandler;
+import io.millrace.client.internal.work.TransactionHandler;
 import io.millrace.client.observe.ClientEvent.Kind;
 import io.millrace.client.observe.Metric;
-import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Checkpoint;
-import io.millrace.client.work.CheckpointHandler;
-import io.millrace.client.work.Handler;
-import io.millrace.client.work.HandlerCalls;
-import io.millrace.client.work.RecordsHandler;
-import io.millrace.client.work.TransactionHandler;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,13 +2,13 @@ package io.millrace.client;
 
 import io.millrace.client.cluster.ClusterSettings;
 import io.millrace.client.error.ClientException;
-import io.millrace.client.fetch.CodecLibraries;
 import io.millrace.client.fetch.FetchSettings;
 import io.millrace.client.internal.observe.Observers;
+import io.millrace.client.internal.produce.ProduceSettings;
+import io.millrace.client.internal.record.CodecLibraries;
 import io.millrace.client.observe.ClientListener;
 import io.millrace.client.observe.Tracer;
 import io.millrace.client.produce.Acks;
-import io.millrace.client.produce.ProduceSettings;
 import io.millrace.host.Net;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.InvalidBatchException;

@@ -2,8 +2,8 @@ package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.internal.produce.Outgoing;
 import io.millrace.client.observe.Tracer;
-import io.millrace.client.produce.Outgoing;
 import io.millrace.client.record.Format;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;

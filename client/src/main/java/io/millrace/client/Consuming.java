@@ -2,7 +2,7 @@ package io.millrace.client;
 
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.fetch.FetchSettings;
-import io.millrace.client.produce.ProduceSettings;
+import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.record.NewRecord;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

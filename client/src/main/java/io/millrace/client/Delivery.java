@@ -1,6 +1,6 @@
 package io.millrace.client;
 
-import io.millrace.client.work.HandlerCalls;
+import io.millrace.client.internal.work.HandlerCalls;
 
 /// What a handler can ask about its own call.
 public final class Delivery {

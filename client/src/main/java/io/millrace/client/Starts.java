@@ -1,7 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.client.fetch.Offsets;
-import io.millrace.client.work.Start;
+import io.millrace.client.internal.work.Start;
 import io.millrace.protocol.TopicPartition;
 import java.time.Instant;
 import java.util.ArrayList;

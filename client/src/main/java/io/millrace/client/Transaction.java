@@ -1,9 +1,9 @@
 package io.millrace.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.millrace.client.group.Done;
-import io.millrace.client.group.Membership.Member;
-import io.millrace.client.produce.TransactionalProducer;
+import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.Membership.Member;
+import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.StoredRecord;

@@ -2,7 +2,7 @@ package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
-import io.millrace.client.produce.TransactionalProducer;
+import io.millrace.client.internal.produce.TransactionalProducer;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApiConnection implements Closeable {
   private final ConnectionPool pool;
   private final Frames frames;
-  private final Optional<Login> login;
+  private final Optional<SaslAuthenticator> authenticator;
 
   /// Held while a request is written, so that `unanswered` has the order in which the node receives
   /// requests. Acquired before `lock`.
@@ -37,14 +37,14 @@ public final class ApiConnection implements Closeable {
 
   /// When the connection must reauthenticate.
   @GuardedBy("writing")
-  private Deadline loginEnd = Deadline.NEVER;
+  private Deadline reauthenticateAt = Deadline.NEVER;
 
   /// Not held while bytes are written or read.
   private final ReentrantLock lock = new ReentrantLock();
 
   /// The in-flight requests, oldest first.
   @GuardedBy("lock")
-  private final ArrayDeque<PendingResponse> unanswered = new ArrayDeque<>();
+  private final ArrayDeque<PendingResponse> inFlight = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private boolean isReading;
@@ -58,10 +58,10 @@ public final class ApiConnection implements Closeable {
   /// The node's API versions; null until first needed.
   private volatile @Nullable SupportedVersions versions;
 
-  ApiConnection(ConnectionPool pool, Frames frames, Optional<Login> login) {
+  ApiConnection(ConnectionPool pool, Frames frames, Optional<SaslAuthenticator> login) {
     this.pool = pool;
     this.frames = frames;
-    this.login = login;
+    this.authenticator = login;
     this.lastUsedNanos = pool.nanos();
   }
 
@@ -70,12 +70,12 @@ public final class ApiConnection implements Closeable {
   }
 
   /// Authenticates, if the client has credentials. No other request is sent meanwhile.
-  void logIn(Deadline deadline) throws IOException {
-    if (login.isPresent()) {
+  void authenticate(Deadline deadline) throws IOException {
+    if (authenticator.isPresent()) {
       writing.lock();
       try {
-        loginEnd = Deadline.NEVER; // authentication sends requests too
-        loginEnd = login.get().on(this, deadline);
+        reauthenticateAt = Deadline.NEVER; // authentication sends requests too
+        reauthenticateAt = authenticator.get().on(this, deadline);
       } finally {
         writing.unlock();
       }
@@ -83,9 +83,9 @@ public final class ApiConnection implements Closeable {
   }
 
   @GuardedBy("writing")
-  private void renewLogin(Deadline deadline) throws IOException {
-    if (loginEnd.hasPassed(pool.nanos())) {
-      logIn(deadline);
+  private void reauthenticate(Deadline deadline) throws IOException {
+    if (reauthenticateAt.hasPassed(pool.nanos())) {
+      authenticate(deadline);
     }
   }
 
@@ -124,7 +124,7 @@ public final class ApiConnection implements Closeable {
       if (end != null) {
         throw end;
       }
-      renewLogin(pool.loginDeadline());
+      reauthenticate(pool.authenticationDeadline());
       frames.write(frames.encode(ApiKey.PRODUCE, version, ++lastCorrelationId, request));
     } catch (IOException e) {
       throw end(e);
@@ -141,7 +141,7 @@ public final class ApiConnection implements Closeable {
       throws IOException {
     writing.lock();
     try {
-      renewLogin(deadline);
+      reauthenticate(deadline);
       int correlationId = ++lastCorrelationId;
       ByteBuffer[] frame = frames.encode(api, version, correlationId, request);
       PendingResponse response =
@@ -163,10 +163,10 @@ public final class ApiConnection implements Closeable {
       if (end != null) {
         throw end;
       }
-      if (unanswered.isEmpty()) {
+      if (inFlight.isEmpty()) {
         lastUsedNanos = pool.nanos();
       }
-      unanswered.addLast(response);
+      inFlight.addLast(response);
     } finally {
       lock.unlock();
     }
@@ -211,7 +211,7 @@ public final class ApiConnection implements Closeable {
       lock.lock();
       isReading = false;
     }
-    PendingResponse oldest = unanswered.removeFirst();
+    PendingResponse oldest = inFlight.removeFirst();
     oldest.frame = frame;
     oldest.changed.signal();
     lastUsedNanos = pool.nanos();
@@ -223,7 +223,7 @@ public final class ApiConnection implements Closeable {
     try {
       response.isAwaited = false;
       if (!isReading) {
-        unanswered.stream()
+        inFlight.stream()
             .filter(other -> other.isAwaited)
             .findFirst()
             .ifPresent(other -> other.changed.signal());
@@ -247,7 +247,7 @@ public final class ApiConnection implements Closeable {
   boolean hasWaitedSince(long nanos) {
     lock.lock();
     try {
-      PendingResponse oldest = unanswered.peekFirst();
+      PendingResponse oldest = inFlight.peekFirst();
       return oldest != null && oldest.api != ApiKey.JOIN_GROUP && lastUsedNanos - nanos <= 0;
     } finally {
       lock.unlock();
@@ -260,7 +260,7 @@ public final class ApiConnection implements Closeable {
     PendingResponse late = null;
     lock.lock();
     try {
-      for (PendingResponse each : unanswered) {
+      for (PendingResponse each : inFlight) {
         next = next.earlier(each.deadline);
         late = late == null && each.deadline.hasPassed(nowNanos) ? each : late;
       }
@@ -281,7 +281,7 @@ public final class ApiConnection implements Closeable {
     try {
       first = end == null ? cause : end;
       end = first;
-      unanswered.forEach(each -> each.changed.signal());
+      inFlight.forEach(each -> each.changed.signal());
     } finally {
       lock.unlock();
     }

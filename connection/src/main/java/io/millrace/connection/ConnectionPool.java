@@ -27,16 +27,16 @@ public final class ConnectionPool implements Closeable {
   /// An idle connection is not reused after this time, because the peer may be about to close it.
   private static final Duration MAX_IDLE = Duration.ofSeconds(30);
 
-  private static final Duration LOGIN_LIMIT = Duration.ofSeconds(30);
+  private static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(30);
 
   /// A host that has lost power does not respond at all. A busy node still accepts connections, so
   /// the connect timeout can be shorter than a request timeout.
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private final Host host;
   private final String clientId;
   private final int maxResponseBytes;
-  private final Optional<Login> login;
+  private final Optional<SaslAuthenticator> authenticator;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -50,7 +50,7 @@ public final class ConnectionPool implements Closeable {
 
   /// When the connections have to be checked next.
   @GuardedBy("lock")
-  private Deadline nextLook = Deadline.NEVER;
+  private Deadline nextCheck = Deadline.NEVER;
 
   @GuardedBy("lock")
   private boolean isClosed;
@@ -64,7 +64,7 @@ public final class ConnectionPool implements Closeable {
   /// Creates a pool whose connections authenticate first.
   public ConnectionPool(
       Host host, String clientId, int maxResponseBytes, Optional<Credentials> credentials) {
-    this.login = credentials.map(given -> new Login(host, given));
+    this.authenticator = credentials.map(given -> new SaslAuthenticator(host, given));
     this.host = host;
     this.clientId = clientId;
     this.maxResponseBytes = maxResponseBytes;
@@ -76,8 +76,8 @@ public final class ConnectionPool implements Closeable {
   }
 
   /// The deadline for reauthenticating during requests that have no deadline.
-  Deadline loginDeadline() {
-    return host.clock().deadlineIn(LOGIN_LIMIT);
+  Deadline authenticationDeadline() {
+    return host.clock().deadlineIn(AUTHENTICATION_TIMEOUT);
   }
 
   /// Opens a connection for the caller.
@@ -168,14 +168,14 @@ public final class ConnectionPool implements Closeable {
   private ApiConnection open(Net.Endpoint to, Deadline deadline, boolean reusesBuffer)
       throws IOException {
     checkOpen();
-    Deadline limit = deadline.earlier(host.clock().deadlineIn(CONNECT_LIMIT));
+    Deadline limit = deadline.earlier(host.clock().deadlineIn(CONNECT_TIMEOUT));
     Net.Connection socket = host.net().connect(to, limit);
     ApiConnection connection =
         new ApiConnection(
-            this, new Frames(socket, clientId, maxResponseBytes, reusesBuffer), login);
+            this, new Frames(socket, clientId, maxResponseBytes, reusesBuffer), authenticator);
     add(connection, to);
     try {
-      connection.logIn(deadline);
+      connection.authenticate(deadline);
       return connection;
     } catch (IOException e) {
       connection.close();
@@ -256,9 +256,9 @@ public final class ConnectionPool implements Closeable {
   void watch(Deadline deadline) {
     lock.lock();
     try {
-      Deadline earlier = nextLook.earlier(deadline);
-      if (!earlier.equals(nextLook)) {
-        nextLook = earlier;
+      Deadline earlier = nextCheck.earlier(deadline);
+      if (!earlier.equals(nextCheck)) {
+        nextCheck = earlier;
         changed.signal();
       }
     } finally {
@@ -269,7 +269,7 @@ public final class ConnectionPool implements Closeable {
   /// The body of the task that closes connections that were idle too long or have an overdue
   /// response.
   private void watch() throws InterruptedException {
-    while (awaitNextLook()) {
+    while (awaitNextCheck()) {
       takeStale().forEach(ApiConnection::close);
       long now = nanos();
       all().keySet().forEach(connection -> watch(connection.endIfOverdue(now)));
@@ -277,13 +277,13 @@ public final class ConnectionPool implements Closeable {
   }
 
   /// Returns false once the pool is closed.
-  private boolean awaitNextLook() throws InterruptedException {
+  private boolean awaitNextCheck() throws InterruptedException {
     lock.lock();
     try {
-      while (!isClosed && !host.clock().isPast(nextLook)) {
-        host.clock().await(lock, changed, nextLook);
+      while (!isClosed && !host.clock().isPast(nextCheck)) {
+        host.clock().await(lock, changed, nextCheck);
       }
-      nextLook = Deadline.NEVER;
+      nextCheck = Deadline.NEVER;
       return !isClosed;
     } finally {
       lock.unlock();

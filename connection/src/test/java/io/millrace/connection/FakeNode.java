@@ -114,11 +114,11 @@ final class FakeNode {
   private void serve(Net.Connection connection) throws IOException, InterruptedException {
     while (true) {
       ByteBuffer length = ByteBuffer.allocate(4);
-      if (!isRead(connection, length)) {
+      if (!tryReadFully(connection, length)) {
         return;
       }
       ByteBuffer frame = ByteBuffer.allocate(length.getInt(0));
-      if (!isRead(connection, frame)) {
+      if (!tryReadFully(connection, frame)) {
         return;
       }
       ApiKey api = ApiKey.forId(frame.getShort(0)).orElseThrow();
@@ -138,7 +138,7 @@ final class FakeNode {
   }
 
   /// Returns false if the client has closed the connection.
-  private static boolean isRead(Net.Connection connection, ByteBuffer target) {
+  private static boolean tryReadFully(Net.Connection connection, ByteBuffer target) {
     try {
       while (target.hasRemaining()) {
         if (connection.read(target) < 0) {

@@ -17,22 +17,22 @@ final class BackPressure {
   static final int MAX_UNCOMMITTED = 20_000;
 
   /// How long a command waits for the backlog to shrink.
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /// How long timeouts are deferred while commands wait, and after the last one waited. A client's
   /// next heartbeat may be queued behind such a command on the same connection.
-  private static final Duration RESPITE = PATIENCE.multipliedBy(2);
+  private static final Duration GRACE_PERIOD = MAX_WAIT.multipliedBy(2);
 
   private final Clock clock;
   private final LedPartition partition;
 
   /// Timeouts are deferred until this monotonic time.
-  private volatile long respiteEndNanos;
+  private volatile long graceEndNanos;
 
   BackPressure(Clock clock, LedPartition partition) {
     this.clock = clock;
     this.partition = partition;
-    this.respiteEndNanos = clock.nanos();
+    this.graceEndNanos = clock.nanos();
   }
 
   /// Whether more records may be written after `endOffset`.
@@ -45,7 +45,7 @@ final class BackPressure {
   void awaitRoom(long endOffset) throws CoordinatorException, InterruptedException {
     putTimeoutsOff();
     ErrorCode outcome =
-        partition.awaitCommitted(endOffset - MAX_UNCOMMITTED, clock.deadlineIn(PATIENCE));
+        partition.awaitCommitted(endOffset - MAX_UNCOMMITTED, clock.deadlineIn(MAX_WAIT));
     putTimeoutsOff();
     if (outcome != ErrorCode.NONE && outcome != ErrorCode.NOT_LEADER_OR_FOLLOWER) {
       throw new CoordinatorException(
@@ -55,11 +55,11 @@ final class BackPressure {
   }
 
   private void putTimeoutsOff() {
-    respiteEndNanos = clock.nanos() + RESPITE.toNanos();
+    graceEndNanos = clock.nanos() + GRACE_PERIOD.toNanos();
   }
 
   /// How long a timeout must be deferred; zero or negative if it may fire now.
-  Duration respite() {
-    return Duration.ofNanos(respiteEndNanos - clock.nanos());
+  Duration remainingGrace() {
+    return Duration.ofNanos(graceEndNanos - clock.nanos());
   }
 }

@@ -247,7 +247,7 @@ final class Shard<M extends Machine> implements Commands<M> {
     try {
       ensureActive();
       answer = decideHere(command, needsRoom);
-      appends = isToAppend();
+      appends = tryBecomeAppender();
     } finally {
       lock.unlock();
     }
@@ -290,7 +290,7 @@ final class Shard<M extends Machine> implements Commands<M> {
   /// Makes the caller the appender if records are queued and no other task is appending. Returns
   /// whether it did.
   @GuardedBy("lock")
-  private boolean isToAppend() {
+  private boolean tryBecomeAppender() {
     if (isAppending || batcher.isEmpty()) {
       return false;
     }
@@ -452,7 +452,7 @@ final class Shard<M extends Machine> implements Commands<M> {
       if (state != State.ACTIVE || !timers.take(timer)) {
         return;
       }
-      Duration respite = backPressure.respite();
+      Duration respite = backPressure.remainingGrace();
       if (timer.isTimeout() && respite.isPositive()) {
         timers.setAgain(timer, respite);
         return;
@@ -468,7 +468,7 @@ final class Shard<M extends Machine> implements Commands<M> {
         LOG.error("A timer of {} has failed and will be retried", partition.name(), e);
         timers.setAgain(timer, RETRY_PAUSE);
       }
-      appends = isToAppend();
+      appends = tryBecomeAppender();
     } finally {
       lock.unlock();
     }

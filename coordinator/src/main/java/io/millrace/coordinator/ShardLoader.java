@@ -30,7 +30,7 @@ final class ShardLoader {
   private final Machine machine;
   private final BatchCursor batch = new BatchCursor();
   private long recordCount;
-  private boolean isUnknownTold;
+  private boolean isUnknownLogged;
 
   ShardLoader(PartitionLog log, RecordSchemas schemas, Machine machine) {
     this.log = log;
@@ -108,13 +108,10 @@ final class ShardLoader {
       decoded = decode(key, record.value());
     } catch (UnsupportedVersionException e) {
       // Written by a newer version, for a feature that this one lacks.
-      if (!isUnknownTold) {
-        isUnknownTold = true;
+      if (!isUnknownLogged) {
+        isUnknownLogged = true;
         LOG.warn(
-            "Skipping a record of {} at {}: {}",
-            log.partition(),
-            record.offset(),
-            e.getMessage());
+            "Skipping a record of {} at {}: {}", log.partition(), record.offset(), e.getMessage());
       }
       return;
     }

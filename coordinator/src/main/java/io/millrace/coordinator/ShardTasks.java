@@ -72,14 +72,14 @@ final class ShardTasks<M extends Machine> {
         tasks.startDedicated(
             "compute-" + term.name(),
             () -> {
-              while (!isComputed(computation)) {
+              while (!tryCompute(computation)) {
                 clock.sleep(Shard.RETRY_PAUSE);
               }
             }));
   }
 
   /// Runs a computation and submits its result. Returns false if it must be retried.
-  private boolean isComputed(Supplier<Command<M, ?>> computation) {
+  private boolean tryCompute(Supplier<Command<M, ?>> computation) {
     try {
       decider.decide(computation.get());
       return true;

@@ -13,7 +13,7 @@ final class ShardTerm {
   private final LedPartition partition;
 
   /// The log end offset when the shard failed. Decisions from this offset on are lost.
-  private volatile long goneFrom = Long.MAX_VALUE;
+  private volatile long lostFrom = Long.MAX_VALUE;
 
   ShardTerm(LedPartition partition) {
     this.partition = partition;
@@ -25,19 +25,19 @@ final class ShardTerm {
 
   /// Marks the shard as failed. Must be called before the next shard appends.
   void fail(long writtenTo) {
-    goneFrom = writtenTo;
+    lostFrom = writtenTo;
   }
 
   /// Whether everything below `endOffset` is committed.
   boolean isCommitted(long endOffset) {
-    return partition.isCommitted(endOffset) && endOffset <= goneFrom;
+    return partition.isCommitted(endOffset) && endOffset <= lostFrom;
   }
 
   /// Like [LedPartition#awaitCommitted], but also returns `NOT_LEADER_OR_FOLLOWER` if the decided
   /// records were lost.
   ErrorCode awaitCommitted(long endOffset, Deadline deadline) throws InterruptedException {
     ErrorCode outcome = partition.awaitCommitted(endOffset, deadline);
-    return outcome == ErrorCode.NONE && endOffset > goneFrom
+    return outcome == ErrorCode.NONE && endOffset > lostFrom
         ? ErrorCode.NOT_LEADER_OR_FOLLOWER
         : outcome;
   }

@@ -109,7 +109,7 @@ public final class StateBudget {
   /// @param what was rejected, such as "a member of group orders"
   public void noteRefusal(String what, Now now) {
     long count = refusals.incrementAndGet();
-    if (isToLog("refusal", now)) {
+    if (tryAcquireLogSlot("refusal", now)) {
       LOG.warn(
           "Refused {}: {}. Delete what is unused, or raise that setting or the heap ({} refusals so far)",
           what,
@@ -121,12 +121,12 @@ public final class StateBudget {
   /// Counts evictions, and logs them at most once a minute.
   public void noteEvictions(int count, String what, Now now) {
     long all = evictions.addAndGet(count);
-    if (count > 0 && isToLog("eviction", now)) {
+    if (count > 0 && tryAcquireLogSlot("eviction", now)) {
       LOG.warn("Removing {} early: {} ({} so far)", what, explanation(), all);
     }
   }
 
-  private synchronized boolean isToLog(String kind, Now now) {
+  private synchronized boolean tryAcquireLogSlot(String kind, Now now) {
     Long last = loggedNanos.get(kind);
     boolean isDue = last == null || now.nanos() - last >= LOG_INTERVAL_NANOS;
     if (isDue) {

@@ -58,7 +58,7 @@ public final class HttpReply {
   /// body is complete, because a client treats an unterminated response as a failure.
   public OutputStream stream(String contentType) throws IOException {
     socket.write(
-        head(OK, contentType, request.takesChunks() ? "Transfer-Encoding: chunked\r\n" : ""));
+        head(OK, contentType, request.acceptsChunked() ? "Transfer-Encoding: chunked\r\n" : ""));
     return new Body(socket, request);
   }
 
@@ -129,7 +129,7 @@ public final class HttpReply {
     public void flush() throws IOException {
       piece.flip();
       if (piece.hasRemaining() && !request.isHead()) {
-        if (request.takesChunks()) {
+        if (request.acceptsChunked()) {
           socket.write(size(piece.remaining()), piece, ByteBuffer.wrap(LINE_END));
         } else {
           socket.write(piece);
@@ -150,7 +150,7 @@ public final class HttpReply {
       }
       isClosed = true;
       flush();
-      if (request.takesChunks() && !request.isHead()) {
+      if (request.acceptsChunked() && !request.isHead()) {
         socket.write(size(0), ByteBuffer.wrap(LINE_END));
       }
     }

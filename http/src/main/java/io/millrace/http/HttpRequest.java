@@ -137,7 +137,7 @@ public record HttpRequest(
   }
 
   /// Whether the request method is read-only.
-  public boolean isReading() {
+  public boolean isReadOnly() {
     return method.equals("GET") || isHead();
   }
 
@@ -147,7 +147,7 @@ public record HttpRequest(
 
   /// Whether the client supports chunked encoding, which lets it distinguish the end of a body from
   /// a broken connection.
-  boolean takesChunks() {
+  boolean acceptsChunked() {
     return !version.equals("HTTP/1.0");
   }
 }

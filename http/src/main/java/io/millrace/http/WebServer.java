@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
 
 /// Serves [Pages] over HTTP, one request per connection.
 ///
-/// There are at most [#MAX_VISITS] connections. At the limit, a new connection closes the oldest,
-/// so clients that neither send nor read cannot lock others out.
+/// There are at most [#MAX_CONNECTIONS] connections. At the limit, a new connection closes the
+/// oldest, so clients that neither send nor read cannot lock others out.
 public final class WebServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
 
-  static final int MAX_VISITS = 64;
+  static final int MAX_CONNECTIONS = 64;
 
   /// The pause before the next accept when the process has no file descriptors left.
   private static final Duration ACCEPT_RETRY = Duration.ofMillis(100);
@@ -94,7 +94,7 @@ public final class WebServer implements Closeable {
         visit.close();
         return;
       }
-      if (visits.size() >= MAX_VISITS) {
+      if (visits.size() >= MAX_CONNECTIONS) {
         visits.keySet().iterator().next().close();
       }
       visits.put(visit, host.tasks().start("web page for " + socket.remote(), visit::answer));

@@ -2,11 +2,11 @@ package io.millrace.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bench.peer.Repository;
+import io.millrace.broker.access.AclIndex;
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.ResourceType;
-import io.millrace.broker.access.RuleIndex;
-import io.millrace.metadata.AccessRule;
-import io.millrace.nodes.Repository;
+import io.millrace.metadata.Acl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,11 +44,11 @@ final class AuthorizerTest {
     for (int round = 0; round < 400; round++) {
       boolean isOpen = random.nextInt(4) == 0;
       lines.add("new " + isOpen);
-      List<AccessRule> rules = new ArrayList<>();
+      List<Acl> rules = new ArrayList<>();
       int count = random.nextInt(1, 8);
       for (int i = 0; i < count; i++) {
-        AccessRule rule =
-            new AccessRule(
+        Acl rule =
+            new Acl(
                 (byte) random.nextInt(2, 4),
                 any(random, NAMES),
                 (byte) random.nextInt(3, 5),
@@ -68,7 +68,7 @@ final class AuthorizerTest {
                     rule.operation(),
                     rule.permission()));
       }
-      RuleIndex index = new RuleIndex(rules);
+      AclIndex index = new AclIndex(rules);
       for (int i = 0; i < 50; i++) {
         String user = USERS.get(random.nextInt(2));
         String host = any(random, CLIENTS);
@@ -79,8 +79,8 @@ final class AuthorizerTest {
             "ask %s %s %d %d %s".formatted(user, host, operation.id(), type.id(), name);
         lines.add(question);
         questions.add(rules + " open=" + isOpen + ": " + question);
-        RuleIndex.Found found = index.find(user, host, operation, type, name);
-        ours.add(String.valueOf(found.isAllowed() || (isOpen && !found.hasRules())));
+        AclIndex.Found found = index.find(user, host, operation, type, name);
+        ours.add(String.valueOf(found.isAllowed() || (isOpen && !found.hasAcls())));
       }
     }
     List<String> theirs = askKafka(lines);

@@ -1,8 +1,8 @@
 package io.millrace.interop;
 
 import io.millrace.bench.BrokerKind;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.Repository;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

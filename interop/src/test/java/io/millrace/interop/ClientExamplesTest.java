@@ -2,8 +2,8 @@ package io.millrace.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bench.peer.Repository;
 import io.millrace.client.Client;
-import io.millrace.nodes.Repository;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.URI;

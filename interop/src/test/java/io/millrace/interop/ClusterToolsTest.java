@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.millrace.bench.ClusterView;
 import io.millrace.bench.Tool;
-import io.millrace.nodes.Repository;
+import io.millrace.bench.peer.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

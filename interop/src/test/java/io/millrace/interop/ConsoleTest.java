@@ -3,8 +3,8 @@ package io.millrace.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bench.Tool;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.FreePorts;
-import io.millrace.nodes.Repository;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

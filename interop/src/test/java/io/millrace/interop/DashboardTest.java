@@ -2,13 +2,13 @@ package io.millrace.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.FreePorts;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeAddress;
 import io.millrace.nodes.NodeLog;
 import io.millrace.nodes.NodeProcess;
 import io.millrace.nodes.NodeProgram;
-import io.millrace.nodes.Repository;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

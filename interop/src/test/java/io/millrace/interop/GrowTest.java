@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.millrace.bench.ClusterView;
 import io.millrace.bench.Tool;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.NodeAddress;
 import io.millrace.nodes.NodeLog;
 import io.millrace.nodes.NodeProcess;
 import io.millrace.nodes.NodeProgram;
-import io.millrace.nodes.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

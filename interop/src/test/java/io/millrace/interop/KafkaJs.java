@@ -1,7 +1,7 @@
 package io.millrace.interop;
 
 import io.millrace.bench.Tool;
-import io.millrace.nodes.Repository;
+import io.millrace.bench.peer.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.millrace.interop;
 
-import io.millrace.nodes.Repository;
+import io.millrace.bench.peer.Repository;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.millrace.interop;
 
-import io.millrace.nodes.Repository;
+import io.millrace.bench.peer.Repository;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

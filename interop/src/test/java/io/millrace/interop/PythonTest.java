@@ -3,7 +3,7 @@ package io.millrace.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bench.Tool;
-import io.millrace.nodes.Repository;
+import io.millrace.bench.peer.Repository;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -2,8 +2,8 @@ package io.millrace.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.NodeAddress;
-import io.millrace.nodes.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

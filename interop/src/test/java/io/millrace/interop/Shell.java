@@ -2,7 +2,7 @@ package io.millrace.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.nodes.Repository;
+import io.millrace.bench.peer.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

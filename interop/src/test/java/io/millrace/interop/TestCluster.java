@@ -2,9 +2,9 @@ package io.millrace.interop;
 
 import io.millrace.bench.ClusterView;
 import io.millrace.bench.Tool;
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

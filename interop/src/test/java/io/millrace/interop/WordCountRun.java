@@ -1,7 +1,7 @@
 package io.millrace.interop;
 
+import io.millrace.bench.peer.Repository;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.Repository;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

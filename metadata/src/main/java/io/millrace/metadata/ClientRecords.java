@@ -24,9 +24,9 @@ public final class ClientRecords {
   /// Returns a node that is too old to read `records`, if there is one.
   ///
   /// @param self the node that is about to write them
-  public static Optional<Integer> obstacle(
+  public static Optional<Integer> unsupportingNode(
       List<MetadataRecord> records, ClusterImage image, int self) {
-    if (records.stream().noneMatch(ClientRecords::isOne)) {
+    if (records.stream().noneMatch(ClientRecords::isClientRecord)) {
       return Optional.empty();
     }
     for (Broker broker : image.brokers().values()) {
@@ -46,7 +46,7 @@ public final class ClientRecords {
     return !features.isEmpty() && !features.containsKey(FEATURE);
   }
 
-  private static boolean isOne(MetadataRecord record) {
+  private static boolean isClientRecord(MetadataRecord record) {
     return record instanceof UserScramCredentialRecord
         || record instanceof RemoveUserScramCredentialRecord
         || record instanceof DelegationTokenRecord

@@ -13,9 +13,9 @@ import java.util.List;
 
 /// The credentials, ACLs and quotas of clients: a part of the [ClusterImage].
 public record Clients(
-    Passwords passwords, DelegationTokens tokens, AccessRules accessRules, Quotas quotas) {
+    ScramCredentials passwords, DelegationTokens tokens, Acls accessRules, Quotas quotas) {
   static final Clients NONE =
-      new Clients(Passwords.NONE, DelegationTokens.NONE, AccessRules.NONE, Quotas.NONE);
+      new Clients(ScramCredentials.NONE, DelegationTokens.NONE, Acls.NONE, Quotas.NONE);
 
   Clients apply(UserScramCredentialRecord record) {
     return new Clients(passwords.apply(record), tokens, accessRules, quotas);

@@ -82,7 +82,7 @@ public record ClusterImage(
   }
 
   /// The users and their SCRAM credentials.
-  public Passwords passwords() {
+  public ScramCredentials passwords() {
     return clients.passwords();
   }
 
@@ -90,7 +90,7 @@ public record ClusterImage(
     return clients.tokens();
   }
 
-  public AccessRules accessRules() {
+  public Acls accessRules() {
     return clients.accessRules();
   }
 

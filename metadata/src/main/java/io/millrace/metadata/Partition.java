@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param inSync the replicas that are known to have all committed records
 /// @param leadership the leader and its epoch
 /// @param partitionEpoch grows with every change
-/// @param impairedSinceMs when it last ceased to be [#isWhole], by the controller's clock;
+/// @param impairedSinceMs when it last ceased to be [#isFullyInSync], by the controller's clock;
 ///   [OwnField#ABSENT] while it is whole
 public record Partition(
     List<Integer> replicas,
@@ -140,7 +140,7 @@ public record Partition(
   }
 
   /// Whether the partition has a leader, and all of its replicas are in sync.
-  public boolean isWhole() {
+  public boolean isFullyInSync() {
     return hasLeader() && isr().size() == replicas().size();
   }
 
@@ -150,7 +150,7 @@ public record Partition(
   }
 
   /// Whether `broker` is the leader or in the ISR.
-  public boolean countsOn(int broker) {
+  public boolean isLeaderOrInSync(int broker) {
     return leader() == broker || isr().contains(broker);
   }
 
@@ -241,10 +241,10 @@ public record Partition(
                 isElection && recovery == RECOVERING ? epoch : uncleanEpoch()),
             partitionEpoch + 1,
             impairedSinceMs);
-    if (after.isWhole()) {
+    if (after.isFullyInSync()) {
       return after.impairedSince(OwnField.ABSENT);
     }
-    return isWhole()
+    return isFullyInSync()
         ? after.impairedSince(OwnField.SINCE_MS.in(change.unknownTaggedFields()))
         : after;
   }

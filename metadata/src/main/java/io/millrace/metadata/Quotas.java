@@ -13,11 +13,11 @@ import org.pcollections.TreePMap;
 ///
 /// @param byOwner each entity's values by key, such as `producer_byte_rate`; at least one per
 ///   entity
-public record Quotas(PSortedMap<QuotaOwner, PSortedMap<String, Double>> byOwner) {
+public record Quotas(PSortedMap<QuotaEntity, PSortedMap<String, Double>> byOwner) {
   static final Quotas NONE = new Quotas(TreePMap.empty());
 
   /// The quotas of an entity, by key; possibly empty.
-  public PSortedMap<String, Double> of(QuotaOwner owner) {
+  public PSortedMap<String, Double> of(QuotaEntity owner) {
     @Nullable PSortedMap<String, Double> found = byOwner.get(owner);
     return found == null ? TreePMap.empty() : found;
   }
@@ -27,7 +27,7 @@ public record Quotas(PSortedMap<QuotaOwner, PSortedMap<String, Double>> byOwner)
       // Only imported metadata has such a record. It must not become the default of all clients.
       return this;
     }
-    QuotaOwner owner = QuotaOwner.of(record);
+    QuotaEntity owner = QuotaEntity.of(record);
     PSortedMap<String, Double> after =
         record.remove()
             ? of(owner).minus(record.key())

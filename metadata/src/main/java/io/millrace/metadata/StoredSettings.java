@@ -17,15 +17,16 @@ public final class StoredSettings {
 
   /// Returns an error message for each setting of a resource that a node with the startup settings
   /// `started` ignores, by name.
-  public static SortedMap<String, String> complaints(
+  public static SortedMap<String, String> validationErrors(
       Config started, ClusterImage image, ConfigResource resource) {
     SortedMap<String, String> settings = image.config(resource);
     return switch (resource.type()) {
-      case TOPIC -> complaints(TopicConfigs.table(), settings);
-      case CLIENT_METRICS -> complaints(OtherConfigs.clientMetrics(), settings);
-      case GROUP -> GroupConfigs.complaints(settings, SharedSettings.ofAllBrokers(started, image));
+      case TOPIC -> validationErrors(TopicConfigs.table(), settings);
+      case CLIENT_METRICS -> validationErrors(OtherConfigs.clientMetrics(), settings);
+      case GROUP ->
+          GroupConfigs.validationErrors(settings, SharedSettings.ofAllBrokers(started, image));
       case BROKER ->
-          BrokerConfigs.complaints(
+          BrokerConfigs.validationErrors(
               resource.equals(ConfigResource.ALL_BROKERS)
                   ? started
                   : SharedSettings.ofAllBrokers(started, image),
@@ -45,11 +46,12 @@ public final class StoredSettings {
     };
   }
 
-  private static SortedMap<String, String> complaints(
+  private static SortedMap<String, String> validationErrors(
       ConfigTable table, SortedMap<String, String> settings) {
     TreeMap<String, String> complaints = new TreeMap<>();
     settings.forEach(
-        (name, value) -> table.complaint(name, value).ifPresent(why -> complaints.put(name, why)));
+        (name, value) ->
+            table.validationError(name, value).ifPresent(why -> complaints.put(name, why)));
     return complaints;
   }
 }

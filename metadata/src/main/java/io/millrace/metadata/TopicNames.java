@@ -25,7 +25,7 @@ public final class TopicNames {
   }
 
   /// Returns why the name is not a valid topic name, as a sentence; empty if it is valid.
-  public static Optional<String> complaint(String name) {
+  public static Optional<String> validationError(String name) {
     if (name.isEmpty()) {
       return Optional.of("A topic name must not be empty");
     }

@@ -54,7 +54,7 @@ public record Topics(
   }
 
   /// The existing topic whose name would collide with this one in metrics.
-  public Optional<String> rival(String name) {
+  public Optional<String> findCollision(String name) {
     return Optional.ofNullable(namesInMetrics.get(TopicNames.inMetrics(name)))
         .filter(found -> !found.equals(name));
   }

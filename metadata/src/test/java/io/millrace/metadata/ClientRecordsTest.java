@@ -34,11 +34,12 @@ class ClientRecordsTest {
             List.of(
                 broker(1, "metadata.version", ClientRecords.FEATURE),
                 broker(2, "metadata.version")));
-    assertThat(ClientRecords.obstacle(USER, mixed, 1)).hasValue(2);
-    assertThat(ClientRecords.obstacle(USER, mixed, 2)).isEmpty();
-    assertThat(ClientRecords.obstacle(List.of(NoOpRecord.builder().build()), mixed, 1)).isEmpty();
+    assertThat(ClientRecords.unsupportingNode(USER, mixed, 1)).hasValue(2);
+    assertThat(ClientRecords.unsupportingNode(USER, mixed, 2)).isEmpty();
+    assertThat(ClientRecords.unsupportingNode(List.of(NoOpRecord.builder().build()), mixed, 1))
+        .isEmpty();
     ClusterImage updated =
         mixed.applyAll(1, List.of(broker(2, "metadata.version", ClientRecords.FEATURE)));
-    assertThat(ClientRecords.obstacle(USER, updated, 1)).isEmpty();
+    assertThat(ClientRecords.unsupportingNode(USER, updated, 1)).isEmpty();
   }
 }

@@ -22,14 +22,14 @@ class QuotasTest {
         List.of("", "a", "b", "b], clientId=Optional[c", "a], clientId=Optional[b", "c")) {
       parts.add(Optional.of(name));
     }
-    Set<QuotaOwner> each = new LinkedHashSet<>();
+    Set<QuotaEntity> each = new LinkedHashSet<>();
     for (Optional<String> user : parts) {
       for (Optional<String> clientId : parts) {
-        each.add(new QuotaOwner(user, clientId, Optional.empty()));
+        each.add(new QuotaEntity(user, clientId, Optional.empty()));
       }
-      each.add(new QuotaOwner(Optional.empty(), Optional.empty(), user));
+      each.add(new QuotaEntity(Optional.empty(), Optional.empty(), user));
     }
-    List<QuotaOwner> owners = List.copyOf(each);
+    List<QuotaEntity> owners = List.copyOf(each);
     Quotas quotas = Quotas.NONE;
     for (int i = 0; i < owners.size(); i++) {
       quotas = quotas.apply(owners.get(i).toRecord(KEY, Optional.of((double) i)));

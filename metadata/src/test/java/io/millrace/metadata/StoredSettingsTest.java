@@ -48,7 +48,7 @@ final class StoredSettingsTest {
   void whatBrokersCannotUseIsLeftOut(String name, String value, String why) {
     ClusterImage image = with(ConfigResource.ALL_BROKERS, name, value);
     Config started = started("log.roll.hours", "5");
-    assertThat(StoredSettings.complaints(started, image, ConfigResource.ALL_BROKERS))
+    assertThat(StoredSettings.validationErrors(started, image, ConfigResource.ALL_BROKERS))
         .hasEntrySatisfying(name, complaint -> assertThat(complaint).contains(why));
     Config effective = SharedSettings.ofAllBrokers(started, image);
     assertThat(effective.given()).isEqualTo(started.given());
@@ -68,9 +68,9 @@ final class StoredSettingsTest {
   @Test
   void aGroupKeepsToTheLimitsOfTheBroker() {
     ClusterImage image = with(GROUP, "consumer.session.timeout.ms", "50000");
-    assertThat(StoredSettings.complaints(started(), image, GROUP)).isEmpty();
+    assertThat(StoredSettings.validationErrors(started(), image, GROUP)).isEmpty();
     Config narrower = started("group.consumer.max.session.timeout.ms", "45000");
-    assertThat(StoredSettings.complaints(narrower, image, GROUP))
+    assertThat(StoredSettings.validationErrors(narrower, image, GROUP))
         .containsEntry(
             "consumer.session.timeout.ms",
             "consumer.session.timeout.ms: '50000' must be at most 45000"

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// A node in its own process. It can be stopped, killed, paused, and restarted with the same data
-/// and port. It never outlives this JVM: see [LeftOver].
+/// and port. It never outlives this JVM: see [ProcessReaper].
 ///
 /// Any thread may query its state. One thread at a time may start or stop it.
 public final class NodeProcess implements AutoCloseable {
@@ -26,7 +26,7 @@ public final class NodeProcess implements AutoCloseable {
 
   /// How long a JVM may take to print a thread dump, and how long reading the remaining output may
   /// take after the process has exited.
-  private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+  private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(1);
 
   private static final int TAIL_LINES = 40;
 
@@ -135,7 +135,7 @@ public final class NodeProcess implements AutoCloseable {
       builder.environment().putAll(program.environment());
       builder.environment().putAll(environment);
       Process started = builder.start();
-      LeftOver.endWithThisJvm(started, grace);
+      ProcessReaper.endWithThisJvm(started, grace);
       started.getOutputStream().close();
       output.note("started, pid " + started.pid());
       process = started;
@@ -295,7 +295,7 @@ public final class NodeProcess implements AutoCloseable {
 
   private void kill(Process current) throws InterruptedException {
     output.note("SIGKILL");
-    for (ProcessHandle part : LeftOver.kill(current)) {
+    for (ProcessHandle part : ProcessReaper.kill(current)) {
       part.onExit().join();
     }
     awaitOutput();
@@ -311,7 +311,7 @@ public final class NodeProcess implements AutoCloseable {
       lock.unlock();
     }
     if (current != null) {
-      current.join(LAST_WORDS);
+      current.join(OUTPUT_TIMEOUT);
     }
   }
 
@@ -327,7 +327,7 @@ public final class NodeProcess implements AutoCloseable {
   /// Makes the node's JVM print a thread dump.
   public void dumpThreads() throws IOException, InterruptedException {
     signal("QUIT");
-    Thread.sleep(LAST_WORDS);
+    Thread.sleep(OUTPUT_TIMEOUT);
   }
 
   /// Sends a signal. Does nothing if the node is not running.

@@ -31,25 +31,25 @@ final class Addresses {
   private final Voter self;
 
   /// The configured voters.
-  private final Map<RaftPeerId, Voter> told = new HashMap<>();
+  private final Map<RaftPeerId, Voter> configured = new HashMap<>();
 
   /// When to log next why no leader is in contact. Used by one task.
   private Deadline nextWarning = Deadline.NEVER;
 
   Addresses(QuorumSettings settings) {
     this.self = settings.self();
-    settings.voters().forEach(voter -> told.put(Peers.id(voter), voter));
+    settings.voters().forEach(voter -> configured.put(Peers.id(voter), voter));
   }
 
   /// Whether the voters' addresses differ from those stored in `kept`.
   boolean haveChanged(RaftConfiguration kept) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
-    return own != null && told.containsKey(own.getId()) && !isAt(self, Peers.voter(own));
+    return own != null && configured.containsKey(own.getId()) && !isAt(self, Peers.voter(own));
   }
 
   /// Returns the voter with its current address.
   Voter now(RaftConfiguration kept, Voter voter) {
-    return haveChanged(kept) ? told.getOrDefault(Peers.id(voter), voter) : voter;
+    return haveChanged(kept) ? configured.getOrDefault(Peers.id(voter), voter) : voter;
   }
 
   private static boolean isAt(Voter one, Voter other) {
@@ -81,7 +81,7 @@ final class Addresses {
   void compare(RaftConfiguration kept) {
     List<Voter> voters = Peers.voters(kept.getCurrentPeers());
     for (Voter voter : voters) {
-      Voter other = told.getOrDefault(Peers.id(voter), voter);
+      Voter other = configured.getOrDefault(Peers.id(voter), voter);
       if (isAt(voter, other)) {
         continue;
       }

@@ -73,7 +73,7 @@ final class EngineLog {
   ///
   /// @param directory the engine's directory, named after the group
   /// @param committed the last entry that is known to be committed and was flushed here
-  static long mend(Disk disk, Path directory, long committed) throws IOException {
+  static long repair(Disk disk, Path directory, long committed) throws IOException {
     EngineLog log = new EngineLog(disk, directory, committed);
     log.mendSnapshots();
     return log.mendSegments();
@@ -114,7 +114,7 @@ final class EngineLog {
               "Entries %d to %d are missing in %s".formatted(next, segment.first - 1, current));
         }
       }
-      next = mend(segment, i == segments.size() - 1) + 1;
+      next = repair(segment, i == segments.size() - 1) + 1;
     }
     if (next <= inSnapshot) {
       delete(segments()); // B
@@ -147,7 +147,7 @@ final class EngineLog {
   }
 
   /// Repairs a segment. Returns its last entry, or the one before its first if it is empty.
-  private long mend(Segment segment, boolean isNewest) throws IOException {
+  private long repair(Segment segment, boolean isNewest) throws IOException {
     Path path = current.resolve(segment.name);
     ByteBuffer bytes = CheckedFile.readAll(disk, path);
     SegmentScan scan = SegmentScan.of(bytes, segment.last - segment.first + 1);
@@ -194,6 +194,6 @@ final class EngineLog {
     return new MetadataLogException(
         why
             + ". If this node is the only voter, restore the directory from a copy. Otherwise: "
-            + QuorumDirectory.WAY_OUT);
+            + QuorumDirectory.REMEDY);
   }
 }

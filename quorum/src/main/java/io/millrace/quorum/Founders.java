@@ -87,7 +87,7 @@ final class Founders {
         || bytes.remaining() < HEADER_SIZE
         || bytes.getInt() != MAGIC
         || bytes.getInt() != VERSION) {
-      throw new MetadataLogException(path + " is missing or damaged. " + QuorumDirectory.WAY_OUT);
+      throw new MetadataLogException(path + " is missing or damaged. " + QuorumDirectory.REMEDY);
     }
     int count = bytes.getInt();
     TreeMap<Integer, Uuid> marks = new TreeMap<>();
@@ -139,25 +139,25 @@ final class Founders {
     } catch (QuorumTransport.OtherClusterException e) {
       throw new MetadataLogException(
           "%s is new, and node %d belongs to another cluster. If this is the first start, give all voters the same controller.quorum.voters and empty data directories. If this node was in the quorum before, its volume is missing: mount it. If it is lost: %s"
-              .formatted(directory, voter.nodeId(), QuorumDirectory.WAY_OUT));
+              .formatted(directory, voter.nodeId(), QuorumDirectory.REMEDY));
     } catch (IOException e) {
-      tell(tells, voter, String.valueOf(e.getMessage()));
+      logWaiting(tells, voter, String.valueOf(e.getMessage()));
       return;
     }
     if (answer.remaining() < MARK_SIZE) {
       throw new MetadataLogException(
           "Node %d was in the metadata quorum before, according to node %d, but %s is new: its log and its votes are lost. %s"
-              .formatted(nodeId, voter.nodeId(), directory, QuorumDirectory.WAY_OUT));
+              .formatted(nodeId, voter.nodeId(), directory, QuorumDirectory.REMEDY));
     }
     int answering = answer.getInt();
     if (answering == voter.nodeId()) {
       learn(answering, new Uuid(answer.getLong(), answer.getLong()));
     } else {
-      tell(tells, voter, "node " + answering + " answers there");
+      logWaiting(tells, voter, "node " + answering + " answers there");
     }
   }
 
-  private static void tell(boolean tells, Voter voter, String problem) {
+  private static void logWaiting(boolean tells, Voter voter, String problem) {
     if (tells) {
       LOG.info(
           "The first start of a quorum needs all of its voters. Waiting for node {} at {}:{}: {}."
@@ -177,7 +177,8 @@ final class Founders {
     if (!isComplete()
         && content.remaining() >= MARK_SIZE + Integer.BYTES
         && content.getInt(content.position() + MARK_SIZE) != checksum(voters)) {
-      return RpcMessage.error(new IOException("node " + nodeId + " is configured with different voters"));
+      return RpcMessage.error(
+          new IOException("node " + nodeId + " is configured with different voters"));
     }
     boolean isSame =
         content.remaining() >= MARK_SIZE

@@ -40,7 +40,7 @@ final class Leader {
 
   private final Clock clock;
   private final Tasks tasks;
-  private final HandOver handOver;
+  private final FollowerDelivery handOver;
   private final Engine engine;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -85,7 +85,7 @@ final class Leader {
     void resign(int epoch);
   }
 
-  Leader(Host host, HandOver handOver, Engine engine) {
+  Leader(Host host, FollowerDelivery handOver, Engine engine) {
     this.clock = host.clock();
     this.tasks = host.tasks();
     this.handOver = handOver;
@@ -145,7 +145,7 @@ final class Leader {
     long lastOffset;
     lock.lock();
     try {
-      leadership = awaitRoom(epoch);
+      leadership = awaitCapacity(epoch);
       long baseOffset = leadership.nextOffset;
       entry = LogEntry.encode(leadership.hash, epoch, baseOffset, clock.wallMs(), records);
       if (entry.remaining() > EngineSettings.LARGEST_CONTENT) {
@@ -180,7 +180,7 @@ final class Leader {
   /// Returns when another entry may be appended. That takes at most [#COMMIT_LIMIT], after which an
   /// entry was committed or the leadership is over.
   @GuardedBy("lock")
-  private Leadership awaitRoom(int epoch) throws IOException, NotLeaderException {
+  private Leadership awaitCapacity(int epoch) throws IOException, NotLeaderException {
     while (true) {
       Leadership leadership = current;
       if (leadership == null || leadership.epoch != epoch) {

@@ -66,7 +66,7 @@ final class LeaderProbe {
       RaftPeerId leaderId = division.getInfo().getLeaderId();
       @Nullable RaftPeer leader =
           leaderId == null ? null : division.getRaftConf().getPeer(leaderId);
-      if (leader != null && !division.getInfo().isLeader() && isGone(Peers.voter(leader))) {
+      if (leader != null && !division.getInfo().isLeader() && probeGone(Peers.voter(leader))) {
         replace(division, leader);
       }
     } catch (IOException e) {
@@ -77,7 +77,7 @@ final class LeaderProbe {
   }
 
   /// Whether no process listens at the voter's address any more.
-  private boolean isGone(Voter voter) throws InterruptedException {
+  private boolean probeGone(Voter voter) throws InterruptedException {
     Clock clock = host.clock();
     Deadline deadline = clock.deadlineIn(LIMIT);
     for (int i = 0; i <= MAX_OLD_CONNECTIONS && !clock.isPast(deadline); i++) {

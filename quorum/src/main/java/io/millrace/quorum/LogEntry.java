@@ -48,7 +48,7 @@ record LogEntry(
 
   private static MetadataLogException damaged(Path file) {
     return new MetadataLogException(
-        "An entry of the metadata log in " + file + " is damaged. " + QuorumDirectory.WAY_OUT);
+        "An entry of the metadata log in " + file + " is damaged. " + QuorumDirectory.REMEDY);
   }
 
   /// The running hash after this entry.

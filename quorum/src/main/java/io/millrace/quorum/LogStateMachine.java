@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// rules:
 ///
 /// 1. An entry is valid if the term in which it was committed equals its epoch, and its base offset
-/// is the next offset. Any other entry comes from a leader with stale state. It was never reported
-/// as committed, so it is ignored.
+///    is the next offset. Any other entry comes from a leader with stale state. It was never
+///    reported as committed, so it is ignored.
 /// 2. The running hash in a valid entry must equal this node's. Otherwise this node's records
-/// differ from the leader's, and it stops.
+///    differ from the leader's, and it stops.
 ///
 /// Called by one thread of the engine, unless a method says otherwise.
 final class LogStateMachine extends BaseStateMachine {
@@ -45,7 +45,7 @@ final class LogStateMachine extends BaseStateMachine {
   /// The number of entries whose end offsets are remembered, to report the progress of followers.
   private static final int MAX_REMEMBERED = 4_096;
 
-  private final HandOver handOver;
+  private final FollowerDelivery handOver;
   private final Leader leader;
   private final Followers followers;
   private final SnapshotFiles snapshots;
@@ -75,7 +75,11 @@ final class LogStateMachine extends BaseStateMachine {
   }
 
   LogStateMachine(
-      HandOver handOver, Leader leader, Followers followers, SnapshotFiles snapshots, Owner owner) {
+      FollowerDelivery handOver,
+      Leader leader,
+      Followers followers,
+      SnapshotFiles snapshots,
+      Owner owner) {
     this.handOver = handOver;
     this.leader = leader;
     this.followers = followers;
@@ -184,7 +188,7 @@ final class LogStateMachine extends BaseStateMachine {
     if (entry.hashBefore() != hash) {
       throw new MetadataLogException(
           "The metadata of this node differs from the leader's before offset %d (%s). If the other voters have continued from a backup, later records are in this node's directories only: keep a copy of them. %s"
-              .formatted(entry.baseOffset(), snapshots.file(), QuorumDirectory.WAY_OUT));
+              .formatted(entry.baseOffset(), snapshots.file(), QuorumDirectory.REMEDY));
     }
   }
 

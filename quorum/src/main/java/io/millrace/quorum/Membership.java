@@ -97,7 +97,7 @@ final class Membership {
 
   private void askToObserve() throws InterruptedException {
     try {
-      while (!engine.isClosing() && !isObserver()) {
+      while (!engine.isClosing() && !requestObserverRole()) {
         host.clock().sleep(PAUSE);
       }
     } finally {
@@ -107,22 +107,23 @@ final class Membership {
 
   /// Asks all voters, since any of them may be the leader. Returns whether one confirms that this
   /// node is now an observer.
-  private boolean isObserver() throws InterruptedException {
+  private boolean requestObserverRole() throws InterruptedException {
     ByteBuffer content = self.getRaftPeerProto().toByteString().asReadOnlyByteBuffer();
     try {
       List<Voter> voters = Peers.voters(engine.division().getRaftConf().getCurrentPeers());
       for (Voter voter : voters) {
-        if (!Peers.id(voter).equals(self.getId()) && isDone(voter, content.duplicate())) {
+        if (!Peers.id(voter).equals(self.getId()) && requestFrom(voter, content.duplicate())) {
           return true;
         }
       }
     } catch (IOException e) {
-      LOG.debug("Could not ask the metadata quorum to make this node an observer: {}", e.getMessage());
+      LOG.debug(
+          "Could not ask the metadata quorum to make this node an observer: {}", e.getMessage());
     }
     return false;
   }
 
-  private boolean isDone(Voter voter, ByteBuffer content) throws InterruptedException {
+  private boolean requestFrom(Voter voter, ByteBuffer content) throws InterruptedException {
     try {
       RpcMessage.answered(
           transport.call(

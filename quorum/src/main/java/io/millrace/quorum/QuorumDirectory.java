@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// forgotten its votes is dangerous.
 final class QuorumDirectory {
   /// The advice to the operator when a node's directory is no longer usable.
-  static final String WAY_OUT =
+  static final String REMEDY =
       "Remove the node from the voters, delete the directory, start the node with"
           + " controller.quorum.bootstrap.servers in place of controller.quorum.voters, and add it"
           + " again with millrace cluster add-voter";
@@ -93,7 +93,7 @@ final class QuorumDirectory {
   static VoteShadow open(Host host, QuorumSettings settings) throws IOException {
     Path directory = settings.directory();
     if (!host.disk().exists(directory)) {
-      throw new MetadataLogException(directory + " does not exist. " + WAY_OUT);
+      throw new MetadataLogException(directory + " does not exist. " + REMEDY);
     }
     VoteShadow shadow =
         VoteShadow.open(

@@ -71,7 +71,7 @@ final class QuorumRpc implements RaftServerRpc {
 
     /// Called when a follower of this node in `term` has a later term. If the follower is a voter,
     /// this node steps down and the result is true. A node that is still being added is ignored.
-    boolean isOverruled(RaftPeerId by, long term) throws IOException;
+    boolean resignIfOverruled(RaftPeerId by, long term) throws IOException;
 
     /// Makes this node step down in `epoch`, without waiting.
     void resign(int epoch);
@@ -234,7 +234,7 @@ final class QuorumRpc implements RaftServerRpc {
   private void checkTerm(RaftRpcRequestProto header, long term, long answeredTerm)
       throws IOException {
     RaftPeerId from = RaftPeerId.valueOf(header.getReplyId());
-    if (answeredTerm > term && wiring.isOverruled(from, term)) {
+    if (answeredTerm > term && wiring.resignIfOverruled(from, term)) {
       throw new IOException("voter " + from + " is in term " + answeredTerm + " already");
     }
   }

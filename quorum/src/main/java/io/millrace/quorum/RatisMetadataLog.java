@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /// The metadata log replicated across several voters by Apache Ratis (Raft), called the engine
 /// here. An epoch is a Raft term.
 ///
-/// The engine has its own threads, files and timers. Our code runs in one task ([HandOver]) and on
-/// the tasks of callers. A node that was removed from the voters keeps following the log.
+/// The engine has its own threads, files and timers. Our code runs in one task ([FollowerDelivery])
+/// and on the tasks of callers. A node that was removed from the voters keeps following the log.
 public final class RatisMetadataLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(RatisMetadataLog.class);
 
@@ -59,7 +59,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final Membership membership;
   private final ProgressNotes notes;
 
-  private @Nullable HandOver handOver;
+  private @Nullable FollowerDelivery handOver;
   private Tasks.@Nullable Task handOverTask;
   private Tasks.@Nullable Task noteTask;
   private Tasks.@Nullable Task witnessTask;
@@ -81,7 +81,7 @@ public final class RatisMetadataLog implements MetadataLog {
     this.host = host;
     this.settings = settings;
     this.addresses = new Addresses(settings);
-    this.transport = new MovedVoters(transport, this::whereItIs);
+    this.transport = new MovedVoters(transport, this::withCurrentAddress);
     this.shadow = shadow;
     this.founders = founders;
     this.witnesses =
@@ -176,7 +176,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     @Override
-    public boolean isOverruled(RaftPeerId by, long term) throws IOException {
+    public boolean resignIfOverruled(RaftPeerId by, long term) throws IOException {
       boolean isVoter = division().getRaftConf().getPeer(by) != null;
       if (isVoter) {
         resign(Math.toIntExact(term));
@@ -297,8 +297,8 @@ public final class RatisMetadataLog implements MetadataLog {
       throw new InterruptedIOException("interrupted while waiting for the other voters");
     }
     Path engine = settings.directory().resolve(settings.groupId().toString());
-    shadow.checkLog(EngineLog.mend(host.disk(), engine, shadow.committedIndex()));
-    HandOver newHandOver = new HandOver(follower);
+    shadow.checkLog(EngineLog.repair(host.disk(), engine, shadow.committedIndex()));
+    FollowerDelivery newHandOver = new FollowerDelivery(follower);
     Leader newLeader = new Leader(host, newHandOver, callbacks);
     LogStateMachine machine =
         new LogStateMachine(newHandOver, newLeader, followers, new SnapshotFiles(host), callbacks);
@@ -346,7 +346,7 @@ public final class RatisMetadataLog implements MetadataLog {
   }
 
   /// The voter with the address at which it is reached.
-  private Quorum.Voter whereItIs(Quorum.Voter voter) {
+  private Quorum.Voter withCurrentAddress(Quorum.Voter voter) {
     RunningEngine current = running;
     try {
       return current == null ? voter : addresses.now(current.division().getRaftConf(), voter);
@@ -412,7 +412,7 @@ public final class RatisMetadataLog implements MetadataLog {
   }
 
   /// Whether this voter has lost entries, and stays out of elections ([Witnesses]).
-  boolean isBehind() {
+  boolean hasLostEntries() {
     return witnesses.isBehind();
   }
 

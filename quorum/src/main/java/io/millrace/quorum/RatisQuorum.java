@@ -99,7 +99,7 @@ final class RatisQuorum implements Quorum {
         leaderId == null ? NOBODY : Peers.nodeId(leaderId),
         Math.toIntExact(division.getInfo().getCurrentTerm()),
         machine.nextOffset(),
-        voters.stream().map(voter -> asItIs(kept, voter)).toList(),
+        voters.stream().map(voter -> withCurrentAddress(kept, voter)).toList(),
         replicas,
         observers(division).stream().map(each -> replica(division, each)).toList());
   }
@@ -135,7 +135,7 @@ final class RatisQuorum implements Quorum {
 
   /// The voter with its current address. The log may still have the address from when it became a
   /// voter.
-  private Voter asItIs(RaftConfiguration kept, Voter voter) {
+  private Voter withCurrentAddress(RaftConfiguration kept, Voter voter) {
     return Peers.id(voter).equals(engine.id()) ? settings.self() : addresses.now(kept, voter);
   }
 

@@ -153,7 +153,7 @@ final class SnapshotFiles implements StateMachineStorage {
         || bytes.getInt(4) != VERSION
         || bytes.getInt(HEADER_SIZE - 4) != checksum(bytes)) {
       throw new MetadataLogException(
-          "The header of " + path + " is damaged. " + QuorumDirectory.WAY_OUT);
+          "The header of " + path + " is damaged. " + QuorumDirectory.REMEDY);
     }
     Snapshot snapshot =
         new Snapshot(

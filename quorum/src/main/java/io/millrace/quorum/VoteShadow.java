@@ -128,7 +128,7 @@ final class VoteShadow {
     return new MetadataLogException(
         why
             + ". It cannot vote any more without risking that two nodes lead at once. "
-            + QuorumDirectory.WAY_OUT);
+            + QuorumDirectory.REMEDY);
   }
 
   private static Vote read(Disk disk, Path path, UUID group) throws IOException {

@@ -331,7 +331,8 @@ final class Witnesses {
     lock.lock();
     try {
       if (!hasAskedAll || !compared.contains(peer)) {
-        throw new IOException("voter " + nodeId + " has not exchanged its progress with the others yet");
+        throw new IOException(
+            "voter " + nodeId + " has not exchanged its progress with the others yet");
       }
       if (diverged.contains(peer)) {
         throw new IOException("voters " + nodeId + " and " + peer + " have different logs");

@@ -171,14 +171,14 @@ final class EngineLogTest {
     damaged[log.length - 1] = 0;
     damaged[log.length - 2] ^= 1;
     Files.write(segment, damaged);
-    assertThatThrownBy(() -> EngineLog.mend(quorum.host.disk(), engine, last))
+    assertThatThrownBy(() -> EngineLog.repair(quorum.host.disk(), engine, last))
         .isInstanceOf(MetadataLogException.class)
         .hasMessageContaining(segment.toString())
         .hasMessageContaining("entry " + last)
         .hasMessageContaining("restore the directory from a copy");
     assertThat(segment).hasBinaryContent(damaged);
 
-    assertThat(EngineLog.mend(quorum.host.disk(), engine, last - 1)).isEqualTo(last - 1);
+    assertThat(EngineLog.repair(quorum.host.disk(), engine, last - 1)).isEqualTo(last - 1);
     assertThat(Files.size(segment)).isEqualTo(ends.get(ends.size() - 2).longValue());
   }
 
@@ -203,34 +203,34 @@ final class EngineLogTest {
     segment("log_0-1", 0, 1);
     segment("log_inprogress_2", 2, 3);
     segment("log_inprogress_4", 4, 5);
-    assertThat(EngineLog.mend(quorum.host.disk(), engine, 5)).isEqualTo(5);
+    assertThat(EngineLog.repair(quorum.host.disk(), engine, 5)).isEqualTo(5);
     assertThat(segments())
         .as("not renamed")
         .containsExactly("log_0-1", "log_2-3", "log_inprogress_4");
 
     Files.delete(segment.resolveSibling("log_2-3"));
-    assertThatThrownBy(() -> EngineLog.mend(quorum.host.disk(), engine, 2))
+    assertThatThrownBy(() -> EngineLog.repair(quorum.host.disk(), engine, 2))
         .hasMessageContaining("Entries 2 to 3 are missing")
         .hasMessageContaining(engine.toString());
-    assertThat(EngineLog.mend(quorum.host.disk(), engine, 1)).isEqualTo(1);
+    assertThat(EngineLog.repair(quorum.host.disk(), engine, 1)).isEqualTo(1);
     assertThat(segments()).as("taken back in part").containsExactly("log_0-1");
 
     segment("log_2-5", 2, 3);
-    assertThat(EngineLog.mend(quorum.host.disk(), engine, 3)).isEqualTo(3);
+    assertThat(EngineLog.repair(quorum.host.disk(), engine, 3)).isEqualTo(3);
     assertThat(segments()).as("shortened").containsExactly("log_0-1", "log_2-3");
 
     Files.write(segment.resolveSibling("log_inprogress_4"), new byte[ADDED]);
-    assertThat(EngineLog.mend(quorum.host.disk(), engine, 3)).isEqualTo(3);
+    assertThat(EngineLog.repair(quorum.host.disk(), engine, 3)).isEqualTo(3);
     assertThat(segments()).as("new").containsExactly("log_0-1", "log_2-3");
 
     Path snapshot = engine.resolve("sm/%020d-%020d.snapshot".formatted(4, 1));
     Files.createFile(snapshot);
     segment("log_inprogress_5", 5, 6);
-    assertThat(EngineLog.mend(quorum.host.disk(), engine, 6)).isEqualTo(6);
+    assertThat(EngineLog.repair(quorum.host.disk(), engine, 6)).isEqualTo(6);
     assertThat(segments()).as("deleted in part").containsExactly("log_inprogress_5");
 
     Files.move(snapshot, snapshot.resolveSibling("%020d-%020d.snapshot".formatted(9, 1)));
-    assertThat(EngineLog.mend(quorum.host.disk(), engine, 6)).isEqualTo(9);
+    assertThat(EngineLog.repair(quorum.host.disk(), engine, 6)).isEqualTo(9);
     assertThat(segments()).as("before a received snapshot").isEmpty();
   }
 
@@ -239,12 +239,12 @@ final class EngineLogTest {
     Files.createFile(engine.resolve("sm/old"));
     Files.move(engine.resolve("sm"), engine.resolve("sm.tmp20261218"));
     Files.createDirectories(engine.resolve("tmp/snapshot-1"));
-    EngineLog.mend(quorum.host.disk(), engine, 0);
+    EngineLog.repair(quorum.host.disk(), engine, 0);
     assertThat(engine.resolve("sm/old")).exists();
     assertThat(engine.resolve("tmp")).doesNotExist();
 
     Files.createDirectories(engine.resolve("sm.tmp20261219"));
-    EngineLog.mend(quorum.host.disk(), engine, 0);
+    EngineLog.repair(quorum.host.disk(), engine, 0);
     assertThat(engine.resolve("sm/old")).exists();
     assertThat(engine.resolve("sm.tmp20261219")).doesNotExist();
   }

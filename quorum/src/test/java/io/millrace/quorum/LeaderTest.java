@@ -24,7 +24,7 @@ class LeaderTest {
   private final Simulation simulation = new Simulation(1);
   private final SimulatedHost host = simulation.host("node");
   private final Recorder recorder = new Recorder();
-  private final HandOver handOver = new HandOver(recorder);
+  private final FollowerDelivery handOver = new FollowerDelivery(recorder);
   private final SilentEngine engine = new SilentEngine();
   private final Leader leader = new Leader(host, handOver, engine);
 

@@ -78,7 +78,7 @@ class WitnessesTest {
 
       quorum.electAfter(Duration.ofMillis(100));
       quorum.startAll(new int[] {1, 2}, ALL);
-      quorum.await("voter 2 to know", () -> quorum.node(2).log().isBehind());
+      quorum.await("voter 2 to know", () -> quorum.node(2).log().hasLostEntries());
       // Many election timeouts. No leader may be elected, however long this takes.
       quorum.host.clock().sleep(Duration.ofSeconds(1));
       assertThat(quorum.leaderNow()).isEmpty();
@@ -90,7 +90,7 @@ class WitnessesTest {
           .containsExactly("yesterday", "today", "without 1", "all");
 
       // It has caught up, and votes again.
-      quorum.await("voter 2 to catch up", () -> !quorum.node(2).log().isBehind());
+      quorum.await("voter 2 to catch up", () -> !quorum.node(2).log().hasLostEntries());
       quorum.kill(3);
       quorum.commit("without 3");
     }
@@ -107,7 +107,7 @@ class WitnessesTest {
       copy("backup3", "node3");
 
       quorum.startAll(new int[] {1, 2}, ALL);
-      quorum.await("voter 2 to know", () -> quorum.node(2).log().isBehind());
+      quorum.await("voter 2 to know", () -> quorum.node(2).log().hasLostEntries());
       quorum.start(3, ALL);
       quorum.awaitEverywhere(quorum.commit("all"));
       assertThat(quorum.node(3).recorder().names()).containsExactly("yesterday", "today", "all");

@@ -23,7 +23,7 @@ public interface BrokerView {
         }
 
         @Override
-        public boolean isInTouch() {
+        public boolean hasControllerContact() {
           return true;
         }
       };
@@ -40,5 +40,5 @@ public interface BrokerView {
 
   /// Whether the controller has heard from this broker recently enough. If not, it may have
   /// considered the broker dead and elected other leaders for its partitions.
-  boolean isInTouch();
+  boolean hasControllerContact();
 }

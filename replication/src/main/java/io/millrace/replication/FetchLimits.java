@@ -13,7 +13,7 @@ public record FetchLimits(
     IsolationLevel isolation,
     int minBytes,
     int maxBytes,
-    boolean onlyNews,
+    boolean onlyChanged,
     boolean takesEmptyBatch) {
   public FetchLimits(IsolationLevel isolation, int minBytes, int maxBytes, boolean onlyNews) {
     this(isolation, minBytes, maxBytes, onlyNews, true);

@@ -65,7 +65,7 @@ public final class FetchSession {
 
   /// Counts change notifications, so that a waiting fetch knows whether to poll again.
   @GuardedBy("lock")
-  private long newsCount;
+  private long changeCount;
 
   @GuardedBy("lock")
   private int nextEpoch = 1;
@@ -240,7 +240,7 @@ public final class FetchSession {
       FetchLimits limits, Deadline deadline, BooleanSupplier abandoned)
       throws InterruptedException {
     while (true) {
-      long seen = newsCount();
+      long seen = changeCount();
       boolean isLast = closed || abandoned.getAsBoolean() || clock.isPast(deadline);
       Optional<List<FetchedPartition>> answer = poll(limits, isLast);
       if (answer.isPresent()) {
@@ -250,10 +250,10 @@ public final class FetchSession {
     }
   }
 
-  private long newsCount() {
+  private long changeCount() {
     lock.lock();
     try {
-      return newsCount;
+      return changeCount;
     } finally {
       lock.unlock();
     }
@@ -262,7 +262,7 @@ public final class FetchSession {
   private void awaitNews(long seen, Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
-      while (seen == newsCount && !clock.isPast(deadline)) {
+      while (seen == changeCount && !clock.isPast(deadline)) {
         clock.await(lock, news, deadline);
       }
     } finally {
@@ -287,7 +287,7 @@ public final class FetchSession {
   public void wake() {
     lock.lock();
     try {
-      newsCount++;
+      changeCount++;
       news.signalAll();
     } finally {
       lock.unlock();
@@ -301,7 +301,7 @@ public final class FetchSession {
         fetch.hasArrived = true;
         arrived.add(fetch);
       }
-      newsCount++;
+      changeCount++;
       news.signalAll();
     } finally {
       lock.unlock();
@@ -362,7 +362,7 @@ public final class FetchSession {
       results.forEach(FetchedPartition::release);
       return Optional.empty();
     }
-    return Optional.of(settle(looked, results, limits.onlyNews()));
+    return Optional.of(settle(looked, results, limits.onlyChanged()));
   }
 
   /// Decides which partitions stay in the queue and which results the client gets. Partitions that
@@ -374,7 +374,7 @@ public final class FetchSession {
     for (int i = 0; i < looked.size(); i++) {
       PartitionFetch fetch = looked.get(i);
       FetchedPartition result = results.get(i);
-      if (!onlyNews || fetch.isNews(result)) {
+      if (!onlyNews || fetch.hasChanges(result)) {
         fetch.told(result);
         told.add(result);
       }

@@ -83,7 +83,7 @@ public final class FetchSessions {
     long now = host.clock().nanos();
     lock.lock();
     try {
-      if ((slots.size() >= maxSessions && !evictIdle(now)) || !makeRoom(bytes, reader, now)) {
+      if ((slots.size() >= maxSessions && !evictIdle(now)) || !evictToFit(bytes, reader, now)) {
         return temporary(byTopicId, reader);
       }
       int id = newId();
@@ -105,7 +105,7 @@ public final class FetchSessions {
     try {
       Slot slot = slots.get(session.id());
       long growth = slot == null ? 0 : session.heapBytes() - slot.heapBytes;
-      if (growth > 0 && !makeRoom(growth, session.reader(), host.clock().nanos())) {
+      if (growth > 0 && !evictToFit(growth, session.reader(), host.clock().nanos())) {
         close(session.id());
         return false;
       }
@@ -121,7 +121,7 @@ public final class FetchSessions {
 
   /// Consumers leave half of the capacity to followers, which fetch all partitions all the time.
   @GuardedBy("lock")
-  private boolean makeRoom(long bytes, FetchReader reader, long now) {
+  private boolean evictToFit(long bytes, FetchReader reader, long now) {
     long most = reader.isReplica() ? maxBytes : maxBytes / 2;
     while (heapBytes + bytes > most) {
       if (bytes > most || !evictIdle(now)) {

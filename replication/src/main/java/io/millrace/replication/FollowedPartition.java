@@ -68,7 +68,7 @@ public final class FollowedPartition implements HostedPartition {
   /// The outcome of handling a leader's response.
   enum Progress {
     /// The next fetch can follow at once.
-    GOING_ON,
+    CONTINUE,
     /// The leader cannot serve the fetch yet, or not from this position. The next fetch follows
     /// after a backoff.
     RETRY,
@@ -121,7 +121,7 @@ public final class FollowedPartition implements HostedPartition {
       lock.unlock();
     }
     replica.onFlush(null);
-    watchers.tell();
+    watchers.notifyWatchers();
   }
 
   @Override
@@ -205,7 +205,7 @@ public final class FollowedPartition implements HostedPartition {
     }
     if (isRaised) {
       replica.noteRaised();
-      watchers.tell();
+      watchers.notifyWatchers();
     }
     return progress;
   }
@@ -235,7 +235,7 @@ public final class FollowedPartition implements HostedPartition {
       hasNewStart = true;
     }
     replica.raise(Math.min(answer.highWatermark(), log.logEndOffset()));
-    return isAdmitted ? Progress.GOING_ON : Progress.RETRY;
+    return isAdmitted ? Progress.CONTINUE : Progress.RETRY;
   }
 
   private boolean isAdmitted(@Nullable RecordData records) {
@@ -332,7 +332,7 @@ public final class FollowedPartition implements HostedPartition {
           leader);
     }
     replica.truncateTo(target);
-    return Progress.GOING_ON;
+    return Progress.CONTINUE;
   }
 
   @GuardedBy("lock")
@@ -369,6 +369,6 @@ public final class FollowedPartition implements HostedPartition {
         log.logEndOffset(),
         leader);
     replica.resetTo(leaderStart);
-    return Progress.GOING_ON;
+    return Progress.CONTINUE;
   }
 }

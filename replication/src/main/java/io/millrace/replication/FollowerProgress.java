@@ -57,7 +57,7 @@ final class FollowerProgress {
 
   /// Notes whether the follower has all records now. This is needed because its incremental fetches
   /// omit unchanged partitions.
-  void noteIfLevel(long leaderEnd, long nowNanos) {
+  void noteIfCaughtUp(long leaderEnd, long nowNanos) {
     if (endOffset == leaderEnd) {
       caughtUp(nowNanos);
     }

@@ -18,7 +18,7 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
   boolean isClosed();
 
   /// Whether requests must be handled as if the role had ended.
-  default boolean givesWay() {
+  default boolean redirectsClients() {
     return false;
   }
 

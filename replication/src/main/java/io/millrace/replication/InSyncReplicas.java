@@ -44,7 +44,7 @@ final class InSyncReplicas {
 
   /// Whether the controller is known to have a newer partition epoch. The next proposal waits for
   /// its metadata.
-  private boolean isBehind;
+  private boolean isMetadataStale;
 
   private boolean isUncertain;
   private long uncertainNanos;
@@ -79,7 +79,7 @@ final class InSyncReplicas {
     if (newer.partitionEpoch() > registration.partitionEpoch()) {
       proposed.clear();
       underWay = null;
-      isBehind = false;
+      isMetadataStale = false;
       isUncertain = false;
     }
     registration = newer;
@@ -170,9 +170,9 @@ final class InSyncReplicas {
   }
 
   /// Notes which followers have all records.
-  void noteLevel(long leaderEnd) {
+  void noteCaughtUpFollowers(long leaderEnd) {
     long now = context.clock().nanos();
-    followers.values().forEach(follower -> follower.noteIfLevel(leaderEnd, now));
+    followers.values().forEach(follower -> follower.noteIfCaughtUp(leaderEnd, now));
   }
 
   /// Returns the ISR change to propose now, if any. It removes lagging replicas. If there are none,
@@ -182,7 +182,7 @@ final class InSyncReplicas {
   /// @param least the high watermark, or the start offset of the leader epoch if that is higher
   Optional<IsrChanges.Proposal> propose(long least, long leaderStart, long leaderEnd) {
     long now = context.clock().nanos();
-    if (underWay != null || isBehind || now - pausedUntilNanos < 0) {
+    if (underWay != null || isMetadataStale || now - pausedUntilNanos < 0) {
       return Optional.empty();
     }
     List<Integer> isr = registration.isr();
@@ -246,7 +246,7 @@ final class InSyncReplicas {
         || !accepted.isr().containsAll(registration.isr())) {
       // Removed replicas may have been needed for commits. That depends on the settings at that
       // moment, which arrive with the metadata.
-      isBehind = true;
+      isMetadataStale = true;
     } else if (accepted.partitionEpoch() == registration.partitionEpoch()) {
       // The proposal has changed nothing.
       proposed.clear();
@@ -268,7 +268,7 @@ final class InSyncReplicas {
         || error == ErrorCode.FENCED_LEADER_EPOCH
         || error == ErrorCode.NEW_LEADER_ELECTED) {
       // The partition has changed already, perhaps by an earlier proposal of this leader.
-      isBehind = true;
+      isMetadataStale = true;
       return;
     }
     // An earlier proposal without a response might still arrive and be accepted.

@@ -47,7 +47,7 @@ final class LeaderFetcher {
 
   /// How long a fetch waits for a flush. A partition that is left out may have to wait for the end
   /// of a long poll, so this is well above the time of a flush on a busy disk.
-  private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration MAX_FLUSH_WAIT = Duration.ofSeconds(1);
 
   private final int leader;
   private final Clock clock;
@@ -195,7 +195,7 @@ final class LeaderFetcher {
             slot.flushDue = Deadline.NEVER;
             ready.add(slot.partition);
           } else {
-            slot.flushDue = slot.flushDue.earlier(Deadline.after(now, FLUSH_PATIENCE));
+            slot.flushDue = slot.flushDue.earlier(Deadline.after(now, MAX_FLUSH_WAIT));
             flushing.add(slot);
           }
         }
@@ -261,7 +261,7 @@ final class LeaderFetcher {
     } finally {
       flush(partitions);
     }
-    keepNewStarts(partitions);
+    checkpointNewStartOffsets(partitions);
   }
 
   /// Runs the flush on this task only if all partitions are in one log directory. Otherwise a
@@ -278,13 +278,14 @@ final class LeaderFetcher {
 
   /// Makes new log start offsets from the leader durable, with one checkpoint per directory. They
   /// are rare: they come from DeleteRecords requests and retention.
-  private void keepNewStarts(List<FollowedPartition> partitions) throws InterruptedException {
+  private void checkpointNewStartOffsets(List<FollowedPartition> partitions)
+      throws InterruptedException {
     Set<Checkpoints> changed = new LinkedHashSet<>();
     for (FollowedPartition partition : partitions) {
       partition.takeNewStart().ifPresent(changed::add);
     }
     for (Checkpoints checkpoints : changed) {
-      while (!isKept(checkpoints)) {
+      while (!tryCheckpoint(checkpoints)) {
         stop.await(options.maxBackoff());
       }
     }
@@ -293,7 +294,7 @@ final class LeaderFetcher {
   /// Writes the checkpoint. Returns false if the disk has no space for it, unless the fetcher is
   /// stopping. The new log start offset must not be reported to the leader until it is
   /// checkpointed.
-  private boolean isKept(Checkpoints checkpoints) {
+  private boolean tryCheckpoint(Checkpoints checkpoints) {
     try {
       checkpoints.write();
     } catch (DiskFullException e) {
@@ -328,7 +329,7 @@ final class LeaderFetcher {
     lock.lock();
     try {
       switch (progress) {
-        case GOING_ON -> slot.failures = 0;
+        case CONTINUE -> slot.failures = 0;
         case RETRY -> slot.notBefore = clock.deadlineIn(backoff(slot.failures++));
         case HALTED -> slot.isHalted = true;
       }

@@ -170,14 +170,14 @@ public final class LedPartition implements HostedPartition {
   /// Whether this broker is certainly still the leader. Otherwise another broker may have been
   /// elected without its knowledge.
   public boolean isSurelyLed() {
-    return !closed && context.brokers().isInTouch();
+    return !closed && context.brokers().hasControllerContact();
   }
 
   /// Whether the high watermark is at least as high as any that clients have seen. It may be lower
   /// until it reaches the offset where this leader epoch began (KIP-207), and when another broker
   /// may have been elected without this one knowing.
   public boolean isHighWatermarkCurrent() {
-    return replica.highWatermark() >= epochStart && context.brokers().isInTouch();
+    return replica.highWatermark() >= epochStart && context.brokers().hasControllerContact();
   }
 
   @Override
@@ -189,13 +189,13 @@ public final class LedPartition implements HostedPartition {
   /// may last long after the controller has replaced this leader: the task that would end it may be
   /// stuck in a disk call.
   @Override
-  public boolean givesWay() {
+  public boolean redirectsClients() {
     return isrSize > 1 && log.hangs();
   }
 
-  /// Wakes waiting fetches, after [#givesWay] may have changed.
+  /// Wakes waiting fetches, after [#redirectsClients] may have changed.
   public void wakeReaders() {
-    watchers.tell();
+    watchers.notifyWatchers();
   }
 
   /// Appends batches of a producer that cannot open a transaction (see [PartitionLog#append]). They
@@ -242,7 +242,7 @@ public final class LedPartition implements HostedPartition {
   }
 
   private AppendResult appended(AppendResult result) {
-    followers.tell();
+    followers.notifyWatchers();
     // If other replicas are in sync, the high watermark waits for them.
     if (isrSize == 1 && log.config().flushing().durability() == Durability.REPLICATED) {
       advance();
@@ -290,7 +290,7 @@ public final class LedPartition implements HostedPartition {
       if (isDecided || clock.isPast(deadline)) {
         return outcome;
       }
-      if (!context.brokers().isInTouch() || givesWay()) {
+      if (!context.brokers().hasControllerContact() || redirectsClients()) {
         return ErrorCode.NOT_LEADER_OR_FOLLOWER;
       }
     }
@@ -342,7 +342,7 @@ public final class LedPartition implements HostedPartition {
       if (closed || !inSync.hasFollowers()) {
         return;
       }
-      inSync.noteLevel(log.logEndOffset());
+      inSync.noteCaughtUpFollowers(log.logEndOffset());
       proposal = nextProposal();
       isComplete = inSync.isComplete();
     } finally {
@@ -352,7 +352,7 @@ public final class LedPartition implements HostedPartition {
     if (!isComplete) {
       // Retention sends no notification when it deletes records, and a replica cannot join the ISR
       // until it knows the new log start offset.
-      followers.tell();
+      followers.notifyWatchers();
     }
     // A replica that the high watermark waited for may be gone.
     advance();
@@ -413,7 +413,7 @@ public final class LedPartition implements HostedPartition {
   /// replica that still has them could become leader.
   public void deleteRecordsBefore(long offset) throws IOException {
     log.advanceLogStartOffset(offset);
-    watchers.tell();
+    watchers.notifyWatchers();
   }
 
   /// The lowest log start offset of all replicas that are alive.
@@ -480,7 +480,7 @@ public final class LedPartition implements HostedPartition {
     } finally {
       lock.unlock();
     }
-    watchers.tell();
+    watchers.notifyWatchers();
   }
 
   /// Whether everything below `endOffset` is committed. Then [#awaitCommitted] returns at once.
@@ -500,7 +500,7 @@ public final class LedPartition implements HostedPartition {
       lock.unlock();
     }
     replica.noteRaised();
-    watchers.tell();
+    watchers.notifyWatchers();
     lock.lock();
     try {
       announced = Math.max(announced, raisedTo);

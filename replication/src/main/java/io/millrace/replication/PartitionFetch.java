@@ -62,7 +62,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
   void moveTo(FetchPosition newPosition) {
     if (newPosition.currentLeaderEpoch() != position.currentLeaderEpoch()) {
       // In a new leader epoch, the follower has forgotten the offsets sent in the previous one.
-      forgetTold();
+      forgetSentOffsets();
     }
     position = newPosition;
     isUnreported = true;
@@ -224,20 +224,20 @@ final class PartitionFetch implements HostedPartition.Watcher {
   }
 
   /// Whether `result` contains anything new for the client, even if it has no records.
-  boolean isNews(FetchedPartition result) {
+  boolean hasChanges(FetchedPartition result) {
     return result.isUrgent()
         || result.records().sizeInBytes() > 0
         || !result.offsets().equals(told);
   }
 
-  private void forgetTold() {
+  private void forgetSentOffsets() {
     told = FetchedPartition.Offsets.UNKNOWN;
   }
 
   void told(FetchedPartition result) {
     if (result.isUrgent()) {
       // The client must act on this result first, and ignores its offsets.
-      forgetTold();
+      forgetSentOffsets();
       return;
     }
     if (throttle != null) {

@@ -81,7 +81,7 @@ public final class Partitions {
         key.isById()
             ? find(key.topicId(), key.partition())
             : find(new TopicPartition(key.topic(), key.partition()));
-    return found.isPresent() && found.get().givesWay() ? Optional.empty() : found;
+    return found.isPresent() && found.get().redirectsClients() ? Optional.empty() : found;
   }
 
   /// The partition, if it is followed here.

@@ -9,7 +9,8 @@ final class Watchers {
 
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// Replaced under the lock and never changed, so that [#tell] can read it without the lock.
+  /// Replaced under the lock and never changed, so that [#notifyWatchers] can read it without the
+  /// lock.
   private volatile HostedPartition.Watcher[] watchers = NOBODY;
 
   void add(HostedPartition.Watcher watcher) {
@@ -41,7 +42,7 @@ final class Watchers {
     }
   }
 
-  void tell() {
+  void notifyWatchers() {
     for (HostedPartition.Watcher watcher : watchers) {
       watcher.onChange();
     }

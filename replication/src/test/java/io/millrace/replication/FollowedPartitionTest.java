@@ -93,7 +93,7 @@ final class FollowedPartitionTest {
           take(followed, answer(9).records(records(9, 3, 1)).build());
           assertThat(
                   take(followed, answer(12).records(records(9, 4, 3)).logStartOffset(10).build()))
-              .isEqualTo(FollowedPartition.Progress.GOING_ON);
+              .isEqualTo(FollowedPartition.Progress.CONTINUE);
           assertThat(followed.log().logStartOffset()).isEqualTo(10);
           assertThat(followed.log().logEndOffset()).isEqualTo(12);
           assertThat(followed.highWatermark()).isEqualTo(12);
@@ -143,7 +143,7 @@ final class FollowedPartitionTest {
           before.close();
           FollowedPartition followed = follow(replica, 4, PartitionRegistration.NEVER);
           assertThat(take(followed, diverging(1, 4)))
-              .isEqualTo(FollowedPartition.Progress.GOING_ON);
+              .isEqualTo(FollowedPartition.Progress.CONTINUE);
           assertThat(followed.position()).contains(new FollowedPartition.Position(4, 4, 1, 0));
         });
   }
@@ -176,7 +176,7 @@ final class FollowedPartitionTest {
           assertThat(take(followed, diverging(1, 2))).isEqualTo(FollowedPartition.Progress.HALTED);
           assertThat(followed.log().logEndOffset()).isEqualTo(4);
           FollowedPartition after = follow(replica, 5, 3);
-          assertThat(take(after, diverging(1, 2))).isEqualTo(FollowedPartition.Progress.GOING_ON);
+          assertThat(take(after, diverging(1, 2))).isEqualTo(FollowedPartition.Progress.CONTINUE);
           assertThat(after.log().logEndOffset()).isEqualTo(2);
           assertThat(after.highWatermark()).isEqualTo(2);
           take(after, answer(4).records(records(2, 4, 2)).build());
@@ -198,7 +198,7 @@ final class FollowedPartitionTest {
           assertThat(take(followed, outOfRange.logStartOffset(-1).build()))
               .isEqualTo(FollowedPartition.Progress.RETRY);
           assertThat(take(followed, outOfRange.logStartOffset(50).build()))
-              .isEqualTo(FollowedPartition.Progress.GOING_ON);
+              .isEqualTo(FollowedPartition.Progress.CONTINUE);
           assertThat(followed.position()).contains(new FollowedPartition.Position(50, 4, -1, 50));
           assertThat(followed.highWatermark()).isEqualTo(50);
         });
@@ -239,7 +239,7 @@ final class FollowedPartitionTest {
               followed,
               answer(-1).errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code()).logStartOffset(7).build());
           assertThat(take(followed, answer(10).logStartOffset(7).records(records(5, 4, 5)).build()))
-              .isEqualTo(FollowedPartition.Progress.GOING_ON);
+              .isEqualTo(FollowedPartition.Progress.CONTINUE);
           assertThat(followed.position()).contains(new FollowedPartition.Position(10, 4, 4, 7));
           assertThat(followed.highWatermark()).isEqualTo(10);
         });

@@ -426,7 +426,7 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
   }
 
   @Override
-  public boolean isInTouch() {
+  public boolean hasControllerContact() {
     return isInTouch;
   }
 }

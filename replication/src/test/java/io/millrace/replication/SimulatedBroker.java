@@ -160,7 +160,7 @@ final class SimulatedBroker {
     /// A replica that lost all its files, because they were never flushed, copies everything again.
     private static void acceptDamage(Replica replica, boolean leads) throws IOException {
       PartitionLog log = replica.log();
-      if (log.damage().isOpen()) {
+      if (log.damage().isUnresolved()) {
         if (!leads && log.logStartOffset() == log.logEndOffset()) {
           replica.resetTo(0);
         }
@@ -205,7 +205,7 @@ final class SimulatedBroker {
     }
 
     @Override
-    public boolean isInTouch() {
+    public boolean hasControllerContact() {
       return true;
     }
   }

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 final class JavaApi {
   private JavaApi() {}
 
-  /// Returns the types of this project that the signatures of `roots` lead to, by name. Types in `internal` packages are no part of an API.
+  /// Returns the types of this project that the signatures of `roots` lead to, by name. Types in
+  /// `internal` packages are no part of an API.
   static SortedMap<String, Class<?>> reachableFrom(List<Class<?>> roots) {
     SortedMap<String, Class<?>> found = new TreeMap<>();
     ArrayDeque<Type> open = new ArrayDeque<>(roots);
@@ -30,7 +31,9 @@ final class JavaApi {
       switch (type) {
         case Class<?> array when array.isArray() -> open.add(array.getComponentType());
         case Class<?> named -> {
-          if (named.getName().startsWith("io.millrace.") && !named.getName().contains(".internal.") && isVisible(named.getModifiers())
+          if (named.getName().startsWith("io.millrace.")
+              && !named.getName().contains(".internal.")
+              && isVisible(named.getModifiers())
               && found.put(named.getName(), named) == null) {
             open.addAll(usedBy(named));
           }

@@ -1,9 +1,9 @@
 package io.millrace.test;
 
-import io.millrace.client.Delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Client;
+import io.millrace.client.Delivery;
 import io.millrace.client.error.ClientException;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
@@ -19,7 +19,12 @@ import org.junit.jupiter.api.Test;
 /// of [JavaApi#describe]. Generated messages are left out, because they follow Kafka's schemas.
 final class ReleasedApiTest {
   private static final List<Class<?>> ROOTS =
-      List.of(Client.class, ClientException.class, Delivery.class, TestBroker.class, MillraceTest.class);
+      List.of(
+          Client.class,
+          ClientException.class,
+          Delivery.class,
+          TestBroker.class,
+          MillraceTest.class);
   private static final String REQUIRES = "requires ";
 
   /// Returns what a program that was compiled against `released` would miss, or newly have to
@@ -50,7 +55,8 @@ final class ReleasedApiTest {
       if (line.startsWith(REQUIRES)) {
         List.of(line.substring(REQUIRES.length()).split("\\W+", -1)).forEach(required::remove);
       } else if (!present.contains(line)
-          && !present.contains(line.replaceFirst("^abstract ", "default ").replaceFirst("^final ", ""))) {
+          && !present.contains(
+              line.replaceFirst("^abstract ", "default ").replaceFirst("^final ", ""))) {
         breaks.add("lacks " + line);
       }
     }
@@ -90,6 +96,5 @@ final class ReleasedApiTest {
       }
     }
     assertThat(unmarked).isEmpty();
-    
   }
 }

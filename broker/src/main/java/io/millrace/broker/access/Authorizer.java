@@ -4,7 +4,7 @@ import io.millrace.broker.login.Principal;
 import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.Notices;
 import io.millrace.host.Clock;
-import io.millrace.metadata.AccessRules;
+import io.millrace.metadata.Acls;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
@@ -21,21 +21,21 @@ import org.slf4j.LoggerFactory;
 /// `allow.everyone.if.no.acl.found` configure.
 public final class Authorizer {
   private static final Logger LOG = LoggerFactory.getLogger(Authorizer.class);
-  private static final int MOST_WARNINGS = 20;
+  private static final int MAX_WARNINGS = 20;
 
   private final CommittedMetadata metadata;
   private final Set<String> superUsers;
   private final boolean isOpenWithoutRules;
   private final Notices refusals;
-  private final Consumer<Refusal> audit;
+  private final Consumer<Denial> audit;
   private final Clock clock;
 
   /// The most recently used ACLs. The index is rebuilt when the ACLs in the metadata change.
   private volatile Arranged arranged = new Arranged(ClusterImage.EMPTY.accessRules());
 
-  private record Arranged(AccessRules rules, RuleIndex index) {
-    Arranged(AccessRules rules) {
-      this(rules, new RuleIndex(rules.byId().values()));
+  private record Arranged(Acls rules, AclIndex index) {
+    Arranged(Acls rules) {
+      this(rules, new AclIndex(rules.byId().values()));
     }
   }
 
@@ -43,7 +43,7 @@ public final class Authorizer {
       CommittedMetadata metadata,
       Set<String> superUsers,
       boolean isOpenWithoutRules,
-      Consumer<Refusal> audit,
+      Consumer<Denial> audit,
       Clock clock) {
     this.metadata = metadata;
     this.superUsers = superUsers;
@@ -57,7 +57,7 @@ public final class Authorizer {
   ///
   /// @param audit receives every denial, whereas the log shows each only once a minute
   public static Optional<Authorizer> of(
-      Config settings, CommittedMetadata metadata, Consumer<Refusal> audit, Clock clock) {
+      Config settings, CommittedMetadata metadata, Consumer<Denial> audit, Clock clock) {
 
     if (!isConfigured(settings)) {
       return Optional.empty();
@@ -82,13 +82,13 @@ public final class Authorizer {
   }
 
   /// Returns the permissions of a request's sender.
-  public Rights of(Caller caller) {
+  public Permissions of(Caller caller) {
     return of(caller.principal(), caller.address().host());
   }
 
   /// Returns the permissions of a user who connects from `host`.
-  public Rights of(Principal principal, String host) {
-    return new Rights(this, principal, host);
+  public Permissions of(Principal principal, String host) {
+    return new Permissions(this, principal, host);
   }
 
   boolean allows(
@@ -96,8 +96,8 @@ public final class Authorizer {
     if (principal.hasNodeRights() || superUsers.contains(principal.toString())) {
       return true;
     }
-    RuleIndex.Found found = index().find(principal.toString(), host, operation, type, name);
-    return found.isAllowed() || (isOpenWithoutRules && !found.hasRules());
+    AclIndex.Found found = index().find(principal.toString(), host, operation, type, name);
+    return found.isAllowed() || (isOpenWithoutRules && !found.hasAcls());
   }
 
   boolean allowsSomewhere(
@@ -127,25 +127,25 @@ public final class Authorizer {
                 isDenied ? "a rule denies it" : "no rule allows it");
     refusals.log(refusal, "Refused: " + refusal);
     audit.accept(
-        new Refusal(clock.wallMs(), principal.toString(), host, operation, type, name, isDenied));
+        new Denial(clock.wallMs(), principal.toString(), host, operation, type, name, isDenied));
   }
 
   /// Warns about stored ACLs that no client can match, when they are added and at startup.
   @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
-  public void warnOfIdleRules(ImageDelta delta) {
-    AccessRules before = delta.before().accessRules();
+  public void warnOfUnmatchableAcls(ImageDelta delta) {
+    Acls before = delta.before().accessRules();
     if (before != delta.after().accessRules()) {
       delta.after().accessRules().byId().entrySet().stream()
           .filter(rule -> !before.byId().containsKey(rule.getKey()))
           .flatMap(rule -> rule.getValue().warning().stream())
-          .limit(MOST_WARNINGS)
+          .limit(MAX_WARNINGS)
           .forEach(LOG::warn);
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // comparing the ACLs would take longer than a lookup
-  private RuleIndex index() {
-    AccessRules now = metadata.committed().accessRules();
+  private AclIndex index() {
+    Acls now = metadata.committed().accessRules();
     Arranged known = arranged;
     if (known.rules() != now) {
       known = new Arranged(now);

@@ -1,6 +1,6 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.peer.ControllerAnswers;
+import io.millrace.broker.peer.ControllerResponses;
 import io.millrace.broker.peer.ControllerUnavailableException;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
@@ -97,7 +97,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
     }
     return switch (here.handle(request, context)) {
       case Reply.Now now ->
-          ControllerAnswers.isNotController(now.response()) ? new Reply.Later(forwarding) : now;
+          ControllerResponses.isNotController(now.response()) ? new Reply.Later(forwarding) : now;
       case Reply.Later(Reply.Answer answer) -> new Reply.Later(new Decided(answer, forwarding));
       case Reply.Silent silent -> silent;
       case Reply.Close close -> close;
@@ -138,7 +138,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
     @Override
     public ApiMessage await() throws IOException, InterruptedException {
       ApiMessage response = answer.await();
-      if (ControllerAnswers.isNotController(response)) {
+      if (ControllerResponses.isNotController(response)) {
         return otherwise.await();
       }
       awaitInForce();
@@ -173,7 +173,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
       while (!isAbandoned && !link.clock().isPast(deadline)) {
         boolean isLeading = link.isLeading().getAsBoolean();
         Optional<ApiMessage> response = isLeading ? Optional.of(answerHere()) : send();
-        if (response.isPresent() && !ControllerAnswers.isNotController(response.get())) {
+        if (response.isPresent() && !ControllerResponses.isNotController(response.get())) {
           if (isLeading) {
             awaitInForce();
           } else if (visibility.needsLatest()) {

@@ -2,8 +2,8 @@ package io.millrace.broker.api;
 
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
+import io.millrace.broker.access.Permissions;
 import io.millrace.broker.access.ResourceType;
-import io.millrace.broker.access.Rights;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
@@ -21,7 +21,7 @@ public interface Guard<Q extends ApiMessage> {
   /// Handles a request.
   ///
   /// @param asked the request and its sender
-  Reply handle(Asked<Q> asked) throws IOException, InterruptedException;
+  Reply handle(Call<Q> asked) throws IOException, InterruptedException;
 
   /// Returns the handler behind this guard.
   default ApiHandler<Q> protect(ApiHandler<Q> handler, Authorizer authorizer) {
@@ -33,7 +33,7 @@ public interface Guard<Q extends ApiMessage> {
   static <Q extends ApiMessage> Guard<Q> none() {
     return new Guard<>() {
       @Override
-      public Reply handle(Asked<Q> asked) throws IOException, InterruptedException {
+      public Reply handle(Call<Q> asked) throws IOException, InterruptedException {
         return asked.pass();
       }
 
@@ -58,8 +58,8 @@ public interface Guard<Q extends ApiMessage> {
   ///
   /// @param rights the permissions of the sender
   /// @param handler handles the authorized part
-  record Asked<Q extends ApiMessage>(
-      Q request, RequestContext context, Rights rights, ApiHandler<Q> handler) {
+  record Call<Q extends ApiMessage>(
+      Q request, RequestContext context, Permissions rights, ApiHandler<Q> handler) {
     public short version() {
       return context.version();
     }
@@ -76,7 +76,7 @@ public interface Guard<Q extends ApiMessage> {
 
     /// Passes the request if the client has a permission on the cluster.
     public Reply passWithCluster(Operation operation) throws IOException, InterruptedException {
-      return rights.mayWithCluster(operation)
+      return rights.authorizeOnCluster(operation)
           ? pass()
           : refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     }
@@ -84,7 +84,7 @@ public interface Guard<Q extends ApiMessage> {
     /// Likewise, for an API whose response has no top-level error.
     public Reply passWithCluster(Operation operation, Function<Q, ApiMessage> refusal)
         throws IOException, InterruptedException {
-      return rights.mayWithCluster(operation) ? pass() : new Reply.Now(refusal.apply(request));
+      return rights.authorizeOnCluster(operation) ? pass() : new Reply.Now(refusal.apply(request));
     }
 
     /// Responds with a top-level error. Closes the connection if the response has no such field.
@@ -111,7 +111,7 @@ public interface Guard<Q extends ApiMessage> {
     public Reply passWithKnownTopics(Q allowed) throws IOException, InterruptedException {
       return handler.handle(
           allowed,
-          context.seeing(topic -> rights.could(Operation.DESCRIBE, ResourceType.TOPIC, topic)));
+          context.seeing(topic -> rights.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic)));
     }
 
     /// Passes the authorized elements of a list to the handler, and adds errors for the rest.

@@ -14,6 +14,6 @@ record GuardedHandler<Q extends ApiMessage>(
   @Override
   public Reply handle(Q request, RequestContext context) throws IOException, InterruptedException {
     return guard.handle(
-        new Guard.Asked<>(request, context, authorizer.of(context.caller()), handler));
+        new Guard.Call<>(request, context, authorizer.of(context.caller()), handler));
   }
 }

@@ -1,6 +1,6 @@
 package io.millrace.broker.audit;
 
-import io.millrace.broker.access.Refusal;
+import io.millrace.broker.access.Denial;
 import io.millrace.host.Mailbox;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// topic, so the queue is created first. Safe for use by several tasks.
 public final class AuditQueue {
   /// Further denials are dropped.
-  static final int MOST_WAITING = 10_000;
+  static final int MAX_WAITING = 10_000;
 
   private final String topic;
-  private final Mailbox<Refusal> refusals = new Mailbox<>();
+  private final Mailbox<Denial> refusals = new Mailbox<>();
   private final AtomicInteger waiting = new AtomicInteger();
 
   /// @param topic the audit topic
@@ -25,8 +25,8 @@ public final class AuditQueue {
   }
 
   /// Adds a denial, unless the queue is full. Never waits.
-  public void offer(Refusal refusal) {
-    if (waiting.incrementAndGet() <= MOST_WAITING) {
+  public void offer(Denial refusal) {
+    if (waiting.incrementAndGet() <= MAX_WAITING) {
       refusals.put(refusal);
     } else {
       waiting.decrementAndGet();
@@ -38,8 +38,8 @@ public final class AuditQueue {
     return refusals.awaitItem();
   }
 
-  List<Refusal> takeAll() throws InterruptedException {
-    List<Refusal> all = refusals.takeAll();
+  List<Denial> takeAll() throws InterruptedException {
+    List<Denial> all = refusals.takeAll();
     waiting.addAndGet(-all.size());
     return all;
   }

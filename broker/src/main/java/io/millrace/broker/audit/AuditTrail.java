@@ -1,6 +1,6 @@
 package io.millrace.broker.audit;
 
-import io.millrace.broker.access.Refusal;
+import io.millrace.broker.access.Denial;
 import io.millrace.broker.producer.NodeProducer;
 import io.millrace.host.Host;
 import io.millrace.host.StopSignal;
@@ -28,7 +28,7 @@ public final class AuditTrail {
 
   /// The maximum text in a batch. Encoding may grow it sixfold, and the result must stay below
   /// `max.message.bytes`: an oversized batch would be rejected forever.
-  private static final int MOST_TEXT = 150_000;
+  private static final int MAX_TEXT = 150_000;
 
   /// An upper bound for the text of a denial, excluding its names.
   private static final int OTHER_TEXT = 200;
@@ -70,9 +70,9 @@ public final class AuditTrail {
   private void run() throws InterruptedException {
     while (queue.awaitItem()) {
       stopping.await(PAUSE); // lets more denials join the batch
-      List<Refusal> all = queue.takeAll();
+      List<Denial> all = queue.takeAll();
       for (int from = 0; from < all.size(); ) {
-        List<Refusal> some = firstBatch(all.subList(from, all.size()));
+        List<Denial> some = firstBatch(all.subList(from, all.size()));
         from += some.size();
         while (!write(some) && !stopping.await(PAUSE)) {
           // Meanwhile, further denials are queued or lost.
@@ -82,12 +82,12 @@ public final class AuditTrail {
   }
 
   /// Returns as many of the first denials as fit into a batch, and at least one.
-  static List<Refusal> firstBatch(List<Refusal> waiting) {
+  static List<Denial> firstBatch(List<Denial> waiting) {
     int count = 0;
     int text = 0;
-    for (Refusal each : waiting) {
+    for (Denial each : waiting) {
       text += OTHER_TEXT + 2 * each.user().length() + each.name().length();
-      if (count > 0 && text > MOST_TEXT) {
+      if (count > 0 && text > MAX_TEXT) {
         break;
       }
       count++;
@@ -95,7 +95,7 @@ public final class AuditTrail {
     return waiting.subList(0, count);
   }
 
-  private boolean write(List<Refusal> refusals) throws InterruptedException {
+  private boolean write(List<Denial> refusals) throws InterruptedException {
     try {
       producer.produce(topic, batch(refusals));
       return true;
@@ -106,9 +106,9 @@ public final class AuditTrail {
     }
   }
 
-  private static ByteBuffer batch(List<Refusal> refusals) {
+  private static ByteBuffer batch(List<Denial> refusals) {
     RecordBatchBuilder batch = new RecordBatchBuilder();
-    for (Refusal refusal : refusals) {
+    for (Denial refusal : refusals) {
       batch.append(
           refusal.timeMs(),
           refusal.user().getBytes(StandardCharsets.UTF_8),
@@ -117,7 +117,7 @@ public final class AuditTrail {
     return batch.build();
   }
 
-  private static String json(Refusal refusal) {
+  private static String json(Denial refusal) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("time", Instant.ofEpochMilli(refusal.timeMs()).toString());
     fields.put("user", refusal.user());

@@ -19,13 +19,13 @@ final class AccessSettings {
   static void check(ServerProperties properties) {
     String authorizer = properties.config().get(BrokerKeys.AUTHORIZER_CLASS_NAME).strip();
     if (!authorizer.isEmpty() && !AUTHORIZERS.contains(authorizer)) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           BrokerKeys.AUTHORIZER_CLASS_NAME,
           "is not a supported authorizer; use " + AUTHORIZERS.getFirst());
     }
     for (String user : properties.config().get(BrokerKeys.SUPER_USERS).split(";", -1)) {
       if (!authorizer.isEmpty() && !user.isBlank() && !user.strip().matches("[^:]+:.+")) {
-        throw properties.complaint(
+        throw properties.invalidValue(
             BrokerKeys.SUPER_USERS, "must be users as User:admin;User:other");
       }
     }

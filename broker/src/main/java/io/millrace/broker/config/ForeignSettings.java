@@ -48,7 +48,12 @@ final class ForeignSettings {
         .find(name)
         .map(ConfigDefinition::synonyms)
         .filter(synonyms -> !synonyms.isEmpty())
-        .map(synonyms -> name + " (a topic setting; the broker setting is " + synonyms.getFirst().name() + ")")
+        .map(
+            synonyms ->
+                name
+                    + " (a topic setting; the broker setting is "
+                    + synonyms.getFirst().name()
+                    + ")")
         .or(
             () ->
                 BrokerConfigs.table()

@@ -17,14 +17,15 @@ final class GroupProtocols {
   static void check(ServerProperties properties) {
     for (String name : properties.config().get(ASSIGNORS)) {
       if (Assignor.find(name).isEmpty()) {
-        throw properties.complaint(
+        throw properties.invalidValue(
             ASSIGNORS,
             "names '%s', which is unknown: the assignors are uniform and range, and custom classes are not supported"
                 .formatted(name));
       }
     }
     if (!properties.config().get(PROTOCOLS).contains("classic")) {
-      throw properties.complaint(PROTOCOLS, "must contain classic, which cannot be switched off");
+      throw properties.invalidValue(
+          PROTOCOLS, "must contain classic, which cannot be switched off");
     }
   }
 }

@@ -32,7 +32,7 @@ final class JaasFiles {
         return Optional.of(JaasFile.parse(surroundings.text(file), surroundings::property));
       } catch (IOException e) {
         throw new InvalidConfigException(
-            "the JAAS file " + ValueProviders.unreadable(file, e).getMessage());
+            "the JAAS file " + ConfigProviders.unreadable(file, e).getMessage());
       }
     } catch (IllegalArgumentException e) {
       throw new InvalidConfigException("the JAAS file " + name + ": " + e.getMessage());

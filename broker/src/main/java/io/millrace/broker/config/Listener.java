@@ -21,8 +21,8 @@ public record Listener(String name, Endpoint bind, Endpoint advertised, Listener
   }
 
   /// Whether clients can connect without authenticating by SASL or certificate.
-  public boolean letsStrangersIn() {
-    return !security.protocol().hasLogins()
+  public boolean allowsAnonymous() {
+    return !security.protocol().usesSasl()
         && security.tls().filter(tls -> tls.clients() == ClientCertificates.REQUIRED).isEmpty();
   }
 

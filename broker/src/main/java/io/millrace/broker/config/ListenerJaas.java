@@ -4,8 +4,8 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.security.sasl.JaasFile;
 import io.millrace.security.sasl.JaasLine;
+import io.millrace.security.sasl.OAuthBearerServer;
 import io.millrace.security.sasl.Scram;
-import io.millrace.security.sasl.TokenServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +66,7 @@ final class ListenerJaas {
     }
 
     private boolean hasPasswords() {
-      return !mechanism.equals(TokenServer.MECHANISM);
+      return !mechanism.equals(OAuthBearerServer.MECHANISM);
     }
   }
 
@@ -99,7 +99,7 @@ final class ListenerJaas {
       check(line);
       return line;
     } catch (IllegalArgumentException e) {
-      throw properties.mistake(name, name + ": " + e.getMessage());
+      throw properties.errorAt(name, name + ": " + e.getMessage());
     }
   }
 

@@ -56,7 +56,7 @@ final class ListenerParser {
     SortedMap<String, Endpoint> advertised = parse(ADVERTISED);
     for (String name : advertised.keySet()) {
       if (!binds.containsKey(name)) {
-        throw properties.complaint(
+        throw properties.invalidValue(
             ADVERTISED, "names listener " + name + ", which setting listeners does not have");
       }
     }
@@ -74,7 +74,7 @@ final class ListenerParser {
       }
     }
     if (isBroker && clients.isEmpty()) {
-      throw properties.complaint(LISTENERS, "has no address for clients");
+      throw properties.invalidValue(LISTENERS, "has no address for clients");
     }
     return new Parsed(List.copyOf(clients), controller);
   }
@@ -101,7 +101,7 @@ final class ListenerParser {
   /// The address from `advertised.listeners`, with the host filled in.
   private Endpoint reachable(Endpoint advertised) {
     if (isEveryAddress(advertised.host())) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           ADVERTISED,
           "has %s, which stands for all addresses of a machine: clients would look for the broker on"
                   .formatted(advertised.host())
@@ -122,7 +122,7 @@ final class ListenerParser {
       return named.orElseGet(() -> onThisMachine(bind));
     }
     if (isEverywhere && !areOthersNamed) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           LISTENERS,
           "is not an address that clients can connect to. Set advertised.listeners to the one"
               + " they should use");
@@ -144,13 +144,13 @@ final class ListenerParser {
     for (String text : properties.config().get(setting)) {
       int colon = text.indexOf("://");
       if (colon <= 0) {
-        throw properties.complaint(
+        throw properties.invalidValue(
             setting, "must be addresses as PLAINTEXT://host:port, separated by commas");
       }
       String name = text.substring(0, colon).toUpperCase(Locale.ROOT);
       Endpoint endpoint = parseAddress(setting, text.substring(colon + 3));
       if (endpoints.put(name, endpoint) != null) {
-        throw properties.complaint(setting, "has two addresses named " + name);
+        throw properties.invalidValue(setting, "has two addresses named " + name);
       }
     }
     return endpoints;
@@ -181,7 +181,7 @@ final class ListenerParser {
 
   private static InvalidConfigException badPort(
       ServerProperties properties, ConfigKey<?> setting, String address) {
-    return properties.complaint(
+    return properties.invalidValue(
         setting,
         "must end in a port from 0 (any free one) to " + MAX_PORT + ", but has '" + address + "'");
   }

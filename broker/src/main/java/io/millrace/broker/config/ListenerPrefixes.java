@@ -85,7 +85,7 @@ final class ListenerPrefixes {
     ListenerSecurity security = own.get(listener);
     if (security == null) {
       if (!elsewhere.contains(listener) && restricts(split.setting(), value)) {
-        throw properties.mistake(
+        throw properties.errorAt(
             name,
             "%s has no effect: there is no listener %s, only %s. Correct the name, or remove the setting"
                 .formatted(name, listener, String.join(", ", own.keySet())));
@@ -95,7 +95,7 @@ final class ListenerPrefixes {
     if (split.setting().equals(CLIENT_AUTH)
         && value.equals("required")
         && security.tls().isEmpty()) {
-      throw properties.mistake(
+      throw properties.errorAt(
           name,
           "%s: certificates cannot be required, since listener %s has the protocol %s"
               .formatted(name, listener, security.protocol()));
@@ -103,7 +103,7 @@ final class ListenerPrefixes {
     if (split.setting().startsWith("ssl.")) {
       return security.tls().isPresent();
     }
-    List<String> mechanisms = security.logins().map(LoginSettings::mechanisms).orElse(List.of());
+    List<String> mechanisms = security.sasl().map(SaslSettings::mechanisms).orElse(List.of());
     Optional<String> needed =
         SecurityScope.of(split.setting()).orElseThrow() == SecurityScope.OAUTHBEARER
             ? Optional.of(SecurityScope.OAUTHBEARER.name())

@@ -13,15 +13,15 @@ import java.util.Optional;
 public record ListenerSecurity(
     Protocol protocol,
     Optional<TlsSettings> tls,
-    CertificateNames names,
-    Optional<LoginSettings> logins,
+    PrincipalMappingRules names,
+    Optional<SaslSettings> sasl,
     Optional<ListenerStores> stores) {
   /// For a listener that admits any client.
   public static final ListenerSecurity NONE =
       new ListenerSecurity(
           Protocol.PLAINTEXT,
           Optional.empty(),
-          CertificateNames.DEFAULT,
+          PrincipalMappingRules.DEFAULT,
           Optional.empty(),
           Optional.empty());
 }

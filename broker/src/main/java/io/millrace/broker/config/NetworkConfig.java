@@ -25,15 +25,15 @@ public record NetworkConfig(
     Connections connections,
     Requests requests,
     List<Listener> web,
-    ValueProviders providers) {
+    ConfigProviders providers) {
 
   private static final String PLAINTEXT = "PLAINTEXT";
 
   /// Enough for the first requests of a client, including the names in them.
-  private static final int LEAST_REQUEST_BYTES = 1024;
+  private static final int MIN_REQUEST_BYTES = 1024;
 
   /// Another node's response may be this large, however small the limit for client requests is.
-  private static final int LEAST_RESPONSE_BYTES = 100 << 20;
+  private static final int MIN_RESPONSE_BYTES = 100 << 20;
 
   public NetworkConfig {
     listeners = List.copyOf(listeners);
@@ -109,7 +109,7 @@ public record NetworkConfig(
   /// A follower gets as many bytes as it asks for, or one larger batch, whose size the request
   /// limit bounds.
   private static int maxResponseBytes(Config config) {
-    long request = Math.max(config.get(BrokerKeys.SOCKET_REQUEST_MAX_BYTES), LEAST_RESPONSE_BYTES);
+    long request = Math.max(config.get(BrokerKeys.SOCKET_REQUEST_MAX_BYTES), MIN_RESPONSE_BYTES);
     return (int)
         Math.min(
             config.get(BrokerKeys.REPLICA_FETCH_RESPONSE_MAX_BYTES) + request, Integer.MAX_VALUE);
@@ -128,15 +128,15 @@ public record NetworkConfig(
     Optional<String> given =
         properties.config().find(setting).map(name -> name.toUpperCase(Locale.ROOT));
     if (given.isPresent() && !names.isEmpty() && !names.contains(given.get())) {
-      throw properties.complaint(setting, "is none of the listeners " + names);
+      throw properties.invalidValue(setting, "is none of the listeners " + names);
     }
-    if (given.isEmpty() && properties.isGiven(byProtocol) && !names.isEmpty()) {
+    if (given.isEmpty() && properties.isSet(byProtocol) && !names.isEmpty()) {
       String wanted = properties.config().get(byProtocol);
       return listeners.stream()
           .filter(listener -> listener.security().protocol().name().equals(wanted))
           .findFirst()
           .orElseThrow(
-              () -> properties.complaint(byProtocol, "is the protocol of none of " + names))
+              () -> properties.invalidValue(byProtocol, "is the protocol of none of " + names))
           .name();
     }
     if (names.isEmpty()) {
@@ -147,17 +147,17 @@ public record NetworkConfig(
 
   private static Requests requests(ServerProperties properties, Machine machine) {
     int maxBytes = properties.config().get(BrokerKeys.SOCKET_REQUEST_MAX_BYTES);
-    if (maxBytes < LEAST_REQUEST_BYTES) {
-      throw properties.complaint(
+    if (maxBytes < MIN_REQUEST_BYTES) {
+      throw properties.invalidValue(
           BrokerKeys.SOCKET_REQUEST_MAX_BYTES,
-          "must be at least " + LEAST_REQUEST_BYTES + ": nobody could connect");
+          "must be at least " + MIN_REQUEST_BYTES + ": nobody could connect");
     }
     long queued = properties.config().get(BrokerKeys.QUEUED_MAX_REQUEST_BYTES);
     if (queued <= 0) {
       return new Requests(maxBytes, Math.max(maxBytes, machine.bufferBytes() / 2));
     }
     if (queued < maxBytes) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           BrokerKeys.QUEUED_MAX_REQUEST_BYTES,
           "must be at least socket.request.max.bytes (" + maxBytes + "), or -1");
     }

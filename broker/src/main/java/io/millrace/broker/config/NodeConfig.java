@@ -36,7 +36,7 @@ public record NodeConfig(
   private static int id(ServerProperties properties) {
     Config config = properties.config();
     int brokerId = config.get(BrokerKeys.BROKER_ID);
-    if (properties.isGiven(BrokerKeys.NODE_ID) || brokerId < 0) {
+    if (properties.isSet(BrokerKeys.NODE_ID) || brokerId < 0) {
       return config.get(BrokerKeys.NODE_ID);
     }
     return brokerId;

@@ -9,12 +9,12 @@ public enum Protocol {
 
   private final short id;
   private final boolean isEncrypted;
-  private final boolean hasLogins;
+  private final boolean usesSasl;
 
   Protocol(int id, boolean isEncrypted, boolean hasLogins) {
     this.id = (short) id;
     this.isEncrypted = isEncrypted;
-    this.hasLogins = hasLogins;
+    this.usesSasl = hasLogins;
   }
 
   /// Its id in the metadata.
@@ -28,7 +28,7 @@ public enum Protocol {
   }
 
   /// Whether clients must authenticate by SASL.
-  public boolean hasLogins() {
-    return hasLogins;
+  public boolean usesSasl() {
+    return usesSasl;
   }
 }

@@ -25,7 +25,7 @@ record ProtocolMap(ServerProperties properties, List<String> controllerNames) {
         return protocol;
       }
     }
-    throw properties.complaint(
+    throw properties.invalidValue(
         setting,
         "has a listener "
             + listener

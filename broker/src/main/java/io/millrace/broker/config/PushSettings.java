@@ -48,7 +48,7 @@ public record PushSettings(URI collector, Map<String, String> headers, Duration 
     } catch (IllegalArgumentException e) {
       // rejected below
     }
-    throw properties.complaint(
+    throw properties.invalidValue(
         BrokerKeys.OTEL_EXPORTER_OTLP_ENDPOINT, "must be a URL such as http://collector:4318");
   }
 

@@ -70,7 +70,7 @@ public record QuorumConfig(
     boolean needsListener =
         membership == Membership.VOTER || membership == Membership.CANDIDATE || !node.isBroker();
     if (needsListener && network.controller().isEmpty()) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           BrokerKeys.LISTENERS,
           "has no address for controller.listener.names: a node that keeps the metadata with"
               + " others needs one, as in CONTROLLER://host:9093");
@@ -100,7 +100,7 @@ public record QuorumConfig(
         && controllers.stream()
             .map(Endpoint::host)
             .noneMatch(host -> Listener.isLoopback(host) || machine.isHere().test(host))) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           BrokerKeys.LISTENERS,
           "can be reached from this machine only, but the controllers are on others: name an"
               + " address that other brokers and clients can use");
@@ -117,7 +117,7 @@ public record QuorumConfig(
     boolean isNamed = find(voters, node.id()).isPresent();
     if (!node.isController()) {
       if (bootstrap.isEmpty()) {
-        throw properties.complaint(
+        throw properties.invalidValue(
             BrokerKeys.PROCESS_ROLES,
             "makes this node a broker only: set "
                 + BOOTSTRAP
@@ -126,15 +126,16 @@ public record QuorumConfig(
                 + " to where the controllers are");
       }
       if (isNamed) {
-        throw properties.complaint(
-            VOTERS, "names this node (" + node.id() + "), but process.roles does not include controller");
+        throw properties.invalidValue(
+            VOTERS,
+            "names this node (" + node.id() + "), but process.roles does not include controller");
       }
       return Membership.OBSERVER;
     }
     if (!voters.isEmpty()) {
       checkAddress(properties, node, network, voters);
       if (!isNamed) {
-        throw properties.complaint(VOTERS, "does not name this node (" + node.id() + ")");
+        throw properties.invalidValue(VOTERS, "does not name this node (" + node.id() + ")");
       }
       return Membership.VOTER;
     }
@@ -151,7 +152,7 @@ public record QuorumConfig(
     for (Quorum.Voter voter : voters) {
       boolean isHere = own.filter(new Endpoint(voter.host(), voter.port())::equals).isPresent();
       if (isHere && voter.nodeId() != node.id()) {
-        throw properties.complaint(
+        throw properties.invalidValue(
             VOTERS,
             "says that node %d is at the address of this one, whose node.id is %d"
                 .formatted(voter.nodeId(), node.id()));
@@ -222,7 +223,7 @@ public record QuorumConfig(
       }
       Endpoint address = ListenerParser.address(properties, VOTERS, text.substring(at + 1));
       if (find(voters, id).isPresent()) {
-        throw properties.complaint(VOTERS, "names node " + id + " twice");
+        throw properties.invalidValue(VOTERS, "names node " + id + " twice");
       }
       voters.add(new Quorum.Voter(id, Uuid.ZERO, listener, address.host(), address.port()));
     }
@@ -233,7 +234,7 @@ public record QuorumConfig(
   }
 
   private static RuntimeException malformed(ServerProperties properties) {
-    return properties.complaint(
+    return properties.invalidValue(
         VOTERS, "must be voters as 1@host:9093, separated by commas, with ids from 0 on");
   }
 }

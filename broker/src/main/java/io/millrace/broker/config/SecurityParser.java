@@ -5,8 +5,8 @@ import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.ConfigKey;
 import io.millrace.metadata.config.StoreKeys;
 import io.millrace.security.sasl.JaasLine;
+import io.millrace.security.sasl.OAuthBearerServer;
 import io.millrace.security.sasl.Scram;
-import io.millrace.security.sasl.TokenServer;
 import io.millrace.security.tls.TlsSettings;
 import io.millrace.security.tls.TlsSettings.ClientCertificates;
 import java.time.Duration;
@@ -23,7 +23,8 @@ final class SecurityParser {
 
   /// The supported mechanisms, in order of preference.
   private static final List<String> MECHANISMS =
-      List.of(Scram.SHA_512.mechanism(), Scram.SHA_256.mechanism(), PLAIN, TokenServer.MECHANISM);
+      List.of(
+          Scram.SHA_512.mechanism(), Scram.SHA_256.mechanism(), PLAIN, OAuthBearerServer.MECHANISM);
 
   private final ServerProperties properties;
 
@@ -41,12 +42,12 @@ final class SecurityParser {
         of(
             listener,
             protocol,
-            clients(listener, protocol.hasLogins(), config),
-            protocol.hasLogins()
+            clients(listener, protocol.usesSasl(), config),
+            protocol.usesSasl()
                 ? Optional.of(logins(listener, enabled(listener, config), ownMechanism, true))
                 : Optional.empty());
     if (protocol.isEncrypted() && security.tls().flatMap(TlsSettings::own).isEmpty()) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           BrokerKeys.LISTENERS,
           "has %s with TLS, which needs a key with a certificate: set %s or %s"
               .formatted(listener, BrokerKeys.SSL_KEYSTORE_LOCATION, BrokerKeys.SSL_KEYSTORE_KEY));
@@ -60,7 +61,7 @@ final class SecurityParser {
     Config config = properties.ofListener(listener);
     // The setting without a prefix may be meant for this node's own listeners only.
     ClientCertificates clients = clients(listener, true, config);
-    if (!protocol.hasLogins()) {
+    if (!protocol.usesSasl()) {
       return of(listener, protocol, clients, Optional.empty());
     }
     List<String> mechanisms =
@@ -92,10 +93,10 @@ final class SecurityParser {
       String listener,
       Protocol protocol,
       ClientCertificates clients,
-      Optional<LoginSettings> logins) {
+      Optional<SaslSettings> logins) {
     if (!protocol.isEncrypted()) {
       return new ListenerSecurity(
-          protocol, Optional.empty(), CertificateNames.DEFAULT, logins, Optional.empty());
+          protocol, Optional.empty(), PrincipalMappingRules.DEFAULT, logins, Optional.empty());
     }
     Config config = properties.ofListener(listener);
     ListenerStores stores =
@@ -119,14 +120,14 @@ final class SecurityParser {
         protocol, Optional.of(tls), names(listener, config), logins, Optional.of(stores));
   }
 
-  private CertificateNames names(String listener, Config config) {
+  private PrincipalMappingRules names(String listener, Config config) {
     String setting = BrokerKeys.SSL_PRINCIPAL_MAPPING_RULES.name();
     String rules = config.get(BrokerKeys.SSL_PRINCIPAL_MAPPING_RULES);
     try {
-      return CertificateNames.parse(rules);
+      return PrincipalMappingRules.parse(rules);
     } catch (IllegalArgumentException e) {
       String name = properties.nameOfListener(listener, setting).orElse(setting);
-      throw properties.mistake(
+      throw properties.errorAt(
           name,
           "%s: '%s' must be rules as RULE:pattern/replacement/L or DEFAULT, separated by commas"
               .formatted(name, rules));
@@ -153,7 +154,7 @@ final class SecurityParser {
             .toList();
     for (String mechanism : mechanisms) {
       if (!MECHANISMS.contains(mechanism)) {
-        throw properties.complaint(
+        throw properties.invalidValue(
             BrokerKeys.LISTENERS,
             "has %s, where clients would authenticate by %s, which this version does not have: set %s to some of %s"
                 .formatted(
@@ -167,7 +168,7 @@ final class SecurityParser {
   }
 
   /// @param isServed whether clients authenticate at this node
-  private LoginSettings logins(
+  private SaslSettings logins(
       String listener, List<String> mechanisms, ConfigKey<String> ownMechanism, boolean isServed) {
     Config config = properties.ofListener(listener);
     ListenerJaas jaas = new ListenerJaas(properties, listener, mechanisms);
@@ -181,18 +182,18 @@ final class SecurityParser {
           properties.ofMechanism(listener, mechanism).get(BrokerKeys.CONNECTIONS_MAX_REAUTH_MS);
       maxSessions.put(mechanism, Duration.ofMillis(Math.clamp(ms, 0, Config.FOREVER.toMillis())));
     }
-    return new LoginSettings(
+    return new SaslSettings(
         mechanisms,
         jaas.users(),
         own.flatMap(entry -> entry.line().credentials(entry.mechanism())),
         own.map(ListenerJaas.Entry::line)
             .filter(line -> !line.isDelegationToken())
             .flatMap(JaasLine::username),
-        isServed && mechanisms.contains(TokenServer.MECHANISM)
+        isServed && mechanisms.contains(OAuthBearerServer.MECHANISM)
             ? Optional.of(
-                TokenSettings.of(
+                OAuthSettings.of(
                     listener,
-                    properties.ofMechanism(listener, TokenServer.MECHANISM),
+                    properties.ofMechanism(listener, OAuthBearerServer.MECHANISM),
                     jaas.ofTokens()))
             : Optional.empty(),
         maxSessions,

@@ -41,7 +41,7 @@ public final class ServerProperties {
     this.surroundings = surroundings;
     TreeMap<String, Given> ofClients = new TreeMap<>();
     for (Map.Entry<String, Given> each : all.entrySet()) {
-      if (ClientLines.contains(each.getKey())) {
+      if (ClientSettingsCheck.contains(each.getKey())) {
         ofClients.put(each.getKey(), each.getValue());
       } else {
         add(each.getKey(), each.getValue());
@@ -50,7 +50,8 @@ public final class ServerProperties {
     // An error in a combination of settings has no single origin.
     this.config = BrokerConfigs.read(values(given));
     for (Map.Entry<String, Given> each : ofClients.entrySet()) {
-      if (ClientLines.isFulfilled(each.getKey(), each.getValue().value(), config, ofListeners())) {
+      if (ClientSettingsCheck.isFulfilled(
+          each.getKey(), each.getValue().value(), config, ofListeners())) {
         ignored.add(each.getKey());
       } else {
         add(each.getKey(), each.getValue());
@@ -86,7 +87,7 @@ public final class ServerProperties {
   }
 
   private static void checkProtection(String name, String value) {
-    Optional<String> complaint = Protection.complaint(name, value);
+    Optional<String> complaint = Protection.validationError(name, value);
     if (complaint.isPresent()) {
       throw new InvalidConfigException(
           complaint.get() + ". Remove the setting if the broker may run without");
@@ -144,7 +145,7 @@ public final class ServerProperties {
     return config;
   }
 
-  public boolean isGiven(ConfigKey<?> key) {
+  public boolean isSet(ConfigKey<?> key) {
     return given.containsKey(key.name());
   }
 
@@ -212,8 +213,8 @@ public final class ServerProperties {
     return each == null ? "" : each.value();
   }
 
-  ValueProviders providers() {
-    return new ValueProviders(values(given), surroundings);
+  ConfigProviders providers() {
+    return new ConfigProviders(values(given), surroundings);
   }
 
   /// Reads the JAAS file that the JVM's system property names, if any.
@@ -227,13 +228,13 @@ public final class ServerProperties {
   }
 
   /// Returns an error about the value of a setting. Not for secrets: it shows the value.
-  InvalidConfigException complaint(ConfigKey<?> key, String complaint) {
-    return mistake(
+  InvalidConfigException invalidValue(ConfigKey<?> key, String complaint) {
+    return errorAt(
         key.name(), key + ": '" + config.findText(key.name()).orElse("") + "' " + complaint);
   }
 
   /// Returns an error whose message says where the name was set.
-  InvalidConfigException mistake(String name, String message) {
+  InvalidConfigException errorAt(String name, String message) {
     Given each = given.get(name);
     return at(each == null ? "the default" : each.origin(), message);
   }
@@ -332,7 +333,7 @@ public final class ServerProperties {
 
     /// Checks everything. Throws [InvalidConfigException].
     public ServerProperties build() {
-      ValueProviders providers = new ValueProviders(values(given), surroundings);
+      ConfigProviders providers = new ConfigProviders(values(given), surroundings);
       TreeMap<String, Given> resolved = new TreeMap<>();
       for (Map.Entry<String, Given> each : given.entrySet()) {
         String name = each.getKey();
@@ -342,7 +343,7 @@ public final class ServerProperties {
       return new ServerProperties(resolved, surroundings);
     }
 
-    private static Given resolve(ValueProviders providers, String name, Given each) {
+    private static Given resolve(ConfigProviders providers, String name, Given each) {
       if (BrokerConfigs.find(name).isEmpty()) {
         return each; // the value is unused, and its provider may belong to another program
       }

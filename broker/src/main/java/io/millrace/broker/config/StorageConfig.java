@@ -50,7 +50,7 @@ public record StorageConfig(
 
   private static List<Path> directories(ServerProperties properties) {
     ConfigKey<List<String>> setting =
-        properties.isGiven(BrokerKeys.LOG_DIRS) ? BrokerKeys.LOG_DIRS : BrokerKeys.LOG_DIR;
+        properties.isSet(BrokerKeys.LOG_DIRS) ? BrokerKeys.LOG_DIRS : BrokerKeys.LOG_DIR;
     List<Path> directories = new ArrayList<>();
     for (String each : properties.config().get(setting)) {
       directories.add(path(properties, setting, each));
@@ -62,7 +62,7 @@ public record StorageConfig(
     try {
       return Path.of(given).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
-      throw properties.complaint(setting, "is not a path: " + e.getReason());
+      throw properties.invalidValue(setting, "is not a path: " + e.getReason());
     }
   }
 }

@@ -16,7 +16,7 @@ public record TopicDefaults(boolean autoCreate, int partitions, short replicatio
     Config config = properties.config();
     int factor = config.get(BrokerKeys.DEFAULT_REPLICATION_FACTOR);
     if (factor < 1 || factor > Short.MAX_VALUE) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           BrokerKeys.DEFAULT_REPLICATION_FACTOR, "must be from 1 to " + Short.MAX_VALUE);
     }
     return new TopicDefaults(

@@ -22,7 +22,7 @@ final class WebListeners {
     for (String text : properties.config().get(SETTING)) {
       boolean isEncrypted = text.startsWith(ENCRYPTED);
       if (!isEncrypted && !text.startsWith(PLAIN)) {
-        throw properties.complaint(
+        throw properties.invalidValue(
             SETTING, "must be addresses as http://host:port or https://host:port");
       }
       String address = text.substring((isEncrypted ? ENCRYPTED : PLAIN).length());
@@ -44,7 +44,7 @@ final class WebListeners {
     }
     ListenerSecurity security = new SecurityParser(properties).ofPages("HTTPS");
     if (security.tls().flatMap(TlsSettings::own).isEmpty()) {
-      throw properties.complaint(
+      throw properties.invalidValue(
           SETTING,
           "needs a key with a certificate: set %s or %s"
               .formatted(BrokerKeys.SSL_KEYSTORE_LOCATION, BrokerKeys.SSL_KEYSTORE_KEY));

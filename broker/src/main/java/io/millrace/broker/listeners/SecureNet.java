@@ -1,12 +1,12 @@
 package io.millrace.broker.listeners;
 
 import io.millrace.broker.config.BrokerConfig;
+import io.millrace.broker.config.ConfigProviders;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.ListenerStores;
-import io.millrace.broker.config.LoginSettings;
 import io.millrace.broker.config.Protocol;
 import io.millrace.broker.config.QuorumConfig;
-import io.millrace.broker.config.ValueProviders;
+import io.millrace.broker.config.SaslSettings;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
@@ -36,7 +36,7 @@ public final class SecureNet {
 
   private final Host host;
   private final BrokerConfig config;
-  private final ValueProviders providers;
+  private final ConfigProviders providers;
   private final StoreFile file;
   private StoreFile.Content kept = new StoreFile.Content(-1, new TreeMap<>());
   private final List<Encrypted> known = new CopyOnWriteArrayList<>();
@@ -163,7 +163,7 @@ public final class SecureNet {
 
   /// Where the certificate identifies the user, a connection is closed if no mapping rule matches.
   private static Tls.NameCheck names(ListenerSecurity security) {
-    if (security.protocol().hasLogins()) {
+    if (security.protocol().usesSasl()) {
       return Tls.NameCheck.ANY;
     }
     return name -> {
@@ -191,6 +191,6 @@ public final class SecureNet {
         host.with(of(security, "connections to other nodes")),
         "node-" + nodeId,
         maxBytes,
-        security.logins().flatMap(LoginSettings::own));
+        security.sasl().flatMap(SaslSettings::own));
   }
 }

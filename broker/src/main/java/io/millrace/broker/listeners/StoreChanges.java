@@ -47,7 +47,7 @@ public final class StoreChanges {
 
   /// Returns the reason why a listener cannot use the stores that these dynamic settings name;
   /// empty if it can. Reads the files.
-  public Optional<String> complaint(String listener, Map<String, String> settings) {
+  public Optional<String> validate(String listener, Map<String, String> settings) {
     if (!has(listener)) {
       return Optional.of("this node has no listener " + listener + " with TLS");
     }

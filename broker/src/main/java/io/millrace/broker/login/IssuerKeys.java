@@ -27,7 +27,7 @@ final class IssuerKeys {
   private static final Duration BETWEEN_MISSES = Duration.ofSeconds(10);
 
   /// The minimum pause of the task, whatever the settings say.
-  private static final Duration LEAST_PAUSE = Duration.ofMillis(100);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
 
   private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
 
@@ -82,9 +82,9 @@ final class IssuerKeys {
         backoff = source.backoff();
       } else {
         pause = shorter(backoff, shorter(source.maxBackoff(), source.refresh()));
-        backoff = longer(pause, LEAST_PAUSE).multipliedBy(2);
+        backoff = longer(pause, MIN_PAUSE).multipliedBy(2);
       }
-    } while (!stop.await(longer(pause, LEAST_PAUSE)));
+    } while (!stop.await(longer(pause, MIN_PAUSE)));
   }
 
   private static Duration shorter(Duration one, Duration other) {

@@ -1,8 +1,8 @@
 package io.millrace.broker.login;
 
 import io.millrace.broker.config.ConfiguredUsers;
-import io.millrace.broker.config.LoginSettings;
 import io.millrace.broker.config.NetworkConfig;
+import io.millrace.broker.config.SaslSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -24,13 +24,13 @@ public final class NodeCredentials {
 
   public static NodeCredentials of(NetworkConfig.Nodes nodes) {
     NodeCredentials credentials = new NodeCredentials();
-    nodes.brokers().logins().ifPresent(credentials::add);
-    nodes.controllers().logins().ifPresent(credentials::add);
+    nodes.brokers().sasl().ifPresent(credentials::add);
+    nodes.controllers().sasl().ifPresent(credentials::add);
     return credentials;
   }
 
   /// The password that this node sends and the one that it expects can differ during a change.
-  private void add(LoginSettings logins) {
+  private void add(SaslSettings logins) {
     ConfiguredUsers users = logins.users();
     logins
         .ownUser()

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Users {
   private final Configured configured;
   private final CommittedMetadata metadata;
-  private final MadeUpSalts salts;
+  private final SyntheticSalts salts;
   private final Optional<TokenSecrets> tokens;
   private final Clock clock;
 
@@ -45,7 +45,7 @@ public final class Users {
     }
   }
 
-  /// @param secret see [MadeUpSalts]
+  /// @param secret see [SyntheticSalts]
   /// @param tokens the secrets of delegation tokens, if there are any
   Users(
       Configured configured,
@@ -55,7 +55,7 @@ public final class Users {
       Clock clock) {
     this.configured = configured;
     this.metadata = metadata;
-    this.salts = new MadeUpSalts(metadata, secret);
+    this.salts = new SyntheticSalts(metadata, secret);
     this.tokens = tokens;
     this.clock = clock;
   }
@@ -65,7 +65,7 @@ public final class Users {
     return new Users(
         new Configured(Map.of(), Optional.empty(), true),
         metadata,
-        ListenerLogins.random(host.entropy()),
+        ListenerAuthenticator.random(host.entropy()),
         Optional.empty(),
         host.clock());
   }
@@ -127,7 +127,7 @@ public final class Users {
   }
 
   /// Whether a user has this password. A failure takes equally long whether or not the user exists.
-  public boolean isRight(String user, String given) {
+  public boolean verifyPassword(String user, String given) {
     Optional<String> password = configuredPassword(user);
     if (password.isPresent() && MessageDigest.isEqual(bytes(given), bytes(password.get()))) {
       return true;
@@ -135,7 +135,7 @@ public final class Users {
     // A user may have a password for each mechanism, and tools change them one by one.
     for (Scram scram : Scram.values()) {
       if (password.isEmpty()
-          && stored(scram, user).filter(known -> known.isOf(scram, given)).isPresent()) {
+          && stored(scram, user).filter(known -> known.matches(scram, given)).isPresent()) {
         return true;
       }
     }

@@ -342,7 +342,8 @@ public final class BrokerLifecycle implements ImageListener {
         // This process cannot roll back the metadata that it has seen.
         case INVALID_REGISTRATION -> throw new IOException(registration.disks().olderMetadata());
         case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> {
-          LOG.warn("The controller does not know this broker any more ({}): registering again", error);
+          LOG.warn(
+              "The controller does not know this broker any more ({}): registering again", error);
           moveTo(State.FENCED, State.REGISTERING);
           moveTo(State.SERVING, State.REGISTERING);
           moveTo(State.LEAVING, State.GONE);

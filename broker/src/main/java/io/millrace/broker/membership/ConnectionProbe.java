@@ -30,13 +30,13 @@ public final class ConnectionProbe implements LivenessProbe {
   }
 
   @Override
-  public boolean isGone(Broker broker) {
+  public boolean probeGone(Broker broker) {
     List<Broker.Endpoint> addresses =
         broker.endpoint(interBroker).map(List::of).orElse(broker.endpoints());
-    return !addresses.isEmpty() && addresses.stream().allMatch(this::isRefused);
+    return !addresses.isEmpty() && addresses.stream().allMatch(this::probeRefused);
   }
 
-  private boolean isRefused(Broker.Endpoint address) {
+  private boolean probeRefused(Broker.Endpoint address) {
     Net.Endpoint endpoint = new Net.Endpoint(address.host(), address.port());
     try {
       net.connect(endpoint, clock.deadlineIn(LIMIT)).close();

@@ -4,7 +4,7 @@ import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.ResourceType;
 import io.millrace.host.Entropy;
 import io.millrace.host.Host;
-import io.millrace.metadata.AccessRule;
+import io.millrace.metadata.Acl;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.LeadershipListener;
@@ -92,12 +92,12 @@ public final class InitialAdministrator implements LeadershipListener {
         .build();
   }
 
-  private List<AccessRule> rules() {
-    List<AccessRule> rules = new ArrayList<>();
+  private List<Acl> rules() {
+    List<Acl> rules = new ArrayList<>();
     for (ResourceType type : ResourceType.values()) {
       if (type != ResourceType.UNKNOWN && type != ResourceType.ANY) {
         rules.add(
-            new AccessRule(
+            new Acl(
                 type.id(),
                 type == ResourceType.CLUSTER ? ResourceType.CLUSTER_NAME : "*",
                 LITERAL,

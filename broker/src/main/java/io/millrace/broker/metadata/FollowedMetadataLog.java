@@ -122,7 +122,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   public void follow(Follower follower) throws IOException {
     try {
       Duration pause = FIRST_PAUSE;
-      while (!isCurrent(follower)) {
+      while (!tryCatchUp(follower)) {
         if (stop.await(pause)) {
           throw new IOException("closed before any controller responded");
         }
@@ -137,7 +137,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
 
   /// Fetches everything that a node has. Returns whether that succeeded and the node knows a
   /// leader.
-  private boolean isCurrent(Follower follower) throws IOException, InterruptedException {
+  private boolean tryCatchUp(Follower follower) throws IOException, InterruptedException {
     while (true) {
       Optional<FollowMetadataResponse> answer = poll(Duration.ZERO);
       if (answer.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.millrace.broker.metrics;
 
-import io.millrace.coordinator.lag.Waiting;
+import io.millrace.coordinator.lag.PartitionLag;
 import io.millrace.host.Clock;
 import io.millrace.replication.HostedPartition;
 import io.millrace.replication.IsolationLevel;
@@ -45,11 +45,11 @@ public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
 
   /// The age of the next record in seconds; empty if there is none, or it has no timestamp.
   OptionalDouble age(Clock clock) {
-    return Waiting.age(timeMs, clock.wallMs());
+    return PartitionLag.age(timeMs, clock.wallMs());
   }
 
   /// Returns the backlog of a group at `offset`.
-  Waiting from(long offset, Clock clock) {
-    return Waiting.at(clock.wallMs(), offset, end, stable, timeMs, recordsPerBatch);
+  PartitionLag from(long offset, Clock clock) {
+    return PartitionLag.at(clock.wallMs(), offset, end, stable, timeMs, recordsPerBatch);
   }
 }

@@ -1,12 +1,12 @@
 package io.millrace.broker.metrics;
 
-import io.millrace.coordinator.group.GroupStanding;
+import io.millrace.coordinator.group.GroupStatus;
 import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.lag.Dropout;
 import io.millrace.coordinator.lag.LagFacts;
 import io.millrace.coordinator.lag.LagVerdict;
+import io.millrace.coordinator.lag.PartitionLag;
 import io.millrace.coordinator.lag.Speed;
-import io.millrace.coordinator.lag.Waiting;
 import io.millrace.host.Clock;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
@@ -49,7 +49,7 @@ final class GroupRow {
       words = new long[count * WORDS];
     }
 
-    private void set(int index, int partition, long committed, @Nullable Waiting waiting) {
+    private void set(int index, int partition, long committed, @Nullable PartitionLag waiting) {
       words[index * WORDS] = partition;
       words[index * WORDS + 1] = committed;
       words[index * WORDS + 2] = waiting == null ? UNKNOWN : waiting.records();
@@ -100,7 +100,7 @@ final class GroupRow {
   /// @param isDetailed whether individual partitions and the cause of the lag are shown
   /// @param before the row of the group at an earlier moment
   GroupRow(
-      GroupStanding group,
+      GroupStatus group,
       boolean isDetailed,
       @Nullable GroupRow before,
       LookUp backlogs,
@@ -109,7 +109,7 @@ final class GroupRow {
     this.id = group.id();
     this.members = group.members();
     this.rebalances = group.history().counts();
-    Map<TopicPartition, Waiting> waiting = new HashMap<>();
+    Map<TopicPartition, PartitionLag> waiting = new HashMap<>();
     List<TopicRow> rows = new ArrayList<>();
     for (OffsetFetchResponseTopics topic : group.offsets()) {
       rows.add(row(topic, isDetailed, waiting, backlogs, clock));
@@ -125,7 +125,7 @@ final class GroupRow {
   }
 
   /// The maximum number of series of a group, excluding per-partition series.
-  static long summarySeries(GroupStanding group) {
+  static long summarySeries(GroupStatus group) {
     return 1L + group.history().counts().size() + (long) OF_TOPIC * group.offsets().size();
   }
 
@@ -141,7 +141,7 @@ final class GroupRow {
   private static TopicRow row(
       OffsetFetchResponseTopics topic,
       boolean isDetailed,
-      Map<TopicPartition, Waiting> all,
+      Map<TopicPartition, PartitionLag> all,
       LookUp backlogs,
       Clock clock)
       throws InterruptedException {
@@ -158,7 +158,7 @@ final class GroupRow {
       for (int i = 0; i < some.size(); i++) {
         long offset = some.get(i).committedOffset();
         Backlog backlog = found.get(positions.get(i));
-        Waiting waiting = backlog == null ? null : backlog.from(offset, clock);
+        PartitionLag waiting = backlog == null ? null : backlog.from(offset, clock);
         committed += offset;
         lag = waiting == null ? lag : Math.max(0, lag) + waiting.records();
         if (isDetailed) {
@@ -173,15 +173,15 @@ final class GroupRow {
   }
 
   private void explain(
-      GroupStanding group,
-      Map<TopicPartition, Waiting> waiting,
+      GroupStatus group,
+      Map<TopicPartition, PartitionLag> waiting,
       LookBack<Progress> earlier,
       Clock clock) {
     Progress now =
         new Progress(
             waiting.keySet().stream().mapToLong(TopicPartition::hashCode).sum(),
-            waiting.values().stream().mapToLong(Waiting::end).sum(),
-            waiting.values().stream().mapToLong(Waiting::committed).sum());
+            waiting.values().stream().mapToLong(PartitionLag::end).sum(),
+            waiting.values().stream().mapToLong(PartitionLag::committed).sum());
     progress = earlier;
     Optional<Speed> speed =
         earlier

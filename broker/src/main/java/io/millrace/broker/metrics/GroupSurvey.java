@@ -6,7 +6,7 @@ import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupCounts;
 import io.millrace.coordinator.group.GroupMachine;
-import io.millrace.coordinator.group.GroupStanding;
+import io.millrace.coordinator.group.GroupStatus;
 import io.millrace.host.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ final class GroupSurvey {
     NavigableMap<String, GroupRow> rows = new TreeMap<>();
     for (boolean withMembers : new boolean[] {true, false}) {
       for (int partition : groups.partitions()) {
-        List<GroupStanding> some = next(partition, "", withMembers);
+        List<GroupStatus> some = next(partition, "", withMembers);
         while (!some.isEmpty()) {
           add(some, before, rows);
           some = next(partition, some.getLast().id() + "\0", withMembers);
@@ -102,20 +102,19 @@ final class GroupSurvey {
         counts, rows, isWhole ? 0 : Math.max(1, series(counts) - counts.groups() - shown));
   }
 
-  private List<GroupStanding> next(int partition, String from, boolean withMembers)
+  private List<GroupStatus> next(int partition, String from, boolean withMembers)
       throws InterruptedException {
     return summaryRoom == 0 && !isWhole
         ? List.of()
-        : ask(partition, new GroupCommand.LookAtNext(from, withMembers)).orElse(List.of());
+        : ask(partition, new GroupCommand.GetNextStatuses(from, withMembers)).orElse(List.of());
   }
 
-  private void add(
-      List<GroupStanding> some, Map<String, GroupRow> before, Map<String, GroupRow> rows)
+  private void add(List<GroupStatus> some, Map<String, GroupRow> before, Map<String, GroupRow> rows)
       throws InterruptedException {
-    record Chosen(GroupStanding group, boolean isDetailed) {}
+    record Chosen(GroupStatus group, boolean isDetailed) {}
     List<Chosen> chosen = new ArrayList<>();
     Set<Backlogs.Position> positions = new LinkedHashSet<>();
-    for (GroupStanding group : some) {
+    for (GroupStatus group : some) {
       long summary = GroupRow.summarySeries(group);
       long detail = (long) seriesOfPartition * group.offsetCount();
       boolean isDetailed = summary <= summaryRoom && detail < detailRoom;

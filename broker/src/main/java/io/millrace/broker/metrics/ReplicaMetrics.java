@@ -210,13 +210,11 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
         "Duration of flush rounds in milliseconds.");
     page.total(Labels.NONE, work.flushes(), work.flushNanos() / 1e6);
     page.counter(
-        "millrace_journal_seconds_total",
-        "Time that flush rounds spent writing to the journal.");
+        "millrace_journal_seconds_total", "Time that flush rounds spent writing to the journal.");
     page.sample(Labels.NONE, work.journalNanos() / 1e9);
     page.counter("millrace_compaction_read_bytes_total", "Bytes that compaction has read.");
     page.sample(work.compactedBytes());
-    page.counter(
-        "millrace_compaction_freed_bytes_total", "Bytes that compaction has freed.");
+    page.counter("millrace_compaction_freed_bytes_total", "Bytes that compaction has freed.");
     page.sample(work.freedBytes());
     page.counter(
         "millrace_checked_bytes_total", "Bytes that were read in the background to find damage.");

@@ -32,8 +32,7 @@ public record ResourceMetrics(LogDirectories directories, NodeResources resource
     page.sample(resources.openFiles().count());
     page.gauge("millrace_max_partitions", "Maximum number of replicas on this broker.");
     page.sample(budgets.partitions());
-    page.gauge(
-        "millrace_max_connections", "Maximum number of client connections to this node.");
+    page.gauge("millrace_max_connections", "Maximum number of client connections to this node.");
     page.sample(budgets.connections());
     page.counter(
         "millrace_forgotten_producers_total",

@@ -122,12 +122,7 @@ public final class Traffic implements DetailedSource {
     write(page, topics, "bytesin", "Bytes of records from producers.", each -> each.bytesIn);
     write(page, topics, "messagesin", "Records from producers.", each -> each.messagesIn);
     write(page, topics, "bytesout", "Bytes of records to consumers.", each -> each.bytesOut);
-    write(
-        page,
-        topics,
-        "totalproducerequests",
-        "Produce requests.",
-        each -> each.produceRequests);
+    write(page, topics, "totalproducerequests", "Produce requests.", each -> each.produceRequests);
     write(
         page,
         topics,

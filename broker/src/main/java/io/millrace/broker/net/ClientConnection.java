@@ -1,10 +1,10 @@
 package io.millrace.broker.net;
 
-import io.millrace.broker.login.LoginSession;
+import io.millrace.broker.login.AuthenticationSession;
 import io.millrace.broker.request.ApiRegistry;
-import io.millrace.broker.request.BareLogin;
 import io.millrace.broker.request.Caller;
 import io.millrace.broker.request.FlushGroup;
+import io.millrace.broker.request.HeaderlessSasl;
 import io.millrace.broker.request.Notices;
 import io.millrace.host.BrokenStateError;
 import io.millrace.host.Deadline;
@@ -37,11 +37,11 @@ public final class ClientConnection {
   private final ResponseQueue responses;
   private final Burst burst;
   private final RequestDispatcher dispatcher;
-  private final BareLogin bareLogin;
+  private final HeaderlessSasl bareLogin;
   private final RequestLog requestLog;
   private final RequestFailures failures;
   private final Notices notices;
-  private final LoginSession login;
+  private final AuthenticationSession login;
   private final int maxRequestBytes;
   private final long openedNanos;
 
@@ -77,7 +77,7 @@ public final class ClientConnection {
       TaskKind tasks,
       String listener,
       ApiRegistry apis,
-      LoginSession login,
+      AuthenticationSession login,
       Shared shared,
       int maxRequestBytes) {
     this.login = login;
@@ -99,7 +99,7 @@ public final class ClientConnection {
     Caller caller = new Caller(listener, socket.remote(), watch(), login);
     this.dispatcher =
         new RequestDispatcher(apis, caller, responses, burst, shared.large(), failures, notices);
-    this.bareLogin = new BareLogin(apis, caller);
+    this.bareLogin = new HeaderlessSasl(apis, caller);
     this.requestLog = new RequestLog(apis, caller);
     this.closed = new StopSignal(host.clock());
     this.openedNanos = host.clock().nanos();

@@ -11,13 +11,13 @@ import java.time.Duration;
 public record ConnectionLimits(
     int maxRequestBytes, AdmissionLimits admission, Duration maxIdle, Duration stall) {
   /// Voters send each other up to 8 MB of metadata at once.
-  private static final int LEAST_FOR_NODES = 16 << 20;
+  private static final int MIN_FOR_NODES = 16 << 20;
 
   /// The largest frame on a listener. The setting is meant for clients: other nodes cannot make
   /// their requests smaller.
   int maxRequestBytes(String listener) {
     return admission.exempt().contains(listener)
-        ? Math.max(maxRequestBytes, LEAST_FOR_NODES)
+        ? Math.max(maxRequestBytes, MIN_FOR_NODES)
         : maxRequestBytes;
   }
 }

@@ -174,12 +174,12 @@ final class FrameReader {
       while (input.position() < count) {
         int read = connection.read(input);
         if (read < 0) {
-          if (input.position() == 0 && !arrival.isUnderWay()) {
+          if (input.position() == 0 && !arrival.isInProgress()) {
             return false;
           }
           throw new EOFException("the stream ended inside a frame");
         }
-        if (arrival.isUnderWay()) {
+        if (arrival.isInProgress()) {
           arrival.moved(read);
         }
       }

@@ -17,7 +17,7 @@ final class Progress {
   /// The time of the last step, of this transfer or of the one before.
   private volatile long stepNanos;
 
-  private volatile boolean isUnderWay;
+  private volatile boolean isInProgress;
 
   Progress(Clock clock) {
     this.clock = clock;
@@ -28,7 +28,7 @@ final class Progress {
   void begin() {
     sinceLastStep = 0;
     stepNanos = clock.nanos();
-    isUnderWay = true;
+    isInProgress = true;
   }
 
   void moved(int bytes) {
@@ -40,19 +40,19 @@ final class Progress {
 
   /// Stops measuring: the transfer is over, or waits for the broker.
   void end() {
-    isUnderWay = false;
+    isInProgress = false;
   }
 
-  boolean isUnderWay() {
-    return isUnderWay;
+  boolean isInProgress() {
+    return isInProgress;
   }
 
   boolean isStalled(long now, long stallNanos) {
-    return isUnderWay && now - stepNanos > stallNanos;
+    return isInProgress && now - stepNanos > stallNanos;
   }
 
   /// The time since the last progress.
   long restNanos(long now) {
-    return isUnderWay ? 0 : now - stepNanos;
+    return isInProgress ? 0 : now - stepNanos;
   }
 }

@@ -82,7 +82,7 @@ final class RequestDispatcher {
       return close("it asked for API " + apiId + ", unknown here");
     }
     ApiKey api = handler.get().api();
-    if (!caller.login().allows(api)) {
+    if (!caller.authentication().allows(api)) {
       return close("it asked for " + api + " before authenticating");
     }
     if (version < api.lowestVersion() || version > api.highestStableVersion()) {

@@ -20,14 +20,14 @@ final class RequestFailures {
   private final Set<String> seen = new HashSet<>();
 
   void log(String what, Throwable failure) {
-    if (isNew(kind(failure))) {
+    if (markSeen(kind(failure))) {
       LOG.error("{}. This is a bug, or too little memory:", what, failure);
     } else {
       LOG.error("{}, as before: {}", what, rootOf(failure).toString());
     }
   }
 
-  private boolean isNew(String kind) {
+  private boolean markSeen(String kind) {
     lock.lock();
     try {
       return seen.size() < MAX_KINDS && seen.add(kind);

@@ -225,7 +225,8 @@ public final class RequestMemory {
 
   @GuardedBy("lock")
   private void free(ByteBuffer buffer) {
-    Objects.requireNonNull(arenas.remove(buffer), "the buffer does not belong to this pool").close();
+    Objects.requireNonNull(arenas.remove(buffer), "the buffer does not belong to this pool")
+        .close();
   }
 
   private static int capacityFor(int size) {

@@ -1,7 +1,7 @@
 package io.millrace.broker.net;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.login.ListenerAuthenticator;
 import io.millrace.broker.quota.ConnectionRate;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.Notices;
@@ -41,7 +41,7 @@ public final class SocketServer {
 
   private final Host host;
   private final ConnectionLimits limits;
-  private final Welcome welcome;
+  private final ConnectionThrottle welcome;
   private final RequestFailures failures = new RequestFailures();
   private final ClientConnection.Shared shared;
 
@@ -66,11 +66,12 @@ public final class SocketServer {
 
   /// Decides how long a new connection to a listener must wait.
   @FunctionalInterface
-  public interface Welcome {
+  public interface ConnectionThrottle {
     Duration pauseFor(String listener, String address);
   }
 
-  public SocketServer(Host host, ConnectionLimits limits, RequestMemory memory, Welcome welcome) {
+  public SocketServer(
+      Host host, ConnectionLimits limits, RequestMemory memory, ConnectionThrottle welcome) {
     this.welcome = welcome;
     this.host = host;
     this.limits = limits;
@@ -146,14 +147,17 @@ public final class SocketServer {
   /// Starts accepting connections on a listener, under its configured name.
   ///
   /// @param logins authenticates its clients
-  public void serve(String name, Net.Listener listener, ListenerLogins logins, ApiRegistry apis) {
+  public void serve(
+      String name, Net.Listener listener, ListenerAuthenticator logins, ApiRegistry apis) {
     listeners.add(listener);
     if (acceptors.isEmpty()) {
       acceptors.add(host.tasks().start("connection inspector", this::inspect));
     }
     acceptors.add(
         host.tasks()
-            .start("acceptor " + name, () -> accept(listener, new Entrance(name, logins, apis))));
+            .start(
+                "acceptor " + name,
+                () -> accept(listener, new ListenerContext(name, logins, apis))));
   }
 
   /// Stops accepting, closes every connection and waits for their tasks to end.
@@ -179,9 +183,9 @@ public final class SocketServer {
   }
 
   /// The name, authentication and APIs that all connections of a listener share.
-  private record Entrance(String name, ListenerLogins logins, ApiRegistry apis) {}
+  private record ListenerContext(String name, ListenerAuthenticator logins, ApiRegistry apis) {}
 
-  private void accept(Net.Listener listener, Entrance entrance) throws InterruptedException {
+  private void accept(Net.Listener listener, ListenerContext entrance) throws InterruptedException {
     while (true) {
       try {
         Net.Connection socket = listener.accept();
@@ -202,7 +206,7 @@ public final class SocketServer {
     }
   }
 
-  private void admit(Net.Connection socket, Entrance entrance) throws IOException {
+  private void admit(Net.Connection socket, ListenerContext entrance) throws IOException {
     String name = entrance.name();
     Optional<String> refusal;
     lock.lock();
@@ -231,7 +235,7 @@ public final class SocketServer {
   }
 
   @GuardedBy("lock")
-  private void serve(Net.Connection socket, Entrance entrance) {
+  private void serve(Net.Connection socket, ListenerContext entrance) {
     String name = entrance.name();
     TaskKind kind =
         connections.size() < DEDICATED_CONNECTIONS ? TaskKind.DEDICATED : TaskKind.VIRTUAL;

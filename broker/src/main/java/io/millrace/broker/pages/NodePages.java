@@ -71,7 +71,7 @@ public final class NodePages implements Pages, MetricSource {
   @Override
   public void answer(HttpRequest request, HttpReply reply)
       throws IOException, InterruptedException {
-    if (!request.isReading()) {
+    if (!request.isReadOnly()) {
       reply.refuseMethod();
       return;
     }

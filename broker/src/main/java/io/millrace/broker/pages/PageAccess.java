@@ -2,8 +2,8 @@ package io.millrace.broker.pages;
 
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Rights;
-import io.millrace.broker.config.CertificateNames;
+import io.millrace.broker.access.Permissions;
+import io.millrace.broker.config.PrincipalMappingRules;
 import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.login.Principal;
 import io.millrace.broker.login.Users;
@@ -23,7 +23,7 @@ public final class PageAccess {
 
   private final Host host;
   private final Optional<Authorizer> authorizer;
-  private final CertificateNames names;
+  private final PrincipalMappingRules names;
   private final Users users;
   private final NodeCredentials nodes;
   private final Duration failureDelay;
@@ -34,7 +34,7 @@ public final class PageAccess {
       Optional<Authorizer> authorizer,
       CommittedMetadata metadata,
       NodeCredentials nodes,
-      CertificateNames names,
+      PrincipalMappingRules names,
       Duration failureDelay) {
     this.host = host;
     this.authorizer = authorizer;
@@ -55,8 +55,8 @@ public final class PageAccess {
       host.clock().sleep(failureDelay);
       return HttpReply.UNAUTHORIZED;
     }
-    Rights rights = authorizer.get().of(user.get(), request.sender().host());
-    if (rights.couldWithCluster(Operation.DESCRIBE)) {
+    Permissions rights = authorizer.get().of(user.get(), request.sender().host());
+    if (rights.allowsOnCluster(Operation.DESCRIBE)) {
       return HttpReply.OK;
     }
     return user.get().equals(Principal.ANONYMOUS) ? HttpReply.UNAUTHORIZED : HttpReply.FORBIDDEN;
@@ -82,7 +82,7 @@ public final class PageAccess {
               Base64.getDecoder().decode(given.substring(SCHEME.length()).strip()),
               StandardCharsets.UTF_8);
       int colon = pair.indexOf(':');
-      return colon > 0 && users.isRight(pair.substring(0, colon), pair.substring(colon + 1))
+      return colon > 0 && users.verifyPassword(pair.substring(0, colon), pair.substring(colon + 1))
           ? Optional.of(nodes.principal(pair.substring(0, colon), pair.substring(colon + 1)))
           : Optional.empty();
     } catch (IllegalArgumentException e) {

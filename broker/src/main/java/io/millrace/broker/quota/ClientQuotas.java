@@ -9,7 +9,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.metadata.CommittedMetadata;
-import io.millrace.metadata.QuotaOwner;
+import io.millrace.metadata.QuotaEntity;
 import io.millrace.metadata.Quotas;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// each level a named entity beats the default. Clients that match the same quota by the same names
 /// share it.
 public final class ClientQuotas implements MetricSource {
-  private static final Optional<String> DEFAULT = Optional.of(QuotaOwner.DEFAULT);
+  private static final Optional<String> DEFAULT = Optional.of(QuotaEntity.DEFAULT);
   private static final Optional<String> NONE = Optional.empty();
 
   /// The maximum number of meters, about 400 bytes each. Beyond that, clients without a meter share
@@ -57,7 +57,7 @@ public final class ClientQuotas implements MetricSource {
   /// @param first the address, or the user if the quota matches it by a default; else empty
   /// @param second the client id if the quota matches it by a default; else empty
   private record Subject(
-      QuotaKey key, QuotaOwner owner, double perSecond, String first, String second) {}
+      QuotaKey key, QuotaEntity owner, double perSecond, String first, String second) {}
 
   /// Quotas for addresses match only as they are spelled.
   public ClientQuotas(CommittedMetadata metadata, Clock clock) {
@@ -104,7 +104,7 @@ public final class ClientQuotas implements MetricSource {
     }
     for (Optional<String> user : List.of(Optional.of(principal.name()), DEFAULT, NONE)) {
       for (Optional<String> client : List.of(Optional.of(clientId), DEFAULT, NONE)) {
-        QuotaOwner owner = new QuotaOwner(user, client, NONE);
+        QuotaEntity owner = new QuotaEntity(user, client, NONE);
         @Nullable Double perSecond = quotas.of(owner).get(key.text());
         if (perSecond != null) {
           return meter(
@@ -129,8 +129,8 @@ public final class ClientQuotas implements MetricSource {
     }
     addresses.refresh(quotas);
     QuotaKey key = QuotaKey.CONNECTION_CREATION_RATE;
-    for (String name : List.of(ip, addresses.nameOf(ip), QuotaOwner.DEFAULT)) {
-      QuotaOwner owner = new QuotaOwner(NONE, NONE, Optional.of(name));
+    for (String name : List.of(ip, addresses.nameOf(ip), QuotaEntity.DEFAULT)) {
+      QuotaEntity owner = new QuotaEntity(NONE, NONE, Optional.of(name));
       @Nullable Double perSecond = quotas.of(owner).get(key.text());
       if (perSecond != null) {
         Duration wait =

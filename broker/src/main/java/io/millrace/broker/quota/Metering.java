@@ -35,7 +35,7 @@ public final class Metering implements Usage.Source {
   public Usage begin(ApiKey api, short version, String clientId, Caller caller, boolean isFirst) {
     // Authentication is never throttled, and the user is unknown until it is done.
     boolean isLogin = api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE;
-    if (quotas.areNone() || isLogin || !caller.login().isOpen()) {
+    if (quotas.areNone() || isLogin || !caller.authentication().isOpen()) {
       return Usage.UNLIMITED;
     }
     // Brokers begin their connections with it, too, and may be the same user as the clients.

@@ -83,7 +83,7 @@ final class Mutations {
   }
 
   private boolean isNew(String name) {
-    return count(name) == 0 && TopicNames.complaint(name).isEmpty();
+    return count(name) == 0 && TopicNames.validationError(name).isEmpty();
   }
 
   private int toCreate(CreateTopicsRequest.CreatableTopic topic) {

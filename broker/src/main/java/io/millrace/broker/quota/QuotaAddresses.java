@@ -2,7 +2,7 @@ package io.millrace.broker.quota;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
-import io.millrace.metadata.QuotaOwner;
+import io.millrace.metadata.QuotaEntity;
 import io.millrace.metadata.Quotas;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -71,7 +71,7 @@ final class QuotaAddresses {
       List<String> names =
           quotas.byOwner().keySet().stream()
               .flatMap(owner -> owner.ip().stream())
-              .filter(name -> !name.equals(QuotaOwner.DEFAULT))
+              .filter(name -> !name.equals(QuotaEntity.DEFAULT))
               .toList();
       if (names.isEmpty()) {
         resolved = new Resolved(quotas, Map.of(), Deadline.NEVER);

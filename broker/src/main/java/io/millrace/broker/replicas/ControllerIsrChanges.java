@@ -84,8 +84,7 @@ public final class ControllerIsrChanges implements IsrChanges, Closeable {
     }
     if (response.errorCode() != ErrorCode.NONE.code()) {
       LOG.info(
-          "The controller rejected the ISR changes: {}",
-          ErrorCode.forCode(response.errorCode()));
+          "The controller rejected the ISR changes: {}", ErrorCode.forCode(response.errorCode()));
       return outcomes;
     }
     Map<Uuid, String> topics = new HashMap<>();

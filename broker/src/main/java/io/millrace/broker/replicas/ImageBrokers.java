@@ -47,7 +47,7 @@ final class ImageBrokers implements BrokerView {
   }
 
   @Override
-  public boolean isInTouch() {
+  public boolean hasControllerContact() {
     return inTouch.getAsBoolean();
   }
 }

@@ -264,7 +264,7 @@ public final class LocalPartitions implements ImageListener {
       if (isBack) {
         storage.assignments().assign(topic.id(), name, home.get().directoryId());
       }
-      if (!placement.hasLeader() || !isFitForARole(name, replica, placement)) {
+      if (!placement.hasLeader() || !tryPrepareForRole(name, replica, placement)) {
         roles.end(name);
       } else if (placement.leader() == brokerId) {
         roles.lead(name, replica, registration, config.get(BrokerKeys.MIN_INSYNC_REPLICAS));
@@ -316,10 +316,10 @@ public final class LocalPartitions implements ImageListener {
   /// Whether a replica may lead or follow. A log that has lost acknowledged records must not do so
   /// while other replicas have them: the controller must learn of the loss first. If no other
   /// replica has them, this log is accepted as it is.
-  private boolean isFitForARole(TopicPartition name, Replica replica, Partition placement)
+  private boolean tryPrepareForRole(TopicPartition name, Replica replica, Partition placement)
       throws IOException {
     PartitionLog log = replica.log();
-    if (!log.damage().isOpen()) {
+    if (!log.damage().isUnresolved()) {
       return true;
     }
     if (isOneOfSeveral(placement)) {

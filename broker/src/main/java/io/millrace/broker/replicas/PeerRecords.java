@@ -169,7 +169,7 @@ public final class PeerRecords implements OtherReplicas {
         placement(image, log).stream()
             .flatMap(placement -> complete(placement).stream())
             .noneMatch(id -> image.broker(id).filter(Broker::isActive).isPresent());
-    if (isNeeded || log.damage().isOpen()) {
+    if (isNeeded || log.damage().isUnresolved()) {
       return;
     }
     LOG.warn(

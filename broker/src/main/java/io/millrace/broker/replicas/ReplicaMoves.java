@@ -290,7 +290,7 @@ public final class ReplicaMoves implements Closeable {
       @Nullable Move move = moves.get(partition);
       Optional<PartitionLog> source = directories.log(partition);
       // A copy would hide the damage. The controller must learn of it first.
-      if (move == null || source.isEmpty() || source.get().damage().isOpen()) {
+      if (move == null || source.isEmpty() || source.get().damage().isUnresolved()) {
         return false;
       }
       if (directories.directoryOf(source.get()) == move.target) {

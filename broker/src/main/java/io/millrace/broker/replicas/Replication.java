@@ -47,7 +47,7 @@ public final class Replication implements Closeable {
   ///
   /// @param brokerEpoch the epoch of this broker, -1 before it has registered
   /// @param inTouch whether the controller has received a heartbeat of this broker lately
-  public record Ways(
+  public record Channels(
       LeaderConnections leaders,
       IsrChanges controller,
       LongSupplier brokerEpoch,
@@ -58,7 +58,7 @@ public final class Replication implements Closeable {
       BrokerSettings settings,
       ClusterMetadata metadata,
       Partitions partitions,
-      Ways ways) {
+      Channels ways) {
     Config config = settings.started();
     this.tasks = host.tasks();
     this.stop = new StopSignal(host.clock());

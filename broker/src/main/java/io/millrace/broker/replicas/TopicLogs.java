@@ -13,8 +13,8 @@ import java.util.Locale;
 
 /// Translates the settings of a topic into the configuration of its partitions' logs.
 final class TopicLogs {
-  private static final long MOST_KEY_BYTES = Integer.MAX_VALUE;
-  private static final Duration LEAST_PAUSE = Duration.ofMillis(10);
+  private static final long MAX_KEY_BYTES = Integer.MAX_VALUE;
+  private static final Duration MIN_PAUSE = Duration.ofMillis(10);
 
   private TopicLogs() {}
 
@@ -48,8 +48,8 @@ final class TopicLogs {
     return new CompactionOptions(
         broker.get(BrokerKeys.LOG_CLEANER_ENABLE),
         // Each pass scans all logs.
-        longer(broker.get(BrokerKeys.LOG_CLEANER_BACKOFF_MS), LEAST_PAUSE),
-        (int) Math.clamp(broker.get(BrokerKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE), 0, MOST_KEY_BYTES),
+        longer(broker.get(BrokerKeys.LOG_CLEANER_BACKOFF_MS), MIN_PAUSE),
+        (int) Math.clamp(broker.get(BrokerKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE), 0, MAX_KEY_BYTES),
         broker.get(BrokerKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND));
   }
 

@@ -1,6 +1,6 @@
 package io.millrace.broker.request;
 
-import io.millrace.broker.login.LoginSession;
+import io.millrace.broker.login.AuthenticationSession;
 import io.millrace.broker.login.Principal;
 import io.millrace.host.Net;
 import java.io.IOException;
@@ -13,11 +13,14 @@ import java.time.Duration;
 /// @param connection its connection
 /// @param login its authentication state
 public record Caller(
-    String listener, Net.Endpoint address, Connection connection, LoginSession login) {
+    String listener,
+    Net.Endpoint address,
+    Connection connection,
+    AuthenticationSession authentication) {
 
   /// The principal that sends the request.
   public Principal principal() {
-    return login.principal();
+    return authentication.principal();
   }
 
   /// The operations of a connection that handlers may use.
@@ -72,6 +75,7 @@ public record Caller(
 
   /// A caller without a connection: this node itself.
   public static Caller unconnected(String listener) {
-    return new Caller(listener, new Net.Endpoint("", 0), Connection.NONE, LoginSession.ofNode());
+    return new Caller(
+        listener, new Net.Endpoint("", 0), Connection.NONE, AuthenticationSession.ofNode());
   }
 }

@@ -112,7 +112,7 @@ public final class ConnectionSettings {
     TreeMap<String, String> usable = new TreeMap<>(image.config(resource));
     usable
         .keySet()
-        .removeAll(StoredSettings.complaints(settings.started(), image, resource).keySet());
+        .removeAll(StoredSettings.validationErrors(settings.started(), image, resource).keySet());
     return usable;
   }
 

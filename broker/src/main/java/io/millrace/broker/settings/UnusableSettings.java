@@ -15,7 +15,7 @@ public final class UnusableSettings implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(UnusableSettings.class);
 
   /// A cluster may have thousands of topics with the same mistake.
-  private static final int MOST_LINES = 20;
+  private static final int MAX_LINES = 20;
 
   private final Config started;
 
@@ -29,9 +29,9 @@ public final class UnusableSettings implements ImageListener {
     int count = 0;
     for (ConfigResource resource : delta.changedConfigs()) {
       for (Map.Entry<String, String> each :
-          StoredSettings.complaints(started, delta.after(), resource).entrySet()) {
+          StoredSettings.validationErrors(started, delta.after(), resource).entrySet()) {
         count++;
-        if (count <= MOST_LINES) {
+        if (count <= MAX_LINES) {
           LOG.warn(
               "A setting of {} is invalid and ignored. {}",
               resource.equals(ConfigResource.ALL_BROKERS) ? "all brokers" : resource,
@@ -39,8 +39,8 @@ public final class UnusableSettings implements ImageListener {
         }
       }
     }
-    if (count > MOST_LINES) {
-      LOG.warn("{} more settings are ignored", count - MOST_LINES);
+    if (count > MAX_LINES) {
+      LOG.warn("{} more settings are ignored", count - MAX_LINES);
     }
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The latest metrics that each client has pushed. They are shown until the client terminates or
 /// misses its next pushes. If space runs out, the client with the oldest push is evicted.
 final class ClientMetrics implements DetailedSource {
-  private static final int MOST_CLIENTS = 1_000;
+  private static final int MAX_CLIENTS = 1_000;
 
   /// The heap of a sample without its name and labels.
   private static final int SAMPLE_BYTES = 200;
@@ -99,7 +99,7 @@ final class ClientMetrics implements DetailedSource {
               + maxBytes
               + " bytes, and are not shown");
     }
-    while (clients.size() > MOST_CLIENTS || heapBytes > maxBytes) {
+    while (clients.size() > MAX_CLIENTS || heapBytes > maxBytes) {
       forget(clients.keySet().iterator().next());
       notices.log(
           "many",

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 /// Reads the metrics that a client has pushed: a `MetricsData` message of OpenTelemetry.
 final class PushedMetrics {
-  private static final int MOST_SAMPLES = 2_000;
-  private static final int MOST_LABELS = 30;
+  private static final int MAX_SAMPLES = 2_000;
+  private static final int MAX_LABELS = 30;
 
   /// Longer names and values are truncated: a common label is repeated in each line of its client.
   private static final int LONGEST_TEXT = 256;
@@ -69,7 +69,7 @@ final class PushedMetrics {
 
   private void readPoints(ProtoReader points, String name, Map<String, String> labels) {
     while (points.next()) {
-      if (points.field() == 1 && samples.size() < MOST_SAMPLES) {
+      if (points.field() == 1 && samples.size() < MAX_SAMPLES) {
         samples.add(sample(points.message(), name, labels));
       }
     }
@@ -107,7 +107,7 @@ final class PushedMetrics {
         default -> {}
       }
     }
-    if (labels.size() < MOST_LABELS) {
+    if (labels.size() < MAX_LABELS) {
       labels.put(cut(key), cut(value));
     }
   }

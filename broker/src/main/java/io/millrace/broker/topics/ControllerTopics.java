@@ -33,7 +33,7 @@ public final class ControllerTopics implements AutomaticTopics {
     Map<String, ErrorCode> errors = new TreeMap<>();
     List<CreatableTopic> wanted = new ArrayList<>();
     for (String name : names) {
-      if (TopicNames.complaint(name).isPresent()) {
+      if (TopicNames.validationError(name).isPresent()) {
         errors.put(name, ErrorCode.INVALID_TOPIC_EXCEPTION);
       } else if (!defaults.autoCreate() || TopicNames.isInternal(name)) {
         // The coordinators create internal topics.

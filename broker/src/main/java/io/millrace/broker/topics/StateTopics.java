@@ -59,7 +59,7 @@ public final class StateTopics {
 
   /// The smallest `segment.bytes` that a topic accepts. The settings of a broker allow smaller
   /// values, which must not prevent these topics.
-  private static final int LEAST_SEGMENT_BYTES = 1 << 20;
+  private static final int MIN_SEGMENT_BYTES = 1 << 20;
 
   /// How long a first client may have to wait for brokers that are still starting.
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -93,7 +93,7 @@ public final class StateTopics {
       return true;
     }
     Shape shape = Objects.requireNonNull(SHAPES.get(topic), topic);
-    if (areBrokersMissing(shape.factor()) && isWorthWaiting(topic)) {
+    if (areBrokersMissing(shape.factor()) && startOrContinueWait(topic)) {
       return false;
     }
     CreatableTopic wanted = newTopic(topic, shape);
@@ -131,7 +131,7 @@ public final class StateTopics {
     settings.add(setting(TopicKeys.CLEANUP_POLICY, "compact"));
     settings.add(setting(TopicKeys.COMPRESSION_TYPE, "producer"));
     settings.add(setting(TopicKeys.DURABILITY, "fsync"));
-    int segmentBytes = Math.max(config.get(shape.segmentBytes()), LEAST_SEGMENT_BYTES);
+    int segmentBytes = Math.max(config.get(shape.segmentBytes()), MIN_SEGMENT_BYTES);
     settings.add(setting(TopicKeys.SEGMENT_BYTES, String.valueOf(segmentBytes)));
     return CreatableTopic.builder()
         .name(topic)
@@ -153,7 +153,7 @@ public final class StateTopics {
             < Math.min(config.get(setting), controllers.getAsInt());
   }
 
-  private boolean isWorthWaiting(String topic) {
+  private boolean startOrContinueWait(String topic) {
     Deadline deadline =
         waiting.computeIfAbsent(
             topic,

@@ -1,8 +1,8 @@
 package io.millrace.broker.topics;
 
 import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.peer.ControllerAnswers;
 import io.millrace.broker.peer.ControllerChannel;
+import io.millrace.broker.peer.ControllerResponses;
 import io.millrace.broker.peer.ControllerUnavailableException;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
@@ -56,7 +56,7 @@ public final class TopicRequests {
     while (true) {
       CreateTopicsResponse response =
           (CreateTopicsResponse) controller.send(ApiKey.CREATE_TOPICS, version, request, deadline);
-      if (!ControllerAnswers.isNotController(response)) {
+      if (!ControllerResponses.isNotController(response)) {
         return response.topics();
       }
       if (clock.isPast(deadline)) {

@@ -42,7 +42,7 @@ public final class Transactions {
             ownMarkers,
             () ->
                 settings.effective(metadata.committed()).get(BrokerKeys.TRANSACTION_MAX_TIMEOUT_MS),
-            () -> areAtWork(settings, metadata.committed()));
+            () -> areCoordinatorsAvailable(settings, metadata.committed()));
     MarkerDelivery delivery =
         new MarkerDelivery(
             host.clock(),
@@ -73,7 +73,7 @@ public final class Transactions {
   }
 
   /// Whether every partition of `__transaction_state` has a leader that can commit.
-  private static boolean areAtWork(BrokerSettings settings, ClusterImage image) {
+  private static boolean areCoordinatorsAvailable(BrokerSettings settings, ClusterImage image) {
     int minInSync =
         settings.topic(image, StateTopics.TRANSACTIONS).get(TopicKeys.MIN_INSYNC_REPLICAS);
     return image.topic(StateTopics.TRANSACTIONS).stream()

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.ClusterImages;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
+import io.millrace.broker.access.Permissions;
 import io.millrace.broker.access.ResourceType;
-import io.millrace.broker.access.Rights;
 import io.millrace.broker.api.record.RecordGuards;
 import io.millrace.broker.api.topic.DescribeTopicPartitionsHandler;
 import io.millrace.broker.api.topic.TopicGuards;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.ServerProperties;
-import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.login.ListenerAuthenticator;
 import io.millrace.broker.login.Principal;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Caller;
@@ -117,7 +117,8 @@ final class GuardsTest {
             "PLAINTEXT",
             new Net.Endpoint("10.0.0.1", 1),
             Caller.Connection.NONE,
-            new ListenerLogins(host, ListenerSecurity.NONE, () -> image, Optional.empty()).open());
+            new ListenerAuthenticator(host, ListenerSecurity.NONE, () -> image, Optional.empty())
+                .open());
     RequestContext context = new RequestContext((short) 12, "", caller);
     Reply reply = guard.protect(handler, authorizer).handle(request, context);
     return ((Reply.Now) reply).response();
@@ -274,13 +275,13 @@ final class GuardsTest {
             .set("allow.everyone.if.no.acl.found=true")
             .build()
             .config();
-    Rights rights =
+    Permissions rights =
         Authorizer.of(open, () -> image, _ -> {}, host.clock())
             .orElseThrow()
             .of(Principal.user("bob"), "10.0.0.1");
     allow(1, Operation.WRITE, "a");
-    assertThat(rights.couldSomewhere(Operation.WRITE, ResourceType.TOPIC)).isTrue();
+    assertThat(rights.allowsOnAny(Operation.WRITE, ResourceType.TOPIC)).isTrue();
     allow(2, Operation.WRITE, "*");
-    assertThat(rights.couldSomewhere(Operation.WRITE, ResourceType.TOPIC)).isFalse();
+    assertThat(rights.allowsOnAny(Operation.WRITE, ResourceType.TOPIC)).isFalse();
   }
 }

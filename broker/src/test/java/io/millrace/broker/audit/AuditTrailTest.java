@@ -2,17 +2,17 @@ package io.millrace.broker.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.access.Denial;
 import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Refusal;
 import io.millrace.broker.access.ResourceType;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AuditTrailTest {
-  private static List<Refusal> refusals(int count, int nameLength) {
-    Refusal refusal =
-        new Refusal(
+  private static List<Denial> refusals(int count, int nameLength) {
+    Denial refusal =
+        new Denial(
             0,
             "User:alice",
             "10.0.0.1",
@@ -26,11 +26,11 @@ class AuditTrailTest {
   @Test
   void aFullQueueDropsRefusalsUntilItIsEmptied() throws InterruptedException {
     AuditQueue queue = new AuditQueue("audit");
-    refusals(AuditQueue.MOST_WAITING + 5, 1).forEach(queue::offer);
-    assertThat(queue.takeAll()).hasSize(AuditQueue.MOST_WAITING);
-    refusals(AuditQueue.MOST_WAITING, 1).forEach(queue::offer);
+    refusals(AuditQueue.MAX_WAITING + 5, 1).forEach(queue::offer);
+    assertThat(queue.takeAll()).hasSize(AuditQueue.MAX_WAITING);
+    refusals(AuditQueue.MAX_WAITING, 1).forEach(queue::offer);
     queue.finish();
-    assertThat(queue.takeAll()).hasSize(AuditQueue.MOST_WAITING);
+    assertThat(queue.takeAll()).hasSize(AuditQueue.MAX_WAITING);
   }
 
   @Test

@@ -24,7 +24,7 @@ class CertificateNamesTest {
         "RULE:.*/x/ | CN=a | xx"
       })
   void mapsAsInKafka(String rules, String name, String user) {
-    assertThat(CertificateNames.parse(rules).user(name)).isEqualTo(user);
+    assertThat(PrincipalMappingRules.parse(rules).user(name)).isEqualTo(user);
   }
 
   @ParameterizedTest
@@ -39,19 +39,19 @@ class CertificateNamesTest {
         "RULE:(a)/$x/"
       })
   void refusesWhatIsNoRule(String rules) {
-    assertThatThrownBy(() -> CertificateNames.parse(rules))
+    assertThatThrownBy(() -> PrincipalMappingRules.parse(rules))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "RULE:^X$/y/", "RULE:CN/y/"})
   void aNameThatFitsNoRuleHasNoUser(String rules) {
-    assertThat(CertificateNames.parse(rules).find("CN=a")).isEmpty();
+    assertThat(PrincipalMappingRules.parse(rules).find("CN=a")).isEmpty();
   }
 
   @Test
   void aRuleMayBeLong() {
     String name = "CN=" + "a".repeat(50_000);
-    assertThat(CertificateNames.parse("RULE:^" + name + "$/b/").user(name)).isEqualTo("b");
+    assertThat(PrincipalMappingRules.parse("RULE:^" + name + "$/b/").user(name)).isEqualTo("b");
   }
 }

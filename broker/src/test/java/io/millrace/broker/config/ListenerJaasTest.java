@@ -56,8 +56,8 @@ class ListenerJaasTest {
         .network();
   }
 
-  private static LoginSettings logins(NetworkConfig network, int listener) {
-    return network.listeners().get(listener).security().logins().orElseThrow();
+  private static SaslSettings logins(NetworkConfig network, int listener) {
+    return network.listeners().get(listener).security().sasl().orElseThrow();
   }
 
   @Test

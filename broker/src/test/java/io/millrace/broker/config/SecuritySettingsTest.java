@@ -119,32 +119,32 @@ class SecuritySettingsTest {
         Map.of(),
         (at, _) -> at.stores().map(ListenerStores::allowsFewerHosts));
 
-    sasl("connection.failed.authentication.delay.ms", "7", LoginSettings::failureDelay);
-    sasl("sasl.enabled.mechanisms", "PLAIN", LoginSettings::mechanisms);
-    sasl("sasl.server.max.receive.size", "7", LoginSettings::maxRequestBytes);
+    sasl("connection.failed.authentication.delay.ms", "7", SaslSettings::failureDelay);
+    sasl("sasl.enabled.mechanisms", "PLAIN", SaslSettings::mechanisms);
+    sasl("sasl.server.max.receive.size", "7", SaslSettings::maxRequestBytes);
     add(
         "connections.max.reauth.ms",
         "7",
         Map.of(),
-        (at, mechanism) -> at.logins().map(all -> all.maxSessions().get(mechanism)));
+        (at, mechanism) -> at.sasl().map(all -> all.maxSessions().get(mechanism)));
     Map<String, String> withUser =
         Map.of(
             "sasl.jaas.config", MODULES + "scram.ScramLoginModule required username=a password=b;");
     Reader ownMechanism =
-        (at, _) -> at.logins().flatMap(LoginSettings::own).map(own -> own.mechanism());
+        (at, _) -> at.sasl().flatMap(SaslSettings::own).map(own -> own.mechanism());
     add("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512", withUser, ownMechanism);
     TreeMap<String, String> ofController = new TreeMap<>(withUser);
     ofController.put("controller.listener.names", "A");
     add("sasl.mechanism.controller.protocol", "SCRAM-SHA-512", ofController, ownMechanism);
 
-    tokens("clock.skew.seconds", "7", TokenSettings::skewSeconds);
-    tokens("expected.audience", "other", TokenSettings::audiences);
-    tokens("expected.issuer", "other", TokenSettings::issuer);
+    tokens("clock.skew.seconds", "7", OAuthSettings::skewSeconds);
+    tokens("expected.audience", "other", OAuthSettings::audiences);
+    tokens("expected.issuer", "other", OAuthSettings::issuer);
     tokens("jwks.endpoint.refresh.ms", "7", tokens -> tokens.keys().refresh());
     tokens("jwks.endpoint.retry.backoff.max.ms", "7", tokens -> tokens.keys().maxBackoff());
     tokens("jwks.endpoint.retry.backoff.ms", "7", tokens -> tokens.keys().backoff());
     tokens("jwks.endpoint.url", "file:/other", tokens -> tokens.keys().uri());
-    tokens("sub.claim.name", "other", TokenSettings::userClaim);
+    tokens("sub.claim.name", "other", OAuthSettings::userClaim);
   }
 
   private static void add(String setting, String value, Map<String, String> with, Reader reader) {
@@ -155,16 +155,16 @@ class SecuritySettingsTest {
     add(setting, value, Map.of(), (at, _) -> at.tls().map(field));
   }
 
-  private static void sasl(String setting, String value, Function<LoginSettings, Object> field) {
-    add(setting, value, Map.of(), (at, _) -> at.logins().map(field));
+  private static void sasl(String setting, String value, Function<SaslSettings, Object> field) {
+    add(setting, value, Map.of(), (at, _) -> at.sasl().map(field));
   }
 
-  private static void tokens(String setting, String value, Function<TokenSettings, Object> field) {
+  private static void tokens(String setting, String value, Function<OAuthSettings, Object> field) {
     add(
         "sasl.oauthbearer." + setting,
         value,
         Map.of(),
-        (at, _) -> at.logins().flatMap(LoginSettings::tokens).map(field));
+        (at, _) -> at.sasl().flatMap(SaslSettings::tokens).map(field));
   }
 
   /// Prefixes with an empty list of listeners name nothing that exists.
@@ -294,7 +294,7 @@ class SecuritySettingsTest {
             : (prefix.mechanisms().contains("PLAIN") ? "plain.Plain" : "scram.Scram")
                 + "LoginModule required username=a password=b;";
     Reader reader =
-        (at, _) -> at.logins().map(all -> isForTokens ? all.tokens() : all.users().passwords(true));
+        (at, _) -> at.sasl().map(all -> isForTokens ? all.tokens() : all.users().passwords(true));
     checkOfListeners(
         "sasl.jaas.config",
         new Probe(MODULES + line, Map.of(), reader),

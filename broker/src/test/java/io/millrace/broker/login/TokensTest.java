@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.config.KeySource;
-import io.millrace.broker.config.TokenSettings;
+import io.millrace.broker.config.OAuthSettings;
 import io.millrace.host.Deadline;
 import io.millrace.security.tls.TlsSettings;
 import io.millrace.simulator.SimulatedHost;
@@ -45,7 +45,7 @@ class TokensTest {
   }
 
   private interface Logins {
-    void run(SimulatedHost host, Tokens tokens, FakeIssuer issuer)
+    void run(SimulatedHost host, OAuthVerifier tokens, FakeIssuer issuer)
         throws IOException, InterruptedException;
   }
 
@@ -53,10 +53,10 @@ class TokensTest {
     try (Simulation simulation = new Simulation(1)) {
       SimulatedHost host = simulation.host("broker");
       FakeIssuer issuer = new FakeIssuer(host.clock());
-      Tokens tokens =
-          new Tokens(
+      OAuthVerifier tokens =
+          new OAuthVerifier(
               host.withHttp(issuer),
-              new TokenSettings(
+              new OAuthSettings(
                   new KeySource(
                       URI.create("http://site:8080/keys"),
                       TlsSettings.client(),

@@ -34,9 +34,9 @@ class UsersTest {
     ClusterImage image = with(ClusterImage.EMPTY, Scram.SHA_256, "first");
     ClusterImage both = with(image, Scram.SHA_512, "second");
     Users users = Users.ofCluster(() -> both, new JdkHost((_, _) -> {}));
-    assertThat(users.isRight("alice", "first")).isTrue();
-    assertThat(users.isRight("alice", "second")).isTrue();
-    assertThat(users.isRight("alice", "third")).isFalse();
-    assertThat(users.isRight("bob", "first")).isFalse();
+    assertThat(users.verifyPassword("alice", "first")).isTrue();
+    assertThat(users.verifyPassword("alice", "second")).isTrue();
+    assertThat(users.verifyPassword("alice", "third")).isFalse();
+    assertThat(users.verifyPassword("bob", "first")).isFalse();
   }
 }

@@ -53,7 +53,8 @@ final class ConnectionProbeTest {
         host,
         "probe",
         () ->
-            answer.set(new ConnectionProbe(host.net(), host.clock(), interBroker).isGone(broker)));
+            answer.set(
+                new ConnectionProbe(host.net(), host.clock(), interBroker).probeGone(broker)));
     return answer.get();
   }
 

@@ -3,7 +3,7 @@ package io.millrace.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.config.ListenerSecurity;
-import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.login.ListenerAuthenticator;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.Notices;
@@ -214,7 +214,8 @@ final class BurstTest {
             new RequestFailures(),
             new Notices(host.clock()));
     var logins =
-        new ListenerLogins(host, ListenerSecurity.NONE, () -> ClusterImage.EMPTY, Optional.empty());
+        new ListenerAuthenticator(
+            host, ListenerSecurity.NONE, () -> ClusterImage.EMPTY, Optional.empty());
     var apis = new ApiRegistry(List.of(new Appending(), new AwaitingFlush()));
     kind.start(
         host.tasks(),

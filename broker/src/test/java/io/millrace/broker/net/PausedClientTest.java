@@ -3,7 +3,7 @@ package io.millrace.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.config.ListenerSecurity;
-import io.millrace.broker.login.ListenerLogins;
+import io.millrace.broker.login.ListenerAuthenticator;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.Reply;
@@ -63,7 +63,7 @@ final class PausedClientTest {
                   .serve(
                       "PLAINTEXT",
                       host.net().listen(new Net.Endpoint("server", 9092)),
-                      new ListenerLogins(
+                      new ListenerAuthenticator(
                           host, ListenerSecurity.NONE, () -> ClusterImage.EMPTY, Optional.empty()),
                       new ApiRegistry(List.of(throttle))));
       SimulatedHost client = simulation.host("client");

@@ -1,6 +1,6 @@
 package io.millrace.chaos.cluster;
 
-import io.millrace.nodes.Repository;
+import io.millrace.bench.peer.Repository;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

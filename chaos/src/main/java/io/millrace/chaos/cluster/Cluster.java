@@ -40,7 +40,7 @@ public final class Cluster implements AutoCloseable {
     boolean faultyClocks = settings.scenarios().stream().anyMatch(Scenario::needsClocks);
     this.clocks = faultyClocks ? Clocks.find(settings.directory()) : Clocks.none();
     this.network =
-        NamespaceNetwork.isPossible()
+        NamespaceNetwork.probeSupport()
             ? NamespaceNetwork.create(settings.brokers())
             : new LoopbackNetwork(settings.brokers());
     List<NodeProcess> nodes = new ArrayList<>();

@@ -26,7 +26,7 @@ final class NamespaceNetwork implements Network {
   }
 
   /// Whether this user can create such a network on this machine.
-  static boolean isPossible() throws InterruptedException {
+  static boolean probeSupport() throws InterruptedException {
     String probe = "mrcprobe" + ProcessHandle.current().pid();
     if (!Shell.succeeds("ip", "netns", "add", probe)) {
       return false;

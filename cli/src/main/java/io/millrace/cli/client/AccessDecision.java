@@ -1,8 +1,8 @@
 package io.millrace.cli.client;
 
+import io.millrace.broker.access.AclIndex;
 import io.millrace.broker.access.Operation;
 import io.millrace.broker.access.ResourceType;
-import io.millrace.broker.access.RuleIndex;
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
 import io.millrace.client.admin.Setting;
@@ -21,16 +21,16 @@ public record AccessDecision(boolean isAllowed, String text) {
   /// @param asked who wants to do what, as rules would allow it
   public static List<AccessDecision> all(Client client, List<AccessRule> asked) {
     List<AccessRule> rules = client.admin().accessRules().list();
-    RuleIndex index = new RuleIndex(rules.stream().map(AccessDecision::stored).toList());
+    AclIndex index = new AclIndex(rules.stream().map(AccessDecision::stored).toList());
     List<Setting> settings = client.admin().settings().ofAnyBroker();
     return asked.stream().map(question -> decide(question, index, settings)).toList();
   }
 
   private static AccessDecision decide(
-      AccessRule question, RuleIndex index, List<Setting> settings) {
+      AccessRule question, AclIndex index, List<Setting> settings) {
     List<String> superUsers =
         Arrays.stream(value(settings, "super.users").split(";", -1)).map(String::strip).toList();
-    RuleIndex.Found found =
+    AclIndex.Found found =
         index.find(
             question.principal(),
             question.host().equals(ALL) ? "" : question.host(),
@@ -44,7 +44,7 @@ public record AccessDecision(boolean isAllowed, String text) {
     } else if (found.deciding().isPresent()) {
       isAllowed = found.isAllowed();
       why = "by the rule '" + shown(found.deciding().get()) + "'";
-    } else if (!found.hasRules()
+    } else if (!found.hasAcls()
         && value(settings, "allow.everyone.if.no.acl.found").equals("true")) {
       why = "no rule is about it, and allow.everyone.if.no.acl.found is set";
     } else {
@@ -64,8 +64,8 @@ public record AccessDecision(boolean isAllowed, String text) {
         .orElse("");
   }
 
-  private static io.millrace.metadata.AccessRule stored(AccessRule rule) {
-    return new io.millrace.metadata.AccessRule(
+  private static io.millrace.metadata.Acl stored(AccessRule rule) {
+    return new io.millrace.metadata.Acl(
         rule.resource().id(),
         rule.name(),
         (byte) (rule.isPrefix() ? 4 : 3),
@@ -75,7 +75,7 @@ public record AccessDecision(boolean isAllowed, String text) {
         (byte) (rule.isAllowed() ? 3 : 2));
   }
 
-  private static AccessRule shown(io.millrace.metadata.AccessRule rule) {
+  private static AccessRule shown(io.millrace.metadata.Acl rule) {
     return new AccessRule(
         rule.principal(),
         Arrays.stream(AccessRule.Operation.values())

@@ -9,7 +9,7 @@ import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.lag.Dropout;
 import io.millrace.coordinator.lag.LagFacts;
 import io.millrace.coordinator.lag.LagVerdict;
-import io.millrace.coordinator.lag.Waiting;
+import io.millrace.coordinator.lag.PartitionLag;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import java.nio.charset.StandardCharsets;
@@ -100,14 +100,14 @@ public record LagReport(
   /// Looks whether one key has most of the records of the partition that lags.
   private static LagVerdict withKeys(Client client, LagVerdict verdict, LagSample now) {
     TopicPartition partition = verdict.partition().orElse(null);
-    Waiting waiting = partition == null ? null : now.partitions().get(partition);
+    PartitionLag waiting = partition == null ? null : now.partitions().get(partition);
     if (verdict.cause() != LagVerdict.Cause.ONE_PARTITION || waiting == null || partition == null) {
       return verdict;
     }
     Map<String, Integer> keys = new HashMap<>();
     int records = 0;
     long from = waiting.committed();
-    long to = Math.min(waiting.stable(), from + SAMPLED_RECORDS);
+    long to = Math.min(waiting.lastStableOffset(), from + SAMPLED_RECORDS);
     try (RecordStream next = client.stream(Map.of(partition, from), Map.of(partition, to))) {
       StoredRecord<byte[], byte[]> record = next.next(Deadline.NEVER);
       while (record != null) {

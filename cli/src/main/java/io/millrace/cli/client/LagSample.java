@@ -5,8 +5,8 @@ import io.millrace.client.fetch.Backlog;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.coordinator.lag.PartitionLag;
 import io.millrace.coordinator.lag.Speed;
-import io.millrace.coordinator.lag.Waiting;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import java.time.Duration;
@@ -21,7 +21,9 @@ import java.util.TreeMap;
 ///
 /// @param leaderless partitions of the group of which nobody can say what waits there
 public record LagSample(
-    long atNs, SortedMap<TopicPartition, Waiting> partitions, List<TopicPartition> leaderless) {
+    long atNs,
+    SortedMap<TopicPartition, PartitionLag> partitions,
+    List<TopicPartition> leaderless) {
   private static final Duration FIRST_RECORD = Duration.ofSeconds(5);
 
   public static LagSample of(Client client, String groupId) {
@@ -42,7 +44,7 @@ public record LagSample(
     Offsets offsets = client.admin().offsets();
     Map<TopicPartition, Backlog> backlogs =
         offsets.backlog(committed).orElseGet(() -> read(client, committed));
-    TreeMap<TopicPartition, Waiting> waiting = new TreeMap<>();
+    TreeMap<TopicPartition, PartitionLag> waiting = new TreeMap<>();
     long nowMs = System.currentTimeMillis();
     committed.forEach(
         (partition, offset) -> {
@@ -50,7 +52,7 @@ public record LagSample(
           if (backlog != null) {
             waiting.put(
                 partition,
-                Waiting.at(
+                PartitionLag.at(
                     nowMs,
                     offset,
                     backlog.end(),
@@ -95,7 +97,7 @@ public record LagSample(
 
   /// The sample for some of the partitions.
   LagSample only(Collection<TopicPartition> some) {
-    SortedMap<TopicPartition, Waiting> kept = new TreeMap<>(partitions);
+    SortedMap<TopicPartition, PartitionLag> kept = new TreeMap<>(partitions);
     kept.keySet().retainAll(some);
     return new LagSample(atNs, kept, leaderless.stream().filter(some::contains).toList());
   }
@@ -113,7 +115,7 @@ public record LagSample(
   }
 
   public long records() {
-    return partitions.values().stream().mapToLong(Waiting::records).sum();
+    return partitions.values().stream().mapToLong(PartitionLag::records).sum();
   }
 
   /// How many seconds ago the oldest record came that waits.
@@ -131,7 +133,7 @@ public record LagSample(
   }
 
   Speed since(LagSample earlier, TopicPartition partition) {
-    Waiting now = partitions.get(partition);
+    PartitionLag now = partitions.get(partition);
     return Speed.between(
         earlier.partitions,
         now == null ? Map.of() : Map.of(partition, now),

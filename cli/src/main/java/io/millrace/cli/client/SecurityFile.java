@@ -1,6 +1,6 @@
 package io.millrace.cli.client;
 
-import io.millrace.broker.config.ValueProviders;
+import io.millrace.broker.config.ConfigProviders;
 import io.millrace.cli.text.UserFiles;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.security.ClientSecurity;
@@ -84,7 +84,7 @@ public final class SecurityFile {
       checkName(name);
       settings.put(name, properties.getProperty(name));
     }
-    ValueProviders providers = new ValueProviders(settings, new UserFiles());
+    ConfigProviders providers = new ConfigProviders(settings, new UserFiles());
     settings.replaceAll(
         (name, value) -> USED.matcher(name).matches() ? resolve(providers, name, value) : value);
     return settings;
@@ -101,7 +101,7 @@ public final class SecurityFile {
   }
 
   /// Other text in braces stays, as with Kafka's clients: it may be part of a password.
-  private static String resolve(ValueProviders providers, String name, String value) {
+  private static String resolve(ConfigProviders providers, String name, String value) {
     return VARIABLE
         .matcher(value)
         .replaceAll(
@@ -111,7 +111,7 @@ public final class SecurityFile {
   }
 
   private static String valueOf(
-      ValueProviders providers, String name, String variable, String provider) {
+      ConfigProviders providers, String name, String variable, String provider) {
     if (!provider.isEmpty() && providers.has("config.providers", provider)) {
       try {
         return providers.resolve(name, variable);

@@ -59,7 +59,7 @@ public final class Console implements Pages {
     Map<String, String> headers = request.headers();
     return headers.getOrDefault("host", "localhost").matches(LOCAL)
         && !headers.getOrDefault("sec-fetch-site", "none").equals("cross-site")
-        && (request.isReading() || headers.containsKey(GUARD));
+        && (request.isReadOnly() || headers.containsKey(GUARD));
   }
 
   private static byte[] file(String name) throws IOException {
@@ -88,7 +88,7 @@ public final class Console implements Pages {
       throws IOException, InterruptedException {
     Parameters given = new Parameters(request.query());
     Client cluster = client.get();
-    if (request.isReading()) {
+    if (request.isReadOnly()) {
       switch (name) {
         case "topics" -> TopicPages.list(cluster, lines);
         case "partitions" -> TopicPages.partitions(cluster, given.text("topic"), lines);

@@ -9,7 +9,7 @@ import io.millrace.client.Client;
 import io.millrace.client.admin.GroupDescription;
 import io.millrace.client.admin.GroupHistory;
 import io.millrace.client.admin.GroupSummary;
-import io.millrace.coordinator.lag.Waiting;
+import io.millrace.coordinator.lag.PartitionLag;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.time.Instant;
@@ -51,9 +51,9 @@ final class GroupPages {
   static void describe(Client client, String id, Lines lines) throws IOException {
     GroupDescription group = client.admin().groups().describe(id);
     LagSample now = LagSample.of(client, id);
-    for (Map.Entry<TopicPartition, Waiting> each : now.partitions().entrySet()) {
+    for (Map.Entry<TopicPartition, PartitionLag> each : now.partitions().entrySet()) {
       TopicPartition partition = each.getKey();
-      Waiting waiting = each.getValue();
+      PartitionLag waiting = each.getValue();
       lines.add(
           new JsonLine()
               .put("topic", partition.topic())

@@ -55,7 +55,7 @@ public final class OwnCluster implements Supplier<Client> {
     List<Listener> listeners = config.network().listeners();
     List<Net.Endpoint> addresses = endpoints.get();
     for (int i = 0; i < addresses.size(); i++) {
-      if (listeners.get(i).letsStrangersIn() && listeners.get(i).security().tls().isEmpty()) {
+      if (listeners.get(i).allowsAnonymous() && listeners.get(i).security().tls().isEmpty()) {
         return addresses.get(i).toString();
       }
     }

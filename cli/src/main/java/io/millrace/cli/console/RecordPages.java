@@ -34,9 +34,9 @@ final class RecordPages {
   private static final Duration NEWS = Duration.ofSeconds(1);
 
   /// What a page can show.
-  private static final int MOST_RECORDS = 1000;
+  private static final int MAX_RECORDS = 1000;
 
-  private static final int MOST_BYTES = 16 << 20;
+  private static final int MAX_BYTES = 16 << 20;
 
   private RecordPages() {}
 
@@ -63,7 +63,7 @@ final class RecordPages {
       if (follows && index < 0) {
         records.followNewPartitions(topic);
       }
-      while (found < MOST_RECORDS && bytes < MOST_BYTES) {
+      while (found < MAX_RECORDS && bytes < MAX_BYTES) {
         StoredRecord<byte[], byte[]> record = records.next(client.in(NEWS));
         if (record == null && !follows && records.isAtEnd()) {
           break;
@@ -84,9 +84,7 @@ final class RecordPages {
       }
     }
     lines.add(
-        new JsonLine()
-            .put("seen", seen)
-            .put("isCut", found == MOST_RECORDS || bytes >= MOST_BYTES));
+        new JsonLine().put("seen", seen).put("isCut", found == MAX_RECORDS || bytes >= MAX_BYTES));
   }
 
   private static int length(byte @Nullable [] bytes) {

@@ -38,7 +38,7 @@ public final class ImportCommand implements Callable<Integer> {
   private static final int MISTAKE = 1;
 
   /// Records that are appended to the metadata log at once.
-  private static final int MOST_AT_ONCE = 5_000;
+  private static final int MAX_AT_ONCE = 5_000;
 
   private static final int DEFAULT_NODE = 1;
 
@@ -211,9 +211,8 @@ public final class ImportCommand implements Callable<Integer> {
     try (LocalMetadataLog log = new LocalMetadataLog(nodeId, host, target, Long.MAX_VALUE)) {
       Leadership leadership = new Leadership();
       log.follow(leadership);
-      for (int i = 0; i < records.size(); i += MOST_AT_ONCE) {
-        log.append(
-            leadership.epoch, records.subList(i, Math.min(records.size(), i + MOST_AT_ONCE)));
+      for (int i = 0; i < records.size(); i += MAX_AT_ONCE) {
+        log.append(leadership.epoch, records.subList(i, Math.min(records.size(), i + MAX_AT_ONCE)));
       }
     } catch (MetadataLog.NotLeaderException e) {
       throw new IllegalStateException("a node that is alone leads", e);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /// The report of an import: a row for each topic, and a list of omissions.
 final class ImportSummary {
-  private static final int MOST_OFFSETS = 8;
+  private static final int MAX_OFFSETS = 8;
 
   private final PrintWriter out;
   private final String row;
@@ -56,7 +56,7 @@ final class ImportSummary {
     linkedBytes += logs.stream().mapToLong(ImportedLog::linkedBytes).sum();
     String offsets =
         logs.stream()
-            .limit(MOST_OFFSETS)
+            .limit(MAX_OFFSETS)
             .map(log -> Long.toString(log.endOffset()))
             .collect(Collectors.joining(" "));
     out.printf(
@@ -65,7 +65,7 @@ final class ImportSummary {
         logs.size(),
         count,
         VerifyTable.size(size),
-        logs.size() > MOST_OFFSETS ? offsets + " ..." : offsets);
+        logs.size() > MAX_OFFSETS ? offsets + " ..." : offsets);
     out.flush();
   }
 

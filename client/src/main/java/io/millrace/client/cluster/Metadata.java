@@ -109,6 +109,10 @@ public final class Metadata implements Closeable {
 
   private record Answer(Net.Endpoint node, MetadataResponse response) {}
 
+  public Metadata(Host host, ConnectionPool pool, ClusterSettings settings) {
+    this(host, pool, settings, Observation.of(settings.observers(), host.clock()));
+  }
+
   Metadata(Host host, ConnectionPool pool, ClusterSettings settings, Observation observation) {
     this.trouble =
         observation.trouble(

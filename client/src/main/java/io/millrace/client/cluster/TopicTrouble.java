@@ -13,7 +13,7 @@ import java.util.Set;
 /// while, and most nodes have to give it. Guarded by the lock of [Metadata].
 final class TopicTrouble {
   /// So many nodes are enough in a cluster of any size.
-  private static final int MOST_WITNESSES = 3;
+  private static final int MAX_WITNESSES = 3;
 
   /// After so much longer, the nodes that the client reaches are enough.
   private static final Duration WAIT_FOR_WITNESSES = Duration.ofSeconds(10);
@@ -48,7 +48,7 @@ final class TopicTrouble {
   /// Notes that one of `nodes` has given the error just now.
   void confirm(Net.Endpoint witness, int nodes, Clock clock) {
     witnesses.add(witness);
-    boolean areEnough = witnesses.size() >= Math.min(MOST_WITNESSES, nodes / 2 + 1);
+    boolean areEnough = witnesses.size() >= Math.min(MAX_WITNESSES, nodes / 2 + 1);
     // Other errors that can be retried are about a topic that exists, however long they last.
     isFinal |=
         code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && clock.isPast(areEnough ? until : latest);

@@ -1,6 +1,7 @@
 package io.millrace.client.fetch;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.record.CodecLibraries;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;

@@ -1,8 +1,8 @@
 package io.millrace.client.fetch;
 
 import io.millrace.client.cluster.ClusterView;
-import io.millrace.client.cluster.TopicIdentity;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.client.internal.cluster.TopicIdentity;
 import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;

@@ -15,7 +15,7 @@ final class ReadAhead {
   /// slow reader should hold up only itself.
   private static final int ALWAYS = 16 << 10;
 
-  private static final int MOST_AT_ONCE = 50 << 20;
+  private static final int MAX_AT_ONCE = 50 << 20;
 
   private final long limit;
   private final Runnable onRoom;
@@ -52,7 +52,7 @@ final class ReadAhead {
 
   /// How much may come with one answer in all.
   int atOnce() {
-    return Math.clamp(limit - held.get(), LEAST, MOST_AT_ONCE);
+    return Math.clamp(limit - held.get(), LEAST, MAX_AT_ONCE);
   }
 
   void take(int bytes) {

@@ -15,7 +15,7 @@ public enum Acks {
     this.id = (short) id;
   }
 
-  short id() {
+  public short id() {
     return id;
   }
 }

@@ -1,4 +1,4 @@
-/// Sends records: batches them by partition, and repeats what was lost without doubling it.
+/// The choices of a program that sends records.
 @NullMarked
 package io.millrace.client.produce;
 

@@ -20,11 +20,11 @@ public record Retry(Duration first, Duration longest, int attempts) {
     return new Retry(first, longest, count);
   }
 
-  boolean isOver(int failures) {
+  public boolean isOver(int failures) {
     return attempts > 0 && failures >= attempts;
   }
 
-  Duration pause(int failures) {
+  public Duration pause(int failures) {
     Duration pause = first.multipliedBy(1L << Math.min(failures - 1, 20));
     return pause.compareTo(longest) < 0 ? pause : longest;
   }

@@ -1,4 +1,4 @@
-/// Hands the records of a group's partitions to handlers, and commits what they have done.
+/// The choices of a program that handles records in a consumer group.
 @NullMarked
 package io.millrace.client.work;
 

@@ -191,20 +191,21 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
   ///
   /// @param from the lowest id to include
   /// @param withMembers whether to return the groups with members or the empty ones
-  record LookAtNext(String from, boolean withMembers) implements GroupCommand<List<GroupStanding>> {
+  record GetNextStatuses(String from, boolean withMembers)
+      implements GroupCommand<List<GroupStatus>> {
     /// The number of groups and offsets after which a result is cut off.
     private static final int ENOUGH = 2_000;
 
     @Override
-    public Decision<List<GroupStanding>> decide(GroupMachine machine, Now now) {
-      List<GroupStanding> found = new ArrayList<>();
+    public Decision<List<GroupStatus>> decide(GroupMachine machine, Now now) {
+      List<GroupStatus> found = new ArrayList<>();
       long size = 0;
       for (Group group : machine.groups.from(from)) {
         if (size >= ENOUGH) {
           break;
         }
         if (group.size() > 0 == withMembers) {
-          found.add(GroupStanding.of(machine, group, now));
+          found.add(GroupStatus.of(machine, group, now));
           size += 1 + found.getLast().offsetCount();
         }
       }
@@ -213,12 +214,12 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
   }
 
   /// Returns the status of a group. Empty if there is no such group.
-  record LookAt(String groupId) implements GroupCommand<Optional<GroupStanding>> {
+  record GetStatus(String groupId) implements GroupCommand<Optional<GroupStatus>> {
     @Override
-    public Decision<Optional<GroupStanding>> decide(GroupMachine machine, Now now) {
+    public Decision<Optional<GroupStatus>> decide(GroupMachine machine, Now now) {
       return Decision.reply(
           Optional.ofNullable(machine.groups.find(groupId))
-              .map(group -> GroupStanding.of(machine, group, now)));
+              .map(group -> GroupStatus.of(machine, group, now)));
     }
   }
 

@@ -18,10 +18,10 @@ public record LagFacts(
     int members,
     boolean isReadFromOutside,
     List<Dropout> dropouts,
-    Map<TopicPartition, Waiting> partitions,
+    Map<TopicPartition, PartitionLag> partitions,
     Optional<Speed> speed,
     long nowMs) {
   public long records() {
-    return partitions.values().stream().mapToLong(Waiting::records).sum();
+    return partitions.values().stream().mapToLong(PartitionLag::records).sum();
   }
 }

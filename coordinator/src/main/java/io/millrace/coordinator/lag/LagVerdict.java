@@ -26,12 +26,12 @@ public record LagVerdict(
   private static final int OFTEN = 2;
 
   /// A partition with at least this share of the lag is reported as the cause.
-  private static final double MOST = 0.6;
+  private static final double DOMINANT_SHARE = 0.6;
 
   private static final int SMALL_BATCH = 5;
 
   /// Consumers that process this many records per second are not slow.
-  private static final double QUICK = 2_000;
+  private static final double FAST_RECORDS_PER_SECOND = 2_000;
 
   /// The causes, named as in metrics.
   public enum Cause {
@@ -136,19 +136,19 @@ public record LagVerdict(
   }
 
   private static Optional<LagVerdict> openTransaction(LagFacts facts) {
-    return first(facts, Waiting::isHeldBack)
+    return first(facts, PartitionLag::isHeldBack)
         .map(
             held ->
                 new LagVerdict(
                     Cause.OPEN_TRANSACTION,
                     "an open transaction holds readers of %s back at offset %d"
-                        .formatted(held.getKey(), held.getValue().stable()),
+                        .formatted(held.getKey(), held.getValue().lastStableOffset()),
                     "end or stop its producer; 'kafka-transactions.sh find-hanging' names it",
                     Optional.of(held.getKey())));
   }
 
-  private static Optional<Map.Entry<TopicPartition, Waiting>> first(
-      LagFacts facts, Predicate<Waiting> wanted) {
+  private static Optional<Map.Entry<TopicPartition, PartitionLag>> first(
+      LagFacts facts, Predicate<PartitionLag> wanted) {
     return facts.partitions().entrySet().stream()
         .filter(each -> wanted.test(each.getValue()))
         .min(Map.Entry.comparingByKey());
@@ -170,7 +170,7 @@ public record LagVerdict(
     }
     return facts.partitions().entrySet().stream()
         .max(Comparator.comparingLong(each -> each.getValue().records()))
-        .filter(worst -> worst.getValue().records() > MOST * facts.records())
+        .filter(worst -> worst.getValue().records() > DOMINANT_SHARE * facts.records())
         .map(
             worst ->
                 new LagVerdict(
@@ -192,8 +192,13 @@ public record LagVerdict(
     int partitions = facts.partitions().size();
     int members = facts.members();
     int perBatch =
-        facts.partitions().values().stream().mapToInt(Waiting::recordsPerBatch).max().orElse(0);
-    if (perBatch > 0 && perBatch < SMALL_BATCH && speed.out() > QUICK * Math.max(1, members)) {
+        facts.partitions().values().stream()
+            .mapToInt(PartitionLag::recordsPerBatch)
+            .max()
+            .orElse(0);
+    if (perBatch > 0
+        && perBatch < SMALL_BATCH
+        && speed.out() > FAST_RECORDS_PER_SECOND * Math.max(1, members)) {
       return new LagVerdict(
           Cause.SMALL_BATCHES,
           "producers send batches of %d records: %s".formatted(perBatch, speeds),

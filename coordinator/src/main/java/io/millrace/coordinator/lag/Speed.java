@@ -9,11 +9,13 @@ public record Speed(double in, double out) {
   ///
   /// @param seconds the time between them
   public static Speed between(
-      Map<TopicPartition, Waiting> earlier, Map<TopicPartition, Waiting> now, double seconds) {
+      Map<TopicPartition, PartitionLag> earlier,
+      Map<TopicPartition, PartitionLag> now,
+      double seconds) {
     long in = 0;
     long out = 0;
-    for (Map.Entry<TopicPartition, Waiting> each : now.entrySet()) {
-      Waiting before = earlier.get(each.getKey());
+    for (Map.Entry<TopicPartition, PartitionLag> each : now.entrySet()) {
+      PartitionLag before = earlier.get(each.getKey());
       if (before != null) {
         in += Math.max(0, each.getValue().end() - before.end());
         out += Math.max(0, each.getValue().committed() - before.committed());

@@ -51,13 +51,15 @@ public final class MarkerDelivery implements TransactionFollowUps {
     while (true) {
       List<TopicPartition> missing = left.isEmpty() ? left : write(left, ending);
       if (missing.isEmpty()
-          && tell(machine, new TransactionCommand.Complete(ending)) != Told.LATER) {
+          && submitToMachine(machine, new TransactionCommand.Complete(ending))
+              != SubmitResult.LATER) {
         return;
       }
       left = missing;
       clock.sleep(pause);
       pause = longer(pause);
-      if (tell(machine, new TransactionCommand.IsEnding(ending)) == Told.NOT_ENDING) {
+      if (submitToMachine(machine, new TransactionCommand.IsEnding(ending))
+          == SubmitResult.NOT_ENDING) {
         return;
       }
     }
@@ -104,7 +106,8 @@ public final class MarkerDelivery implements TransactionFollowUps {
       OptionalLong fresh = producerIds.next();
       if (fresh.isPresent()) {
         long id = fresh.getAsLong();
-        if (tell(machine, new TransactionCommand.Abort(timedOut, id)) != Told.LATER) {
+        if (submitToMachine(machine, new TransactionCommand.Abort(timedOut, id))
+            != SubmitResult.LATER) {
           return;
         }
       }
@@ -118,25 +121,25 @@ public final class MarkerDelivery implements TransactionFollowUps {
     return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
   }
 
-  private enum Told {
+  private enum SubmitResult {
     DONE,
     /// This node is no longer responsible for the transaction.
     NOT_ENDING,
     LATER
   }
 
-  private <A> Told tell(
+  private <A> SubmitResult submitToMachine(
       Commands<TransactionMachine> machine, Command<TransactionMachine, A> command)
       throws InterruptedException {
     try {
       A answer = machine.submit(command).await(COMMIT_LIMIT);
-      return Boolean.FALSE.equals(answer) ? Told.NOT_ENDING : Told.DONE;
+      return Boolean.FALSE.equals(answer) ? SubmitResult.NOT_ENDING : SubmitResult.DONE;
     } catch (CoordinatorException e) {
       return switch (e.error()) {
-        case NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS -> Told.NOT_ENDING;
+        case NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS -> SubmitResult.NOT_ENDING;
         case ErrorCode error -> {
           LOG.warn("The transaction coordinator returned {}: {}", error, e.getMessage());
-          yield Told.LATER;
+          yield SubmitResult.LATER;
         }
       };
     }

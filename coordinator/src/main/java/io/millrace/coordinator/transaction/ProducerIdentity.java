@@ -15,7 +15,7 @@ record ProducerIdentity(long id, short epoch, long previousId, long nextId, shor
 
   /// The highest epoch assigned to a producer. The next one is reserved, so that the coordinator
   /// can always fence that producer.
-  static final short LAST_GIVEN_EPOCH = Short.MAX_VALUE - 1;
+  static final short MAX_PRODUCER_EPOCH = Short.MAX_VALUE - 1;
 
   /// The identity of a new producer.
   static ProducerIdentity fresh(long id) {
@@ -27,7 +27,7 @@ record ProducerIdentity(long id, short epoch, long previousId, long nextId, shor
   }
 
   static boolean isExhausted(short epoch) {
-    return epoch >= LAST_GIVEN_EPOCH;
+    return epoch >= MAX_PRODUCER_EPOCH;
   }
 
   boolean is(long otherId, short otherEpoch) {

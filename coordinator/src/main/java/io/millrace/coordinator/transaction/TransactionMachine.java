@@ -55,7 +55,7 @@ public final class TransactionMachine implements Machine {
 
   /// How long a request waits for a transaction to end before the client is told to retry. Waiting
   /// here is faster, because a client backs off for some 100 ms.
-  static final Duration PATIENCE = Duration.ofMillis(500);
+  static final Duration MAX_WAIT = Duration.ofMillis(500);
 
   private static final Outcome CONCURRENT = new Outcome.Refused(ErrorCode.CONCURRENT_TRANSACTIONS);
 
@@ -294,9 +294,9 @@ public final class TransactionMachine implements Machine {
       String id, WaitingRequests.Rule<A> rule, Answer<A> answer, A busy, Now now) {
     WaitingRequests requests = waiting.computeIfAbsent(id, _ -> new WaitingRequests());
     if (requests.isEmpty()) {
-      setWaitTimer(id, PATIENCE);
+      setWaitTimer(id, MAX_WAIT);
     }
-    if (!requests.add(rule, answer, busy, now.nanosIn(PATIENCE))) {
+    if (!requests.add(rule, answer, busy, now.nanosIn(MAX_WAIT))) {
       answer.complete(busy);
     }
   }

@@ -41,7 +41,7 @@ final class TransactionRules {
           Transaction.created(
               request.transactionalId(), request.freshId(), request.timeoutMs(), wallMs));
     }
-    if (request.namesProducer() && !mayBe(known.producer(), request)) {
+    if (request.namesProducer() && !mayBeOwner(known.producer(), request)) {
       return refused(ErrorCode.PRODUCER_FENCED);
     }
     return switch (known.state()) {
@@ -54,7 +54,7 @@ final class TransactionRules {
 
   /// Whether the request may come from the current owner of the transactional id. That includes a
   /// producer whose epoch was exhausted and which lost the response with its new id.
-  private static boolean mayBe(ProducerIdentity producer, Init request) {
+  private static boolean mayBeOwner(ProducerIdentity producer, Init request) {
     return request.producerId() == producer.id()
         || (request.producerId() == producer.previousId()
             && ProducerIdentity.isExhausted(request.producerEpoch()));
@@ -227,7 +227,7 @@ final class TransactionRules {
     boolean afterNewId =
         producer.id() != request.producerId()
             && producer.previousId() == request.producerId()
-            && request.producerEpoch() == ProducerIdentity.LAST_GIVEN_EPOCH
+            && request.producerEpoch() == ProducerIdentity.MAX_PRODUCER_EPOCH
             && producer.epoch() == 0;
     return afterBump || afterNewId;
   }

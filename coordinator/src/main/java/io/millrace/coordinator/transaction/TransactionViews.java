@@ -59,7 +59,7 @@ public final class TransactionViews {
       Now now) {
     List<ListTransactionsResponse.TransactionState> shown = new ArrayList<>();
     for (Transaction known : all) {
-      if (isAskedFor(known, request, now)
+      if (matchesFilters(known, request, now)
           && (pattern == null || pattern.matcher(known.id()).matches())) {
         shown.add(
             ListTransactionsResponse.TransactionState.builder()
@@ -72,7 +72,8 @@ public final class TransactionViews {
     return shown;
   }
 
-  private static boolean isAskedFor(Transaction known, ListTransactionsRequest request, Now now) {
+  private static boolean matchesFilters(
+      Transaction known, ListTransactionsRequest request, Now now) {
     List<Long> producers = request.producerIdFilters();
     List<String> states = request.stateFilters();
     long durationMs = request.durationFilter();

@@ -113,7 +113,7 @@ class GroupBudgetTest {
     assertThat(joinClassic("new")).isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
     assertThat(heartbeat(ConsumerShard.join("m", ClassicShard.TOPIC).groupId("new")).errorMessage())
         .contains("group.state.max.bytes");
-    assertThat(shard.ask(new GroupCommand.LookAt("new"))).isEmpty();
+    assertThat(shard.ask(new GroupCommand.GetStatus("new"))).isEmpty();
 
     assertThat(commit("old", 4)).isEqualTo(ErrorCode.NONE);
     assertThat(joinClassic("old")).isEqualTo(ErrorCode.NONE);

@@ -22,11 +22,11 @@ class RebalancesTest {
   private final ConsumerShard consumers = new ConsumerShard();
 
   private History ofClassic() {
-    return classic.shard.ask(new GroupCommand.LookAt(GROUP)).orElseThrow().history();
+    return classic.shard.ask(new GroupCommand.GetStatus(GROUP)).orElseThrow().history();
   }
 
   private History ofConsumers() {
-    return consumers.shard.ask(new GroupCommand.LookAt(GROUP)).orElseThrow().history();
+    return consumers.shard.ask(new GroupCommand.GetStatus(GROUP)).orElseThrow().history();
   }
 
   private static List<Cause> causes(History history) {
@@ -79,7 +79,7 @@ class RebalancesTest {
     String id = classic.newId();
     classic.join(joining(id));
     classic.leave(leaving(id, null));
-    assertThat(classic.shard.ask(new GroupCommand.LookAt("never"))).isEmpty();
+    assertThat(classic.shard.ask(new GroupCommand.GetStatus("never"))).isEmpty();
     classic.shard.ask(new GroupCommand.Delete(GROUP));
     classic.stableGroup(1);
     assertThat(ofClassic().departures()).isEmpty();
@@ -118,7 +118,7 @@ class RebalancesTest {
   }
 
   private boolean isReadFromOutside() {
-    return classic.shard.ask(new GroupCommand.LookAt("g")).orElseThrow().isReadFromOutside();
+    return classic.shard.ask(new GroupCommand.GetStatus("g")).orElseThrow().isReadFromOutside();
   }
 
   /// A non-member consumer commits every five seconds; an operator who resets offsets commits once.

@@ -273,8 +273,8 @@ class RefusedCommandTest {
         GroupCommand.ListAll.class,
         _ -> new GroupCommand.ListAll(ListGroupsRequest.builder().build()));
     example(GroupCommand.Count.class, _ -> new GroupCommand.Count());
-    example(GroupCommand.LookAtNext.class, _ -> new GroupCommand.LookAtNext("", true));
-    example(GroupCommand.LookAt.class, _ -> new GroupCommand.LookAt("consumers"));
+    example(GroupCommand.GetNextStatuses.class, _ -> new GroupCommand.GetNextStatuses("", true));
+    example(GroupCommand.GetStatus.class, _ -> new GroupCommand.GetStatus("consumers"));
     example(
         GroupCommand.Delete.class,
         _ -> new GroupCommand.Delete("kept"),

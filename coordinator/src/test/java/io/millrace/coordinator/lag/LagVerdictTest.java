@@ -17,7 +17,7 @@ class LagVerdictTest {
   private static final long NOW = 1_000_000_000;
 
   /// A group of three members whose three partitions each have 1,000 records of the last minute.
-  private final TreeMap<TopicPartition, Waiting> partitions = new TreeMap<>();
+  private final TreeMap<TopicPartition, PartitionLag> partitions = new TreeMap<>();
 
   private final List<Dropout> dropouts = new ArrayList<>();
   private String state = "Stable";
@@ -34,7 +34,7 @@ class LagVerdictTest {
   private void wait(int partition, long records, double seconds) {
     partitions.put(
         new TopicPartition("t", partition),
-        new Waiting(5_000, 5_000 + records, 5_000 + records, OptionalDouble.of(seconds), 100));
+        new PartitionLag(5_000, 5_000 + records, 5_000 + records, OptionalDouble.of(seconds), 100));
   }
 
   private void waitEverywhere(long records, double seconds) {
@@ -94,7 +94,8 @@ class LagVerdictTest {
 
   @Test
   void anOpenTransactionHoldsReadersBack() {
-    partitions.put(new TopicPartition("t", 1), new Waiting(50, 400, 50, OptionalDouble.of(40), 10));
+    partitions.put(
+        new TopicPartition("t", 1), new PartitionLag(50, 400, 50, OptionalDouble.of(40), 10));
     assertThat(verdict().cause()).isEqualTo(Cause.OPEN_TRANSACTION);
     assertThat(verdict().what()).contains("t-1", "offset 50");
   }
@@ -116,8 +117,12 @@ class LagVerdictTest {
   void producersSendSmallBatches() {
     partitions.replaceAll(
         (_, waiting) ->
-            new Waiting(
-                waiting.committed(), waiting.end(), waiting.stable(), waiting.seconds(), 3));
+            new PartitionLag(
+                waiting.committed(),
+                waiting.end(),
+                waiting.lastStableOffset(),
+                waiting.seconds(),
+                3));
     assertThat(verdict().cause()).isEqualTo(Cause.SLOW_HANDLERS);
     speed = Optional.of(new Speed(20_000, 15_000));
     assertThat(verdict().cause()).isEqualTo(Cause.SMALL_BATCHES);

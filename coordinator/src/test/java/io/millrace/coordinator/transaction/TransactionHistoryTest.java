@@ -71,7 +71,7 @@ class TransactionHistoryTest {
         assertThat(shard.replay().hardState()).isEqualTo(shard.machine().hardState());
       }
       fixture.finish();
-      shard.advance(TransactionMachine.PATIENCE);
+      shard.advance(TransactionMachine.MAX_WAIT);
       assertThat(open).allMatch(Answer::isReady);
       checkLog();
     } catch (AssertionError | RuntimeException e) {

@@ -212,13 +212,13 @@ class TransactionMachineTest {
     fixture.add(1_000, 0, A);
     fixture.end(2, 1_000, 0, true);
     Answer<Outcome> first = fixture.askAdd(1_000, 1, B);
-    fixture.shard.advance(TransactionMachine.PATIENCE.dividedBy(2));
+    fixture.shard.advance(TransactionMachine.MAX_WAIT.dividedBy(2));
     Answer<Outcome> second = fixture.askInit(-1, -1);
 
-    fixture.shard.advance(TransactionMachine.PATIENCE.dividedBy(2));
+    fixture.shard.advance(TransactionMachine.MAX_WAIT.dividedBy(2));
     assertThat(fixture.shard.result(first)).isEqualTo(refused(ErrorCode.CONCURRENT_TRANSACTIONS));
     assertThat(second.isReady()).isFalse();
-    fixture.shard.advance(TransactionMachine.PATIENCE.dividedBy(2));
+    fixture.shard.advance(TransactionMachine.MAX_WAIT.dividedBy(2));
     assertThat(fixture.shard.result(second)).isEqualTo(refused(ErrorCode.CONCURRENT_TRANSACTIONS));
     fixture.finish();
     assertThat(fixture.add(1_000, 1, B)).isEqualTo(Outcome.DONE);

@@ -25,7 +25,7 @@ final class Alarms {
   private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /// The task exits after this many scans that find no waiters.
-  private static final int IDLE_LOOKS = 100;
+  private static final int IDLE_SCANS = 100;
 
   private final Set<Alarm> alarms = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isWatched = new AtomicBoolean();
@@ -62,7 +62,7 @@ final class Alarms {
     alarms.add(alarm);
     try {
       if (!isWatched.get() && isWatched.compareAndSet(false, true)) {
-        orLeaveItToOthers(() -> Thread.ofVirtual().name("alarms").start(this::watch));
+        runOrResetWatcher(() -> Thread.ofVirtual().name("alarms").start(this::watch));
       }
       condition.await();
     } finally {
@@ -71,11 +71,11 @@ final class Alarms {
   }
 
   private void watch() {
-    orLeaveItToOthers(this::lookUntilIdle);
+    runOrResetWatcher(this::scanUntilIdle);
   }
 
   /// If the step fails, for example because the heap is full, the next waiter starts a new task.
-  private void orLeaveItToOthers(Runnable step) {
+  private void runOrResetWatcher(Runnable step) {
     try {
       step.run();
     } catch (RuntimeException | Error e) {
@@ -84,11 +84,11 @@ final class Alarms {
     }
   }
 
-  private void lookUntilIdle() {
+  private void scanUntilIdle() {
     int idle = 0;
-    while (idle < IDLE_LOOKS || !end()) {
+    while (idle < IDLE_SCANS || !tryStop()) {
       try {
-        TimeUnit.NANOSECONDS.sleep(look());
+        TimeUnit.NANOSECONDS.sleep(scan());
       } catch (InterruptedException e) {
         throw new IllegalStateException("unexpected interrupt", e);
       }
@@ -97,13 +97,13 @@ final class Alarms {
   }
 
   /// Returns false if a new waiter has arrived in the meantime and relies on this task.
-  private boolean end() {
+  private boolean tryStop() {
     isWatched.set(false);
     return alarms.isEmpty() || !isWatched.compareAndSet(false, true);
   }
 
   /// Wakes the expired waiters. Returns the time until the next scan.
-  private long look() {
+  private long scan() {
     long now = System.nanoTime();
     long pause = PAUSE_NANOS;
     for (Alarm alarm : alarms) {

@@ -76,7 +76,7 @@ public final class BrokerConfigs {
       return find(name).filter(ConfigDefinition::hasEffect).isPresent();
     }
     return SecurityScope.of(split.setting())
-        .map(scope -> scope.complaint(split).isEmpty())
+        .map(scope -> scope.validationError(split).isEmpty())
         .orElse(split.mechanism().isEmpty() && LIMITS_OF_LISTENERS.contains(split.setting()));
   }
 
@@ -128,12 +128,13 @@ public final class BrokerConfigs {
   private static Config over(Config below, Map<String, String> settings) {
     return settings.isEmpty()
         ? below
-        : BrokerRules.merge(below, settings, complaints(below, settings));
+        : BrokerRules.merge(below, settings, validationErrors(below, settings));
   }
 
   /// Returns an error message for each dynamic setting that cannot be applied on top of `below`, by
   /// name.
-  public static SortedMap<String, String> complaints(Config below, Map<String, String> settings) {
-    return BrokerRules.complaints(below, settings);
+  public static SortedMap<String, String> validationErrors(
+      Config below, Map<String, String> settings) {
+    return BrokerRules.validationErrors(below, settings);
   }
 }

@@ -57,7 +57,7 @@ final class BrokerRules {
   /// Throws [InvalidConfigException] if a broker cannot be started with the settings.
   static void check(Config config) {
     for (Map.Entry<String, String> each : config.given().entrySet()) {
-      Optional<String> complaint = TopicConfigs.complaint(each.getKey(), each.getValue());
+      Optional<String> complaint = TopicConfigs.validationError(each.getKey(), each.getValue());
       if (complaint.isPresent()) {
         throw new InvalidConfigException(each.getKey() + ": " + complaint.get());
       }
@@ -72,7 +72,7 @@ final class BrokerRules {
 
   /// Returns an error message for each dynamic setting that cannot be applied on top of `below`, by
   /// name.
-  static SortedMap<String, String> complaints(Config below, Map<String, String> settings) {
+  static SortedMap<String, String> validationErrors(Config below, Map<String, String> settings) {
     TreeMap<String, String> complaints = new TreeMap<>();
     settings.forEach(
         (name, value) ->
@@ -127,7 +127,7 @@ final class BrokerRules {
       return Optional.of(
           name + " can change for one listener only: write listener.name.<listener>." + name);
     }
-    Optional<String> complaint = key.get().complaint(value);
+    Optional<String> complaint = key.get().validationError(value);
     if (complaint.isPresent()) {
       String shown = key.get().isSensitive() ? "its value" : "'" + value + "'";
       return Optional.of(name + ": " + shown + " " + complaint.get());
@@ -137,8 +137,8 @@ final class BrokerRules {
     if (isLimitOfAll && (Integer) key.get().parse(value) < 1) {
       return Optional.of(name + ": '" + value + "' must be at least 1: nobody could connect");
     }
-    return Protection.complaint(name, value)
-        .or(() -> TopicConfigs.complaint(name, value).map(text -> name + ": " + text));
+    return Protection.validationError(name, value)
+        .or(() -> TopicConfigs.validationError(name, value).map(text -> name + ": " + text));
   }
 
   private static Optional<String> contradiction(Config config, Order order) {

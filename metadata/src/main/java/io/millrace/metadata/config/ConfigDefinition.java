@@ -95,7 +95,7 @@ public record ConfigDefinition(
   /// Reads and checks a value: a `Boolean`, `String`, `Integer`, `Short`, `Long`, `Double` or
   /// `List<String>`. Throws [InvalidConfigException].
   public Object parse(String text) {
-    Optional<String> complaint = complaint(text);
+    Optional<String> complaint = validationError(text);
     if (complaint.isPresent()) {
       String shown = isSensitive() ? "its value" : "'" + text + "'";
       throw new InvalidConfigException(name + ": " + shown + " " + complaint.get());
@@ -105,14 +105,14 @@ public record ConfigDefinition(
 
   /// Whether [#parse] accepts the value.
   public boolean allows(String text) {
-    return complaint(text).isEmpty();
+    return validationError(text).isEmpty();
   }
 
   /// Returns why the value is not allowed, phrased to follow the value in a sentence; empty if it
   /// is allowed.
-  Optional<String> complaint(String text) {
+  Optional<String> validationError(String text) {
     try {
-      return constraint.complaint(constraint.normalized(type.parse(text)));
+      return constraint.validationError(constraint.normalized(type.parse(text)));
     } catch (IllegalArgumentException e) {
       return Optional.of("is not " + type.description());
     }

@@ -174,7 +174,7 @@ public final class ConfigTable {
   }
 
   /// Returns why a value is invalid, as a sentence; empty if it is valid.
-  public Optional<String> complaint(String name, String text) {
+  public Optional<String> validationError(String name, String text) {
     try {
       parse(name, text);
       return Optional.empty();

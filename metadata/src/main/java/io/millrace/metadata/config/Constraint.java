@@ -18,7 +18,7 @@ sealed interface Constraint {
 
   /// Returns why a parsed value is not allowed, phrased to follow the value in a sentence; empty if
   /// it is allowed.
-  Optional<String> complaint(Object value);
+  Optional<String> validationError(Object value);
 
   /// Removes duplicates from a list. Lists of free text stay as they are.
   default Object normalized(Object value) {
@@ -80,7 +80,7 @@ sealed interface Constraint {
   /// All values of the type.
   record Anything() implements Constraint {
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       return Optional.empty();
     }
   }
@@ -95,7 +95,7 @@ sealed interface Constraint {
       String rest)
       implements Constraint {
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       double number = ((Number) value).doubleValue();
       boolean allowed =
           (number >= lowest && (highest.isEmpty() || number <= highest.getAsDouble()))
@@ -118,7 +118,7 @@ sealed interface Constraint {
     }
 
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       if (value instanceof List<?> elements) {
         return elements.stream().allMatch(words::contains)
             ? Optional.empty()
@@ -139,15 +139,17 @@ sealed interface Constraint {
     }
 
     @Override
-    public Optional<String> complaint(Object value) {
-      return new NotEmpty().complaint(value).or(() -> new OneOf(words, false).complaint(value));
+    public Optional<String> validationError(Object value) {
+      return new NotEmpty()
+          .validationError(value)
+          .or(() -> new OneOf(words, false).validationError(value));
     }
   }
 
   /// Anything but an empty text or list.
   record NotEmpty() implements Constraint {
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       boolean isEmpty = value instanceof List<?> list ? list.isEmpty() : value.equals("");
       return isEmpty ? Optional.of("must not be empty") : Optional.empty();
     }
@@ -161,7 +163,7 @@ sealed interface Constraint {
     }
 
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       return ((List<?>) value).contains("")
           ? Optional.of("must not have empty elements")
           : Optional.empty();
@@ -176,9 +178,9 @@ sealed interface Constraint {
     }
 
     @Override
-    public Optional<String> complaint(Object value) {
-      Optional<String> complaint = new NotEmpty().complaint(value);
-      return complaint.isPresent() ? complaint : new Unique().complaint(value);
+    public Optional<String> validationError(Object value) {
+      Optional<String> complaint = new NotEmpty().validationError(value);
+      return complaint.isPresent() ? complaint : new Unique().validationError(value);
     }
   }
 
@@ -187,7 +189,7 @@ sealed interface Constraint {
     private static final Pattern PAIR = Pattern.compile("\\d+:\\d+");
 
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       List<?> elements = (List<?>) value;
       boolean allowed =
           elements.equals(List.of("*"))
@@ -203,7 +205,7 @@ sealed interface Constraint {
     private static final Pattern PAIR = Pattern.compile("[^\\s,]+:(\\d{1,10})");
 
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       String text = value.toString();
       boolean allowed =
           text.isBlank()
@@ -232,7 +234,7 @@ sealed interface Constraint {
     private static final int LONGEST_PATTERN = 1_000;
 
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       return ((List<?>) value).stream().allMatch(each -> isPair(each.toString()))
           ? Optional.empty()
           : Optional.of(
@@ -261,7 +263,7 @@ sealed interface Constraint {
     private static final String BY_DURATION = "by_duration:";
 
     @Override
-    public Optional<String> complaint(Object value) {
+    public Optional<String> validationError(Object value) {
       String text = value.toString().toLowerCase(Locale.ROOT);
       if (text.equals("latest") || text.equals("earliest")) {
         return Optional.empty();

@@ -36,7 +36,7 @@ public final class GroupConfigs {
   /// `broker`. Throws [InvalidConfigException].
   public static void check(Map<String, String> settings, Config broker) {
     Config.of(TABLE, settings);
-    complaints(settings, broker)
+    validationErrors(settings, broker)
         .values()
         .forEach(
             complaint -> {
@@ -57,7 +57,8 @@ public final class GroupConfigs {
   }
 
   /// Returns an error message for each group setting that is invalid on its own, by name.
-  public static SortedMap<String, String> complaints(Map<String, String> settings, Config broker) {
+  public static SortedMap<String, String> validationErrors(
+      Map<String, String> settings, Config broker) {
     TreeMap<String, String> complaints = new TreeMap<>();
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       String name = setting.getKey();
@@ -67,7 +68,7 @@ public final class GroupConfigs {
         complaints.put(name, String.valueOf(TABLE.unknown(name).getMessage()));
       } else {
         key.get()
-            .complaint(value)
+            .validationError(value)
             .or(() -> beyondLimits(key.get(), value, broker))
             .ifPresent(why -> complaints.put(name, name + ": '" + value + "' " + why));
       }
@@ -107,7 +108,7 @@ public final class GroupConfigs {
       }
     }
     TreeMap<String, String> usable = new TreeMap<>(settings);
-    usable.keySet().removeAll(complaints(settings, broker).keySet());
+    usable.keySet().removeAll(validationErrors(settings, broker).keySet());
     merged.putAll(usable);
     return Config.ofValid(TABLE, merged);
   }

@@ -119,11 +119,11 @@ public final class Protection {
 
   /// Returns an error message if the setting asks for protection that it would not get; empty
   /// otherwise. The name need not be a broker setting: client settings are checked too.
-  public static Optional<String> complaint(String name, String value) {
+  public static Optional<String> validationError(String name, String value) {
     SettingName split = SettingName.of(name);
     Optional<SecurityScope> scope = SecurityScope.of(split.setting());
     if (scope.isPresent()) {
-      return scope.get().complaint(split).map(why -> name + " " + why);
+      return scope.get().validationError(split).map(why -> name + " " + why);
     }
     Optional<ConfigDefinition> key = split.definition();
 

@@ -53,7 +53,7 @@ public enum SecurityScope {
   }
 
   /// Returns why the setting would have no effect under this name, as the end of a sentence.
-  Optional<String> complaint(SettingName name) {
+  Optional<String> validationError(SettingName name) {
     if (this == NODE && name.listener().isPresent()) {
       return Optional.of("applies to the whole node: write " + name.setting());
     }

@@ -108,11 +108,11 @@ public final class TopicConfigs {
 
   /// Returns why a value of a broker setting is not valid as the default of its topic setting.
   /// Empty if it is valid, or if there is no such topic setting.
-  static Optional<String> complaint(String brokerSetting, String value) {
+  static Optional<String> validationError(String brokerSetting, String value) {
     for (ConfigDefinition key : TABLE.keys()) {
       for (Synonym synonym : key.synonyms()) {
         if (synonym.name().equals(brokerSetting)) {
-          Optional<String> complaint = key.complaint(asDefault(key, synonym, value));
+          Optional<String> complaint = key.validationError(asDefault(key, synonym, value));
           if (complaint.isPresent()) {
             return Optional.of("'%s' %s".formatted(value.strip(), complaint.get()));
           }

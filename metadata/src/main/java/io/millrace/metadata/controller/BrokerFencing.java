@@ -82,7 +82,10 @@ final class BrokerFencing {
       try {
         hasMore = controller.submit(step, clock.deadlineIn(LIMIT)).hasMore();
       } catch (CommandFailedException e) {
-        LOG.info("The partitions of fenced broker {} are not all moved yet: {}", brokerId, e.getMessage());
+        LOG.info(
+            "The partitions of fenced broker {} are not all moved yet: {}",
+            brokerId,
+            e.getMessage());
         clock.sleep(PAUSE);
       }
     }
@@ -99,7 +102,7 @@ final class BrokerFencing {
   }
 
   /// Whether a broker is being fenced, or its partitions are still being moved.
-  boolean isUnderWay(int brokerId) {
+  boolean isInProgress(int brokerId) {
     return endOffset(brokerId) == Long.MAX_VALUE;
   }
 

@@ -300,7 +300,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
       int brokerId, long brokerEpoch, boolean isCaughtUp, boolean wantsFence, boolean wantsShutdown)
       throws CommandFailedException, InterruptedException {
     // Read before the image: if fencing has finished, the image shows the broker as fenced.
-    boolean isBeingFenced = fencing.isUnderWay(brokerId);
+    boolean isBeingFenced = fencing.isInProgress(brokerId);
     boolean isFenced = controller.image().broker(brokerId).filter(Broker::fenced).isPresent();
     if (isFenced) {
       if (wantsFence || wantsShutdown || !isCaughtUp) {
@@ -326,7 +326,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     if (!progress.outcome().isDone()) {
       return Heartbeat.failed(progress.outcome().error());
     }
-    return isReadyToStop(brokerId, progress.leaderships())
+    return advanceShutdown(brokerId, progress.leaderships())
         ? done(new FinishControlledShutdown(brokerId, brokerEpoch), true, true)
         : new Heartbeat(ErrorCode.NONE, true, false, false);
   }
@@ -358,7 +358,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
 
   /// Whether a broker may stop: it leads no partition that another broker could lead, and all other
   /// brokers know that. If that takes too long, it may stop anyway.
-  private boolean isReadyToStop(int brokerId, int leaderships) {
+  private boolean advanceShutdown(int brokerId, int leaderships) {
     ClusterImage image = controller.image();
     lock.lock();
     try {
@@ -438,7 +438,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
   private void probe(Term watched, BrokerSession session, Broker broker)
       throws InterruptedException {
     long beatCount = beatCount(session);
-    boolean isGone = probe.isGone(broker);
+    boolean isGone = probe.probeGone(broker);
     lock.lock();
     try {
       session.isProbed = false;

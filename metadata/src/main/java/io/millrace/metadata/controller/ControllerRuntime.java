@@ -125,7 +125,7 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
 
   /// Whether this node is the active controller, which decides commands.
   public boolean isLeading() {
-    return proposals.areTaken();
+    return proposals.isAccepting();
   }
 
   /// Decides a command, and waits until the decision is committed and applied on this node.
@@ -152,10 +152,11 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
         isDiskFull = false;
       } catch (DiskFullException e) {
         if (!isDiskFull) {
-          LOG.error("The metadata cannot change until there is free disk space: {}", e.getMessage());
+          LOG.error(
+              "The metadata cannot change until there is free disk space: {}", e.getMessage());
           isDiskFull = true;
         }
-        if (!proposals.putOff(group)) {
+        if (!proposals.requeue(group)) {
           return;
         }
         clock.sleep(FULL_DISK_PAUSE);

@@ -44,7 +44,7 @@ final class DirectoryReports {
   /// after it, and a lost report is repeated by the next heartbeat.
   void take(ReportDirectories.Report report) throws CommandFailedException {
     ClusterImage image = controller.image();
-    List<DirectoryStatus> news = report.news(image);
+    List<DirectoryStatus> news = report.updates(image);
     boolean isImpairmentNew = image.nodes().storageOf(report.brokerId()).differsInImpairment(news);
     boolean isFenced = image.broker(report.brokerId()).filter(Broker::fenced).isPresent();
     lock.lock();

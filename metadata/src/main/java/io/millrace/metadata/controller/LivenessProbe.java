@@ -7,5 +7,5 @@ import io.millrace.metadata.Broker;
 public interface LivenessProbe {
   /// Whether the broker refused a connection, which means that no process listens there any more.
   /// False in all other cases, including a timeout. Returns within about a second.
-  boolean isGone(Broker broker) throws InterruptedException;
+  boolean probeGone(Broker broker) throws InterruptedException;
 }

@@ -85,7 +85,7 @@ final class Proposals {
     }
   }
 
-  boolean areTaken() {
+  boolean isAccepting() {
     lock.lock();
     try {
       return leaderEpoch >= 0 && stopped == null;
@@ -140,7 +140,8 @@ final class Proposals {
     Optional<Integer> older =
         records.isEmpty()
             ? Optional.empty()
-            : ClientRecords.obstacle(records, speculative, log.quorum().describe().leaderId());
+            : ClientRecords.unsupportingNode(
+                records, speculative, log.quorum().describe().leaderId());
     if (older.isPresent()) {
       throw new CommandFailedException(
           ErrorCode.UNSUPPORTED_VERSION,
@@ -191,7 +192,7 @@ final class Proposals {
   }
 
   /// Requeues commands because the disk is full. Returns false if commands are no longer accepted.
-  boolean putOff(List<Pending> group) {
+  boolean requeue(List<Pending> group) {
     lock.lock();
     try {
       CommandFailedException why = stopped;

@@ -221,7 +221,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
         .byResource()
         .forEach(
             (resource, settings) -> {
-              Map<String, String> complaints = complaints(resource, broker);
+              Map<String, String> complaints = validationErrors(resource, broker);
               settings.forEach(
                   (name, value) -> {
                     String why = complaints.get(name);
@@ -239,7 +239,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
   }
 
   /// Returns why settings are unusable in a cluster of only this broker, by name.
-  private Map<String, String> complaints(ConfigResource resource, int broker) {
+  private Map<String, String> validationErrors(ConfigResource resource, int broker) {
     boolean isOfOther =
         resource.type() == ConfigResource.Type.BROKER
             && !resource.equals(ConfigResource.ALL_BROKERS)
@@ -251,7 +251,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
     }
     Config defaults = BrokerConfigs.read(Map.of());
     Map<String, String> complaints =
-        new TreeMap<>(StoredSettings.complaints(defaults, image, resource));
+        new TreeMap<>(StoredSettings.validationErrors(defaults, image, resource));
     for (String name : image.config(resource).keySet()) {
       // The files may be at other paths here, and have not been validated.
       if (resource.type() == ConfigResource.Type.BROKER && StoreKeys.contains(name)) {
@@ -289,7 +289,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
         .byResource()
         .forEach(
             (resource, settings) -> {
-              Map<String, String> complaints = complaints(resource, broker);
+              Map<String, String> complaints = validationErrors(resource, broker);
               settings.forEach(
                   (name, value) -> {
                     if (!complaints.containsKey(name)) {

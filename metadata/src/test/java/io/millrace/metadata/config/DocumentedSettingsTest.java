@@ -57,7 +57,7 @@ class DocumentedSettingsTest {
     List<Pattern> documented = documented();
     List<String> missing = new ArrayList<>();
     for (ConfigDefinition definition : BrokerConfigs.table().keys()) {
-      boolean asksForProtection = Protection.complaint(definition.name(), "x").isPresent();
+      boolean asksForProtection = Protection.validationError(definition.name(), "x").isPresent();
       if (!definition.hasEffect()
           && !definition.isInternal()
           && !asksForProtection

@@ -32,7 +32,7 @@ final class ImpairedSinceTest {
   @Test
   void itIsTheTimeOfTheFirstLossUntilThePartitionIsWhole() {
     submit(100, Clusters.create(Clusters.topic("t", 1, 2)));
-    assertThat(partition("t").isWhole()).isTrue();
+    assertThat(partition("t").isFullyInSync()).isTrue();
     assertThat(partition("t").impairedSinceMs()).isEqualTo(OwnField.ABSENT);
 
     int leader = partition("t").leader();

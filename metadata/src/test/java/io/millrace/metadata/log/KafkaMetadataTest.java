@@ -2,7 +2,7 @@ package io.millrace.metadata.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.AccessRule;
+import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.Partition;
@@ -79,7 +79,7 @@ final class KafkaMetadataTest {
     assertThat(partition.directories()).containsExactly(DIRECTORY);
     assertThat(partition.leader()).isEqualTo(5);
     assertThat(partition.leaderEpoch()).isEqualTo(9);
-    assertThat(partition.isWhole()).isTrue();
+    assertThat(partition.isFullyInSync()).isTrue();
     assertThat(image.config(ConfigResource.topic("orders"))).containsOnlyKeys("retention.ms");
     assertThat(image.producerIds().next()).isEqualTo(4000);
     assertThat(image.features().levels()).isEmpty();
@@ -122,7 +122,7 @@ final class KafkaMetadataTest {
     ClusterImage image = ClusterImage.of(0, 1, metadata.recordsFor(5, DIRECTORY));
     assertThat(image.accessRules().byId().values())
         .singleElement()
-        .extracting(AccessRule::principal)
+        .extracting(Acl::principal)
         .isEqualTo("User:bob");
     assertThat(image.quotas().byOwner().values())
         .singleElement()

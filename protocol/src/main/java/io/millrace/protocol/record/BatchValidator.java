@@ -65,7 +65,10 @@ public final class BatchValidator {
       case LEGACY_MAGIC, UNKNOWN_MAGIC ->
           new InvalidBatchException(
               ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
-              "the batch has magic " + batch.magic() + "; the supported magic is " + RecordBatches.MAGIC);
+              "the batch has magic "
+                  + batch.magic()
+                  + "; the supported magic is "
+                  + RecordBatches.MAGIC);
       case COMPLETE, INCOMPLETE, CORRUPT_SIZE ->
           new InvalidBatchException(
               ErrorCode.CORRUPT_MESSAGE,

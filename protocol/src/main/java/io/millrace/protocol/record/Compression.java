@@ -81,7 +81,14 @@ public enum Compression {
   Compressor compressor(CompressedOutput output, int level) {
     if ((level < minLevel || level > maxLevel) && level != defaultLevel) {
       throw new IllegalArgumentException(
-          configName + " has levels " + minLevel + " to " + maxLevel + "; " + level + " is out of range");
+          configName
+              + " has levels "
+              + minLevel
+              + " to "
+              + maxLevel
+              + "; "
+              + level
+              + " is out of range");
     }
     return switch (this) {
       case NONE -> new Compressor.Storing(output);

@@ -37,7 +37,7 @@ public final class NativeCodecs {
   /// Which codecs can be used.
   ///
   /// @param complaint why a codec cannot be used; null if all can
-  private record Loaded(boolean zstd, boolean snappy, @Nullable String complaint) {}
+  private record Loaded(boolean zstd, boolean snappy, @Nullable String error) {}
 
   private NativeCodecs() {}
 
@@ -54,7 +54,7 @@ public final class NativeCodecs {
   /// Loads the libraries that are not loaded yet. Returns a message for the operator if a codec is
   /// unusable, including how to fix that.
   public static Optional<String> load() {
-    return Optional.ofNullable(loaded().complaint());
+    return Optional.ofNullable(loaded().error());
   }
 
   private static Loaded loaded() {

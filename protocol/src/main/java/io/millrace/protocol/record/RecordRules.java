@@ -51,7 +51,12 @@ final class RecordRules {
       bad.add(
           new BadRecord(
               record.index(),
-              "its timestamp is " + timestamp + "; the allowed range is " + earliest + " to " + latest));
+              "its timestamp is "
+                  + timestamp
+                  + "; the allowed range is "
+                  + earliest
+                  + " to "
+                  + latest));
     }
     maxTimestamp = Math.max(maxTimestamp, timestamp);
   }

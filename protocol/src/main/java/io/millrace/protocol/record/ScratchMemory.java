@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// collection frees such memory late.
 final class ScratchMemory {
   static final int BYTES = 64 << 10;
-  private static final int MOST_KEPT = 64;
+  private static final int MAX_KEPT = 64;
   private static final ReentrantLock LOCK = new ReentrantLock();
 
   @GuardedBy("LOCK")
@@ -35,7 +35,7 @@ final class ScratchMemory {
   static void giveBack(ByteBuffer buffer) {
     LOCK.lock();
     try {
-      if (KEPT.size() < MOST_KEPT) {
+      if (KEPT.size() < MAX_KEPT) {
         KEPT.addLast(buffer);
       }
     } finally {

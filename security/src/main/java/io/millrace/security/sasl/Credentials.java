@@ -51,12 +51,12 @@ public interface Credentials {
     return new Credentials() {
       @Override
       public String mechanism() {
-        return TokenServer.MECHANISM;
+        return OAuthBearerServer.MECHANISM;
       }
 
       @Override
       public ClientExchange begin(String nonce) {
-        return new TokenClient(token.get());
+        return new OAuthBearerClient(token.get());
       }
     };
   }

@@ -15,7 +15,7 @@ public final class PlainServer implements ServerExchange {
   }
 
   @Override
-  public byte[] answer(byte[] message) throws LoginException {
+  public byte[] respond(byte[] message) throws LoginException {
     String[] parts = new String(message, StandardCharsets.UTF_8).split("\0", -1);
     if (parts.length != 3) {
       throw new LoginException("a malformed PLAIN message");

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// @param user the authenticated user name
 /// @param endMs when the authentication expires, in milliseconds since the Unix epoch; empty if
 ///   never
-public record ScramAccount(String user, ScramCredential credential, Optional<Long> endMs) {
+public record ScramAccount(String user, ScramCredential credential, Optional<Long> expiryMs) {
   /// Finds accounts.
   @FunctionalInterface
   public interface Directory {

@@ -28,7 +28,7 @@ public final class ScramCredential {
   }
 
   /// Whether this credential was derived from `password`.
-  public boolean isOf(Scram scram, String password) {
+  public boolean matches(Scram scram, String password) {
     byte[] salted = scram.saltedPassword(password, salt, iterations);
     return MessageDigest.isEqual(scram.hash(scram.clientKey(salted)), storedKey);
   }

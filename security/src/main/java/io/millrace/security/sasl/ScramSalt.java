@@ -36,7 +36,7 @@ public final class ScramSalt {
   ///
   /// @param secret the same on all servers, and unknown to unauthenticated clients
   /// @param forms the salt formats of the real users
-  public static ScramSalt madeUp(Scram scram, byte[] secret, String name, List<Form> forms) {
+  public static ScramSalt fake(Scram scram, byte[] secret, String name, List<Form> forms) {
     byte[] seed = scram.hmac(secret, name);
     Form form =
         forms.stream()

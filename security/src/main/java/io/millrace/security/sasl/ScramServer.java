@@ -33,7 +33,7 @@ public final class ScramServer implements ServerExchange {
   /// @param secret seeds the fake salts of unknown users; always the same on all servers
   /// @param nonce random text of printable characters other than commas
   public ScramServer(Scram scram, ScramAccount.Directory accounts, byte[] secret, String nonce) {
-    this(scram, accounts, name -> ScramSalt.madeUp(scram, secret, name, List.of()), nonce);
+    this(scram, accounts, name -> ScramSalt.fake(scram, secret, name, List.of()), nonce);
   }
 
   /// @param madeUp returns the fake salt for a name without an account
@@ -49,7 +49,7 @@ public final class ScramServer implements ServerExchange {
   }
 
   @Override
-  public byte[] answer(byte[] message) throws LoginException {
+  public byte[] respond(byte[] message) throws LoginException {
     String text = ScramMessage.text(message);
     return switch (step) {
       case FIRST -> greet(text);
@@ -64,12 +64,12 @@ public final class ScramServer implements ServerExchange {
   }
 
   @Override
-  public Optional<Long> endMs() {
-    return account.flatMap(ScramAccount::endMs);
+  public Optional<Long> expiryMs() {
+    return account.flatMap(ScramAccount::expiryMs);
   }
 
   @Override
-  public boolean isByToken() {
+  public boolean usesDelegationToken() {
     return isByToken;
   }
 

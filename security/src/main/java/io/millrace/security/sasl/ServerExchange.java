@@ -5,13 +5,13 @@ import java.util.Optional;
 /// The server side of one SASL authentication.
 public interface ServerExchange {
   /// Returns the response to a client message. Throws [LoginException] if authentication fails.
-  byte[] answer(byte[] message) throws LoginException;
+  byte[] respond(byte[] message) throws LoginException;
 
   /// The authenticated user; empty until authentication succeeds.
   Optional<String> user();
 
   /// Whether the client authenticated with a delegation token (KIP-48) instead of its own password.
-  default boolean isByToken() {
+  default boolean usesDelegationToken() {
     return false;
   }
 
@@ -21,7 +21,7 @@ public interface ServerExchange {
   }
 
   /// When the authentication expires, in milliseconds since the Unix epoch; empty if never.
-  default Optional<Long> endMs() {
+  default Optional<Long> expiryMs() {
     return Optional.empty();
   }
 }

@@ -114,7 +114,8 @@ record PemText(
           e);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       // A wrong password may also decrypt to bytes that are not a key.
-      throw new TlsException(name + " has a private key that the configured password does not decrypt", e);
+      throw new TlsException(
+          name + " has a private key that the configured password does not decrypt", e);
     }
   }
 
@@ -122,9 +123,9 @@ record PemText(
     byte[] pkcs8 =
         switch (label) {
           case "PRIVATE KEY" -> bytes;
-          case "RSA PRIVATE KEY" -> OlderKeys.rsa(bytes);
+          case "RSA PRIVATE KEY" -> LegacyKeys.rsa(bytes);
           case "EC PRIVATE KEY" ->
-              OlderKeys.ec(bytes)
+              LegacyKeys.ec(bytes)
                   .orElseThrow(
                       () -> new TlsException(name + " has a private key without a named curve"));
           default -> throw new TlsException(name + " has a private key of unknown kind: " + label);

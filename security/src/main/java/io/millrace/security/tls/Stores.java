@@ -140,7 +140,8 @@ final class Stores {
             .filter(certificate -> belongTogether(key, certificate.getPublicKey()))
             .findFirst()
             .orElseThrow(
-                () -> new TlsException(source + " has no certificate that matches its private key"));
+                () ->
+                    new TlsException(source + " has no certificate that matches its private key"));
     List<X509Certificate> chain = new ArrayList<>();
     while (next != null && !chain.contains(next)) {
       chain.add(next);

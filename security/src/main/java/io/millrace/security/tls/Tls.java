@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// Key and certificate files may be renewed at any time, and new connections use the current
 /// content. While a file is unusable, its previous content stays in use.
 public final class Tls {
-  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /// How long before a certificate expires the daily warnings begin.
-  private static final Duration NOTICE = Duration.ofDays(21);
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(21);
 
   private static final int MAX_FILE_BYTES = 16 << 20;
 
@@ -46,8 +46,8 @@ public final class Tls {
   /// Held by the task that checks the files for changes. Also guards the next four fields.
   private final ReentrantLock looking = new ReentrantLock();
 
-  private Deadline nextLook;
-  private Deadline nextNotice;
+  private Deadline nextCheck;
+  private Deadline nextExpiryWarning;
   private Material seen;
 
   /// The context built from `seen`, if other nodes would reject it. It is rechecked, since it may
@@ -105,10 +105,10 @@ public final class Tls {
     this.warnings = warnings;
     this.seen = read(settings);
     this.current = contextOf(settings, seen);
-    this.nextLook = clock.deadlineIn(LOOK_INTERVAL);
-    this.nextNotice = clock.deadlineIn(Duration.ZERO);
+    this.nextCheck = clock.deadlineIn(CHECK_INTERVAL);
+    this.nextExpiryWarning = clock.deadlineIn(Duration.ZERO);
     ensureKnown();
-    noticeEnd();
+    warnOfExpiry();
   }
 
   /// Fails early on unknown protocol versions and cipher suites, which the engine would otherwise
@@ -165,8 +165,8 @@ public final class Tls {
   }
 
   /// When this side's certificate expires.
-  public Optional<Instant> end() {
-    return context().end();
+  public Optional<Instant> expiry() {
+    return context().expiry();
   }
 
   /// Checks whether the stores of `next` could replace those in use, and changes nothing.
@@ -202,7 +202,7 @@ public final class Tls {
   public void reload() {
     looking.lock();
     try {
-      look();
+      checkFiles();
     } finally {
       looking.unlock();
     }
@@ -231,9 +231,9 @@ public final class Tls {
   private TlsContext context() {
     if (looking.tryLock()) {
       try {
-        if (clock.isPast(nextLook)) {
-          look();
-          nextLook = clock.deadlineIn(LOOK_INTERVAL);
+        if (clock.isPast(nextCheck)) {
+          checkFiles();
+          nextCheck = clock.deadlineIn(CHECK_INTERVAL);
         }
       } finally {
         looking.unlock();
@@ -242,14 +242,14 @@ public final class Tls {
     return current;
   }
 
-  private void look() {
-    noticeEnd();
+  private void checkFiles() {
+    warnOfExpiry();
     Material found;
     try {
       found = read(settings);
     } catch (IOException e) {
       if (!seen.equals(Material.NONE)) {
-        complain(e);
+        warnUnusable(e);
       }
       seen = Material.NONE;
       return;
@@ -265,16 +265,16 @@ public final class Tls {
         ensureNoNewFault(next);
         refused = null;
         current = next;
-        noticeEnd();
+        warnOfExpiry();
       }
     } catch (TlsException e) {
       if (isNew) {
-        complain(e);
+        warnUnusable(e);
       }
     }
   }
 
-  private void complain(IOException reason) {
+  private void warnUnusable(IOException reason) {
     warnings.accept(
         reason.getMessage() + ". New connections keep using the previous keys and certificates");
   }
@@ -290,14 +290,14 @@ public final class Tls {
     return context;
   }
 
-  private void noticeEnd() {
+  private void warnOfExpiry() {
     Instant now = Instant.ofEpochMilli(clock.wallMs());
-    if (!clock.isPast(nextNotice) || current.end().isEmpty()) {
+    if (!clock.isPast(nextExpiryWarning) || current.expiry().isEmpty()) {
       return;
     }
-    Instant end = current.end().get();
-    if (end.isBefore(now.plus(NOTICE))) {
-      nextNotice = clock.deadlineIn(Duration.ofDays(1));
+    Instant end = current.expiry().get();
+    if (end.isBefore(now.plus(EXPIRY_WARNING))) {
+      nextExpiryWarning = clock.deadlineIn(Duration.ofDays(1));
       warnings.accept(
           "The certificate in "
               + settings.own().orElseThrow()

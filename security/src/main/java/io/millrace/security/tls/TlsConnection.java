@@ -33,7 +33,7 @@ public final class TlsConnection implements Net.Connection {
   private final ScratchBuffers buffers;
 
   /// Held during the handshake.
-  private final ReentrantLock shaking = new ReentrantLock();
+  private final ReentrantLock handshaking = new ReentrantLock();
 
   /// Held while data is encrypted and sent.
   private final ReentrantLock writing = new ReentrantLock();
@@ -69,20 +69,20 @@ public final class TlsConnection implements Net.Connection {
     if (isReady) {
       return;
     }
-    shaking.lock();
+    handshaking.lock();
     try {
       if (!isReady) {
-        shakeHands();
+        handshake();
         isReady = true;
       }
     } catch (SSLException e) {
-      sayWhy();
+      sendAlert();
       throw new TlsException("no TLS connection: " + reason(e), e);
     } catch (RuntimeException e) {
       // The JDK also throws these for configuration errors, such as a trust store without a CA.
       throw new TlsException("no TLS connection: " + reason(e), e);
     } finally {
-      shaking.unlock();
+      handshaking.unlock();
     }
   }
 
@@ -109,7 +109,7 @@ public final class TlsConnection implements Net.Connection {
     }
   }
 
-  private void shakeHands() throws IOException {
+  private void handshake() throws IOException {
     if (!engine.getUseClientMode()) {
       expectTls();
     }
@@ -166,7 +166,7 @@ public final class TlsConnection implements Net.Connection {
   }
 
   /// Sends the TLS alert that the engine produces after a failure.
-  private void sayWhy() {
+  private void sendAlert() {
     try {
       while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
         if (send(NOTHING) == 0) {

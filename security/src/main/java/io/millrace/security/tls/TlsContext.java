@@ -101,7 +101,7 @@ record TlsContext(
   }
 
   /// The earliest expiry of this side's certificates.
-  Optional<Instant> end() {
+  Optional<Instant> expiry() {
     return chains.stream()
         .map(chain -> chain.getFirst().getNotAfter().toInstant())
         .min(Comparator.naturalOrder());

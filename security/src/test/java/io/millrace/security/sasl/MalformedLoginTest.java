@@ -35,7 +35,7 @@ class MalformedLoginTest {
               "def");
       case 1 -> new PlainServer((_, _) -> false);
       default ->
-          new TokenServer(
+          new OAuthBearerServer(
               token -> {
                 throw new LoginException("no " + token);
               });
@@ -63,7 +63,7 @@ class MalformedLoginTest {
       ServerExchange exchange = exchange(round % 3);
       for (int message = 0; message < 3; message++) {
         try {
-          exchange.answer(damaged(random));
+          exchange.respond(damaged(random));
         } catch (LoginException e) {
           assertThat(e.getMessage()).isNotBlank();
         }

@@ -24,7 +24,7 @@ class ScramTest {
             new byte[1],
             "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0");
     assertThat(client.first()).asString().isEqualTo("n,,n=user,r=rOprNGfwEbeRWgbNEkqO");
-    byte[] challenge = server.answer(client.first());
+    byte[] challenge = server.respond(client.first());
     assertThat(challenge)
         .asString()
         .isEqualTo(
@@ -36,7 +36,7 @@ class ScramTest {
         .isEqualTo(
             "c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,"
                 + "p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
-    byte[] signature = server.answer(proof);
+    byte[] signature = server.respond(proof);
     assertThat(signature).asString().isEqualTo("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=");
     assertThat(client.isDone()).isFalse();
     client.next(signature);
@@ -63,7 +63,7 @@ class ScramTest {
                     : Optional.empty(),
             new byte[1],
             "def");
-    client.next(server.answer(client.next(server.answer(client.first()))));
+    client.next(server.respond(client.next(server.respond(client.first()))));
     assertThat(server.user()).hasValue(user);
   }
 
@@ -75,8 +75,8 @@ class ScramTest {
         .hasMessage("wrong password for user odd=,name");
     assertThatThrownBy(() -> login(scram, "nobody", "one", "one"))
         .hasMessage("there is no user nobody for " + scram.mechanism());
-    assertThat(credential(scram, "one").isOf(scram, "one")).isTrue();
-    assertThat(credential(scram, "one").isOf(scram, "two")).isFalse();
+    assertThat(credential(scram, "one").matches(scram, "one")).isTrue();
+    assertThat(credential(scram, "one").matches(scram, "two")).isFalse();
   }
 
   /// Version 2 of librdkafka sends its nonce twice.
@@ -91,14 +91,14 @@ class ScramTest {
     String first = "n=user,r=abc";
     String challenge =
         new String(
-            server.answer(("n,," + first).getBytes(StandardCharsets.UTF_8)),
+            server.respond(("n,," + first).getBytes(StandardCharsets.UTF_8)),
             StandardCharsets.UTF_8);
     String last = "c=biws,r=abcabcdef";
     byte[] clientKey = Scram.SHA_256.clientKey(Scram.SHA_256.saltedPassword("pencil", SALT, 4096));
     byte[] signature =
         Scram.SHA_256.hmac(Scram.SHA_256.hash(clientKey), first + "," + challenge + "," + last);
     String proof = Base64.getEncoder().encodeToString(Scram.xor(clientKey, signature));
-    server.answer((last + ",p=" + proof).getBytes(StandardCharsets.UTF_8));
+    server.respond((last + ",p=" + proof).getBytes(StandardCharsets.UTF_8));
     assertThat(server.user()).hasValue("user");
   }
 
@@ -117,7 +117,7 @@ class ScramTest {
         new String[] {"", "n", "n,", "p=x,,n=u,r=a", "n,,x", "n,,n=u", "n,a=b,n=u,r=a"}) {
       ScramServer server =
           new ScramServer(Scram.SHA_256, (_, _) -> Optional.empty(), new byte[1], "def");
-      assertThatThrownBy(() -> server.answer(message.getBytes(StandardCharsets.UTF_8)))
+      assertThatThrownBy(() -> server.respond(message.getBytes(StandardCharsets.UTF_8)))
           .as(message)
           .isInstanceOf(LoginException.class);
     }

@@ -331,16 +331,16 @@ class TlsTest {
     AtomicLong seconds = new AtomicLong(1_800_000_000);
     Clock clock = clockAt(seconds);
     Tls tls = new Tls(host.disk(), clock, SERVER.withOwn(StoreSource.pem(file)), warnings::add);
-    Instant end = tls.end().orElseThrow();
+    Instant end = tls.expiry().orElseThrow();
     assertThat(end).isBefore(Instant.ofEpochMilli(clock.wallMs()));
     Files.copy(TestKeys.file("server.pem"), file, StandardCopyOption.REPLACE_EXISTING);
     seconds.addAndGet(2);
-    assertThat(tls.end().orElseThrow()).isAfter(Instant.ofEpochMilli(clock.wallMs()));
+    assertThat(tls.expiry().orElseThrow()).isAfter(Instant.ofEpochMilli(clock.wallMs()));
     warnings.clear();
     Files.writeString(file, "nothing of use");
     for (int i = 0; i < 5; i++) {
       seconds.addAndGet(2);
-      assertThat(tls.end()).isPresent();
+      assertThat(tls.expiry()).isPresent();
     }
     assertThat(warnings).singleElement().asString().startsWith(file + " has no private key");
   }
@@ -389,10 +389,7 @@ class TlsTest {
     try (Net.Connection connection = connect(client, serve(SERVER))) {
       assertThatThrownBy(() -> ask(connection, "hello")).isInstanceOf(TlsException.class);
     }
-    assertThat(warnings)
-        .singleElement()
-        .asString()
-        .startsWith(file + " has no CA certificate");
+    assertThat(warnings).singleElement().asString().startsWith(file + " has no CA certificate");
   }
 
   @Test

@@ -46,7 +46,7 @@ public final class Checkpoints {
   private volatile boolean hasChanged;
 
   /// Whether a log has changed since the last call of [#changes].
-  private volatile boolean hasNews;
+  private volatile boolean changedSinceLastPoll;
 
   private long changes;
 
@@ -84,7 +84,8 @@ public final class Checkpoints {
     }
   }
 
-  /// Notes that a log is marked as [LogNames#BEING_CUT] until there is space for a checkpoint.
+  /// Notes that a log is marked as [LogNames#BEING_TRUNCATED] until there is space for a
+  /// checkpoint.
   public void noteMark(Path log) {
     marked.add(log);
   }
@@ -202,16 +203,16 @@ public final class Checkpoints {
     if (!hasChanged) {
       hasChanged = true;
     }
-    if (!hasNews) {
-      hasNews = true;
+    if (!changedSinceLastPoll) {
+      changedSinceLastPoll = true;
     }
   }
 
   /// Returns a counter that differs from the previous result if a log has changed since. Called by
   /// one task.
   public long changes() {
-    if (hasNews) {
-      hasNews = false;
+    if (changedSinceLastPoll) {
+      changedSinceLastPoll = false;
       changes++;
     }
     return changes;

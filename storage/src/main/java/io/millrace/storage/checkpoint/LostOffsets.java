@@ -51,7 +51,7 @@ public final class LostOffsets {
 
   /// Removes the offsets from `end` on, because the log was truncated there. Records appended later
   /// come from the leader.
-  public static void cutAt(Disk disk, Path directory, long end) throws IOException {
+  public static void truncateAt(Disk disk, Path directory, long end) throws IOException {
     Optional<List<OffsetRange>> known = read(disk, directory);
     if (known.isPresent() && known.get().stream().anyMatch(range -> range.to() > end)) {
       write(

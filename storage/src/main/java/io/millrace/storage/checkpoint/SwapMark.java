@@ -60,7 +60,7 @@ public record SwapMark(long end, SegmentState replacement, boolean isKept) {
   /// scans the whole log. Otherwise it would finish the swap again, although the log may have been
   /// truncated and appended to since.
   public static void distrustCheckpoint(Disk disk, Path directory) throws IOException {
-    disk.rename(directory.resolve(FILE), directory.resolve(LogNames.BEING_CUT));
+    disk.rename(directory.resolve(FILE), directory.resolve(LogNames.BEING_TRUNCATED));
     disk.forceDirectory(directory);
   }
 

@@ -97,7 +97,7 @@ final class Compaction {
       throws IOException, InterruptedException {
     long before = segments.stream().mapToLong(Segment::sizeInBytes).sum();
     long after = 0;
-    checkRoom(groups(end).getFirst()); // before reading it all
+    checkSpace(groups(end).getFirst()); // before reading it all
     long first = segments.getFirst().baseOffset();
     List<AbortedTransaction> aborted = log.abortedTransactions(first, end);
     log.forEachProducer(this::remember);
@@ -166,7 +166,7 @@ final class Compaction {
 
   private static boolean isAborted(BatchCursor batch, PassingTransactions transactions) {
     return batch.isTransactional()
-        && transactions.isAborted(batch.producerId(), batch.lastOffset());
+        && transactions.noteBatchAndCheckAborted(batch.producerId(), batch.lastOffset());
   }
 
   /// The segments with records below `end`, in groups that are written to one segment each.
@@ -214,7 +214,7 @@ final class Compaction {
   private OptionalLong write(
       List<Segment> group, LatestOffsets latest, long mapped, PassingTransactions transactions)
       throws IOException, InterruptedException {
-    checkRoom(group);
+    checkSpace(group);
     CompactedSegment target =
         new CompactedSegment(
             log.home().host().disk(), log.path(), group, config.segments().indexIntervalBytes());
@@ -255,7 +255,7 @@ final class Compaction {
   }
 
   /// The old segments are deleted only after a delay.
-  private void checkRoom(List<Segment> group) throws IOException {
+  private void checkSpace(List<Segment> group) throws IOException {
     long most = group.stream().mapToLong(Segment::sizeInBytes).sum();
     if (log.home().host().disk().space(log.path()).usableBytes() < most) {
       throw new DiskFullException("no space to compact " + log.path());

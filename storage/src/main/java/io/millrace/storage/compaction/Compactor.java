@@ -35,7 +35,7 @@ public final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
   /// The number of bytes read between two checks whether to pause or stop.
-  private static final int BYTES_PER_LOOK = 64 << 10;
+  private static final int BYTES_PER_CHECK = 64 << 10;
 
   /// How long the compactor works before it pauses.
   private static final long WORK_NANOS = 2_000_000;
@@ -62,7 +62,7 @@ public final class Compactor {
   private final KeyHash hash;
 
   /// The logs that cannot be compacted, and when they are retried.
-  private final Map<PartitionLog, Deadline> unfit = new HashMap<>();
+  private final Map<PartitionLog, Deadline> backoffUntil = new HashMap<>();
 
   private volatile @Nullable CompactionOptions options;
 
@@ -124,13 +124,13 @@ public final class Compactor {
       throws LogDirectoryFailedException, InterruptedException {
     home.failure().throwIfHappened();
     List<PartitionLog> all = logs.get();
-    if (!unfit.isEmpty()) {
-      unfit.keySet().retainAll(new HashSet<>(all));
+    if (!backoffUntil.isEmpty()) {
+      backoffUntil.keySet().retainAll(new HashSet<>(all));
     }
     List<Due> due = new ArrayList<>();
     long nowMs = clock.wallMs();
     for (PartitionLog log : all) {
-      if (log.config().retention().isCompacting() && isFit(log)) {
+      if (log.config().retention().isCompacting() && isPastBackoff(log)) {
         double urgency = sealedPart(log, nowMs).map(part -> urgency(part, nowMs)).orElse(NOT_DUE);
         if (urgency > NOT_DUE) {
           due.add(new Due(log, urgency));
@@ -160,8 +160,8 @@ public final class Compactor {
     return part.unread().isEmpty() ? NOT_DUE : UNREAD;
   }
 
-  private boolean isFit(PartitionLog log) {
-    Deadline until = unfit.get(log);
+  private boolean isPastBackoff(PartitionLog log) {
+    Deadline until = backoffUntil.get(log);
     return until == null || clock.isPast(until);
   }
 
@@ -206,18 +206,18 @@ public final class Compactor {
     } catch (OffsetOutOfRangeException e) {
       return true; // Retention has deleted the first segment meanwhile. The next round retries.
     } catch (DamagedBatchException e) {
-      unfit.put(log, clock.deadlineIn(REST));
+      backoffUntil.put(log, clock.deadlineIn(REST));
       home.damages().add(log.partition(), e.segmentOffset());
       return true;
     } catch (InvalidBatchException e) {
-      unfit.put(log, Deadline.NEVER);
+      backoffUntil.put(log, Deadline.NEVER);
       LOG.error("{} is not compacted any more, because it is damaged: {}", log, e.getMessage());
       return true;
     } catch (IOException e) {
       home.failure().throwIfHappened();
       if (!log.isOffline()) {
         // The other logs need not wait for this one. They may be smaller, and free space.
-        unfit.put(log, clock.deadlineIn(REST));
+        backoffUntil.put(log, clock.deadlineIn(REST));
         if (e instanceof DiskFullException) {
           LOG.debug("no space to compact {}", log, e);
         } else {
@@ -266,7 +266,7 @@ public final class Compactor {
     long[] resumed = {begin};
     return bytes -> {
       total[0] += bytes;
-      if (total[0] - looked[0] < BYTES_PER_LOOK) {
+      if (total[0] - looked[0] < BYTES_PER_CHECK) {
         return;
       }
       looked[0] = total[0];

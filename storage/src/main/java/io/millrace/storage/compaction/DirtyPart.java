@@ -30,7 +30,7 @@ record DirtyPart(
     long dirtyBytes,
     int revision) {
   /// The minimum size at which the active segment is worth rolling.
-  private static final int LEAST_BYTES_TO_ROLL = 128 << 10;
+  private static final int MIN_BYTES_TO_ROLL = 128 << 10;
 
   /// Returns the compactable part of a log that is compacted up to `compactedTo`; empty if there is
   /// none.
@@ -170,7 +170,7 @@ record DirtyPart(
   static boolean isWorthRolling(PartitionLog log, long compactedTo) {
     LogSegments segments = log.view().segments();
     long active = segments.active().sizeInBytes();
-    if (active < LEAST_BYTES_TO_ROLL || log.config().compaction().minLagMs() > 0) {
+    if (active < MIN_BYTES_TO_ROLL || log.config().compaction().minLagMs() > 0) {
       return false;
     }
     int sealed = segments.count() - 1;

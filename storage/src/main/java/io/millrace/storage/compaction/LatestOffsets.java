@@ -17,9 +17,9 @@ final class LatestOffsets implements AutoCloseable {
   static final long NONE = -1;
 
   /// The maximum load factor. Above it, a lookup probes too many slots.
-  private static final double MOST_LOAD = 0.8;
+  private static final double MAX_LOAD = 0.8;
 
-  private static final long MOST_OFFSETS = 0xffff_fffeL;
+  private static final long MAX_OFFSETS = 0xffff_fffeL;
 
   private final Arena memory = Arena.ofConfined();
   private final ByteBuffer slots;
@@ -31,11 +31,11 @@ final class LatestOffsets implements AutoCloseable {
 
   /// Allocates space for the keys of `records` records from `firstOffset` on, up to `mostBytes`.
   LatestOffsets(KeyHash hash, long firstOffset, long records, int mostBytes) {
-    long wanted = (long) (Math.min(records, MOST_OFFSETS) / MOST_LOAD) + 2;
+    long wanted = (long) (Math.min(records, MAX_OFFSETS) / MAX_LOAD) + 2;
     this.hash = hash;
     this.firstOffset = firstOffset;
     this.slotCount = (int) Math.min(wanted, Math.max(2, mostBytes / SLOT_BYTES));
-    this.mostKeys = Math.max(1, (int) (slotCount * MOST_LOAD));
+    this.mostKeys = Math.max(1, (int) (slotCount * MAX_LOAD));
     this.slots =
         memory
             .allocate((long) slotCount * SLOT_BYTES, Long.BYTES)
@@ -46,7 +46,7 @@ final class LatestOffsets implements AutoCloseable {
   /// Notes that the record at `offset` has this key. Offsets ascend. Returns false if the table is
   /// full.
   boolean put(ByteBuffer bytes, int position, int size, long offset) {
-    if (offset - firstOffset >= MOST_OFFSETS) {
+    if (offset - firstOffset >= MAX_OFFSETS) {
       return false;
     }
     int at = find(bytes, position, size);

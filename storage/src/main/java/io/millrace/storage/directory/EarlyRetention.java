@@ -54,7 +54,7 @@ final class EarlyRetention {
   }
 
   private static void add(PartitionLog log, PriorityQueue<Candidate> candidates) {
-    if (LogRetention.mayGoEarly(log.view())) {
+    if (LogRetention.mayDeleteEarly(log.view())) {
       candidates.add(new Candidate(log, log.view().segments().first()));
     }
   }

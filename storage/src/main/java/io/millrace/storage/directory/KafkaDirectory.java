@@ -1,9 +1,9 @@
 package io.millrace.storage.directory;
 
 import io.millrace.host.Disk;
+import io.millrace.protocol.ShellWord;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.health.LogDirectoryException;
-import io.millrace.protocol.ShellWord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -115,7 +115,7 @@ public final class LogDirectories implements Closeable {
     try {
       return Optional.of(LogDirectory.open(host, path, options, false));
     } catch (LogDirectoryException e) {
-      if (!e.isOfDisk()) {
+      if (!e.isDiskFailure()) {
         throw e;
       }
       LOG.error("{}; it is offline until restart, with all its partitions", e.getMessage());

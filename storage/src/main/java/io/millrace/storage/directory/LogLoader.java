@@ -218,9 +218,9 @@ final class LogLoader {
     boolean wasSwapping = SwapMark.isIn(disk, path);
     CheckpointedLog known = wasSwapping ? SwapMark.finish(disk, path, state) : state;
     if (isThere) {
-      RestoredSegments.takeIn(disk, path);
+      RestoredSegments.restoreAll(disk, path);
     }
-    boolean wasBeingCut = disk.exists(path.resolve(LogNames.BEING_CUT));
+    boolean wasBeingCut = disk.exists(path.resolve(LogNames.BEING_TRUNCATED));
     if (wasBeingCut || wasSwapping) {
       marked.add(partition);
     }

@@ -34,7 +34,7 @@ public final class LogNames {
   public static final String BEGINNING_LOST = "beginning-lost";
 
   /// The file that exists while the log is being truncated.
-  public static final String BEING_CUT = "being-cut";
+  public static final String BEING_TRUNCATED = "being-cut";
 
   /// The suffix of the data salvaged from a damaged segment, until it replaces that segment.
   public static final String SALVAGED = ".salvaged";

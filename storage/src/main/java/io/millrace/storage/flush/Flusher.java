@@ -33,10 +33,10 @@ public final class Flusher {
   private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
 
   /// The maximum number of tasks that help to force the segments of a round. More gain nothing.
-  private static final int MOST_HELPERS = 7;
+  private static final int MAX_HELPERS = 7;
 
   /// The maximum number of tasks that force segments whose data is already in the journal.
-  private static final int MOST_SETTLING = 2;
+  private static final int MAX_SETTLING = 2;
 
   private final Disk disk;
   private final Clock clock;
@@ -114,7 +114,7 @@ public final class Flusher {
     }
     List<Flush> small = new ArrayList<>(logs.size());
     List<Helpers.Job> others = new ArrayList<>();
-    int room = journal.map(Journal::mostBytes).orElse(0);
+    int room = journal.map(Journal::maxBytes).orElse(0);
     for (Flush flush : flushes) {
       if (flush.unflushed().isSmall(Math.min(room, threshold.bytesIn(roundBytes)))) {
         small.add(flush);
@@ -123,8 +123,8 @@ public final class Flusher {
         others.add(() -> force(flush));
       }
     }
-    if (!small.isEmpty() && mayJournal()) {
-      Helpers.Work forcing = helpers.begin(others, MOST_HELPERS);
+    if (!small.isEmpty() && tryEnsureJournalSpace()) {
+      Helpers.Work forcing = helpers.begin(others, MAX_HELPERS);
       List<Helpers.Job> left = journal(small);
       forcing.finish();
       forceAll(left);
@@ -136,7 +136,7 @@ public final class Flusher {
 
   private void forceAll(List<Helpers.Job> jobs) {
     if (!jobs.isEmpty()) {
-      helpers.begin(jobs, Math.min(jobs.size() - 1, MOST_HELPERS)).finish();
+      helpers.begin(jobs, Math.min(jobs.size() - 1, MAX_HELPERS)).finish();
     }
   }
 
@@ -151,8 +151,8 @@ public final class Flusher {
 
   /// Returns whether the journal has space. If its current file is full, switches to the other one,
   /// unless segments with data in that file are not forced yet.
-  private boolean mayJournal() {
-    if (journal.isEmpty() || journal.get().hasRoom()) {
+  private boolean tryEnsureJournalSpace() {
+    if (journal.isEmpty() || journal.get().hasSpace()) {
       return journal.isPresent();
     }
     if (settling != null && !settling.isDone()) {
@@ -170,7 +170,7 @@ public final class Flusher {
     }
     List<Helpers.Job> jobs = new ArrayList<>();
     logs.forEach(log -> jobs.add(() -> flush(log)));
-    settling = helpers.begin(jobs, MOST_SETTLING);
+    settling = helpers.begin(jobs, MAX_SETTLING);
   }
 
   /// Erases the older half of the journal. Without this, records that retention or compaction has

@@ -31,12 +31,12 @@ public final class Journal {
 
   /// The part of a file reserved for [#forget]. It has space for hundreds of logs, so that logs can
   /// be truncated and deleted when the disk is full.
-  private static final int MOST_SPARE_BYTES = 64 << 10;
+  private static final int MAX_SPARE_BYTES = 64 << 10;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(64 << 10).asReadOnlyBuffer();
 
   /// The maximum size of one write.
-  private static final int MOST_FRAME_BYTES = 512 << 10;
+  private static final int MAX_FRAME_BYTES = 512 << 10;
 
   private final Disk disk;
   private final Path directory;
@@ -129,18 +129,18 @@ public final class Journal {
     this.disk = disk;
     this.directory = directory;
     this.fileBytes = fileBytes;
-    this.frameBytes = Math.min(MOST_FRAME_BYTES, fileBytes / 4);
-    this.spareBytes = Math.min(MOST_SPARE_BYTES, fileBytes / 16);
+    this.frameBytes = Math.min(MAX_FRAME_BYTES, fileBytes / 4);
+    this.spareBytes = Math.min(MAX_SPARE_BYTES, fileBytes / 16);
     this.checkpointGeneration = checkpointGeneration;
   }
 
   /// The maximum number of log bytes in one write. The names of the logs take part of this space.
-  int mostBytes() {
+  int maxBytes() {
     return frameBytes;
   }
 
   /// Whether the current file has space for another frame. If not, call [#turn] first.
-  public boolean hasRoom() {
+  public boolean hasSpace() {
     lock.lock();
     try {
       return halves.isEmpty() || halves.get(current).position + frameBytes <= fileBytes;

@@ -11,10 +11,10 @@ package io.millrace.storage.flush;
 /// Used by the task that runs a round.
 final class JournalThreshold {
   /// Worthwhile even where a force takes only 0.1 ms.
-  static final int LEAST_BYTES = 32 << 10;
+  static final int MIN_BYTES = 32 << 10;
 
   /// Leaves space for other logs in a journal frame.
-  static final int MOST_BYTES = 256 << 10;
+  static final int MAX_BYTES = 256 << 10;
 
   /// A round up to this size goes to the journal whole. The disk is far from busy then, and a file
   /// that does not grow is forced in half the time. Five batches of a producer with Kafka's
@@ -24,7 +24,7 @@ final class JournalThreshold {
   /// The number of writes sampled for the next threshold.
   static final int WINDOW = 256;
 
-  private int bytes = LEAST_BYTES;
+  private int bytes = MIN_BYTES;
   private int writes;
   private long shortestNanos = Long.MAX_VALUE;
   private double bestBytesPerNano;
@@ -42,7 +42,7 @@ final class JournalThreshold {
     shortestNanos = Math.min(shortestNanos, nanos);
     bestBytesPerNano = Math.max(bestBytesPerNano, (double) frameBytes / nanos);
     if (++writes == WINDOW) {
-      bytes = Math.clamp(Math.round(bestBytesPerNano * shortestNanos), LEAST_BYTES, MOST_BYTES);
+      bytes = Math.clamp(Math.round(bestBytesPerNano * shortestNanos), MIN_BYTES, MAX_BYTES);
       writes = 0;
       shortestNanos = Long.MAX_VALUE;
       bestBytesPerNano = 0;

@@ -20,7 +20,7 @@ public final class DamageReports {
   private static final int MOST = 1_000;
 
   /// The location in a log that holds `offset`, or the next one after it.
-  public record Place(TopicPartition partition, long offset) {}
+  public record Location(TopicPartition partition, long offset) {}
 
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
@@ -28,7 +28,7 @@ public final class DamageReports {
 
   /// The reported locations, and when each is due.
   @GuardedBy("lock")
-  private final Map<Place, Deadline> places = new LinkedHashMap<>();
+  private final Map<Location, Deadline> places = new LinkedHashMap<>();
 
   @GuardedBy("lock")
   private boolean isClosed;
@@ -39,11 +39,11 @@ public final class DamageReports {
 
   /// Reports a location. Duplicates are ignored, because clients keep fetching it.
   public void add(TopicPartition partition, long offset) {
-    addLater(new Place(partition, offset), Duration.ZERO);
+    addLater(new Location(partition, offset), Duration.ZERO);
   }
 
   /// Reports a location to be processed after a delay.
-  public void addLater(Place place, Duration pause) {
+  public void addLater(Location place, Duration pause) {
     lock.lock();
     try {
       if (places.size() < MOST && places.putIfAbsent(place, clock.deadlineIn(pause)) == null) {
@@ -55,15 +55,15 @@ public final class DamageReports {
   }
 
   /// Waits until a report is due, and takes it. Returns null once the reports are closed.
-  public @Nullable Place take() throws InterruptedException {
+  public @Nullable Location take() throws InterruptedException {
     lock.lock();
     try {
       while (!isClosed) {
         Deadline next = Deadline.NEVER;
         long now = clock.nanos();
-        for (Map.Entry<Place, Deadline> entry : places.entrySet()) {
+        for (Map.Entry<Location, Deadline> entry : places.entrySet()) {
           if (entry.getValue().hasPassed(now)) {
-            Place due = entry.getKey();
+            Location due = entry.getKey();
             places.remove(due);
             return due;
           }

@@ -31,11 +31,11 @@ public final class DiskReserve {
 
   /// By default, the reserve is 2 % of the disk within these limits, but never more than a tenth of
   /// the disk.
-  private static final long LEAST = 32 * MEGABYTE;
+  private static final long MIN_DEFAULT_BYTES = 32 * MEGABYTE;
 
   private static final long MOST = 1024 * MEGABYTE;
 
-  private static final long LEAST_ALLOWANCE = 64 << 10;
+  private static final long MIN_ALLOWANCE = 64 << 10;
 
   /// The number of reviews without a failed write after which a shortage counts as over, if the OS
   /// rejected a write despite apparent free space (as with an exhausted quota).
@@ -87,7 +87,7 @@ public final class DiskReserve {
   static long bytes(Optional<Long> configured, long diskBytes) {
     return configured.isPresent()
         ? Math.min(configured.get(), diskBytes)
-        : Math.min(Math.clamp(diskBytes / 50, LEAST, MOST), diskBytes / 10);
+        : Math.min(Math.clamp(diskBytes / 50, MIN_DEFAULT_BYTES, MOST), diskBytes / 10);
   }
 
   /// Returns how many bytes must be freed so that producers can continue for a while: the target is
@@ -173,7 +173,7 @@ public final class DiskReserve {
     } catch (IOException e) {
       // If the disk has failed, the next write detects it.
       LOG.debug("the free space of {} is unknown", path, e);
-      allowance.set(LEAST_ALLOWANCE);
+      allowance.set(MIN_ALLOWANCE);
       return;
     }
     space = now;
@@ -183,7 +183,7 @@ public final class DiskReserve {
     long left = now.usableBytes() - reserve;
     // Other nodes and programs may write to the same disk, so the remaining space is granted in
     // parts.
-    allowance.set(Math.max(left / 4, Math.max(reserve / 16, LEAST_ALLOWANCE)));
+    allowance.set(Math.max(left / 4, Math.max(reserve / 16, MIN_ALLOWANCE)));
     long free = now.usableBytes();
     if (free < reserve / 8) {
       enter(Use.ESSENTIAL);

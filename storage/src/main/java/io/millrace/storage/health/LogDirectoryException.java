@@ -17,7 +17,7 @@ public final class LogDirectoryException extends IOException {
   }
 
   /// Whether the cause is the disk itself rather than its content.
-  public boolean isOfDisk() {
+  public boolean isDiskFailure() {
     return getCause() != null;
   }
 }

@@ -17,7 +17,7 @@ public final class LogDamage {
   private final Path path;
   private final Set<RecoveryCase> cases;
   private volatile DamageMark mark;
-  private volatile boolean isOpen;
+  private volatile boolean isUnresolved;
 
   LogDamage(LogView log, Disk disk, Path path, LogRecovery.Findings found) {
     this.log = log;
@@ -25,7 +25,7 @@ public final class LogDamage {
     this.path = path;
     this.cases = Set.copyOf(found.cases());
     this.mark = found.damage();
-    this.isOpen = cases.stream().anyMatch(RecoveryCase::isDamage);
+    this.isUnresolved = cases.stream().anyMatch(RecoveryCase::isDamage);
   }
 
   /// The recovery cases found in the log.
@@ -34,13 +34,13 @@ public final class LogDamage {
   }
 
   /// Whether acknowledged records may be missing and the loss is still unresolved.
-  public boolean isOpen() {
-    return isOpen;
+  public boolean isUnresolved() {
+    return isUnresolved;
   }
 
   /// Whether the first records of the log are missing.
   public boolean isAtBeginning() {
-    return isOpen && cases.contains(RecoveryCase.BEGINNING_MISSING);
+    return isUnresolved && cases.contains(RecoveryCase.BEGINNING_MISSING);
   }
 
   /// The first missing offset; the log end offset if only the end is missing. A follower truncates
@@ -54,7 +54,7 @@ public final class LogDamage {
     DamageMark marked = mark.with(new DamageMark(lostFrom, 0));
     marked.write(disk, path);
     mark = marked;
-    isOpen = true;
+    isUnresolved = true;
   }
 
   /// Removes the mark, because this replica is no longer expected to have the missing records.
@@ -62,6 +62,6 @@ public final class LogDamage {
     disk.delete(path.resolve(LogNames.BEGINNING_LOST));
     disk.delete(path.resolve(LogNames.DAMAGED));
     mark = DamageMark.NONE;
-    isOpen = false;
+    isUnresolved = false;
   }
 }

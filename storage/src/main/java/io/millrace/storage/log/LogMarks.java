@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The marker files of a log that no longer matches the last checkpoint: it was truncated
-/// ([LogNames#BEING_CUT]), or segments were replaced ([SwapMark]). They stay until a checkpoint
-/// reflects the change.
+/// ([LogNames#BEING_TRUNCATED]), or segments were replaced ([SwapMark]). They stay until a
+/// checkpoint reflects the change.
 public final class LogMarks {
   private static final Logger LOG = LoggerFactory.getLogger(LogMarks.class);
 
@@ -32,7 +32,7 @@ public final class LogMarks {
       home.checkpoints().noteMark(path);
       return;
     }
-    disk.delete(path.resolve(LogNames.BEING_CUT));
+    disk.delete(path.resolve(LogNames.BEING_TRUNCATED));
     if (SwapMark.isIn(disk, path)) {
       SwapMark.remove(disk, path);
     }

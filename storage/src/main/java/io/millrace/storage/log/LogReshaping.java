@@ -194,6 +194,6 @@ public final class LogReshaping {
     } finally {
       lock.unlock();
     }
-    LostOffsets.cutAt(home.host().disk(), path, offset);
+    LostOffsets.truncateAt(home.host().disk(), path, offset);
   }
 }

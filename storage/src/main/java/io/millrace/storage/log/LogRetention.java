@@ -17,7 +17,7 @@ public final class LogRetention {
 
   /// The minimum age of a segment that is rolled because its records were already old on arrival.
   /// Otherwise a copy of old data would be compacted over and over.
-  private static final long LEAST_MS_TO_ROLL = 60_000;
+  private static final long MIN_MS_TO_ROLL = 60_000;
 
   private LogRetention() {}
 
@@ -29,7 +29,7 @@ public final class LogRetention {
     LogSegments segments = state.segments();
     int count = deletable(segments, config, state.startOffset(), state.committedOffset(), nowMs);
     try {
-      if (count == segments.count() && !isRolled(state, nowMs)) {
+      if (count == segments.count() && !tryRoll(state, nowMs)) {
         count--;
       }
       if (count > 0) {
@@ -41,7 +41,7 @@ public final class LogRetention {
     }
   }
 
-  private static boolean isRolled(LogState state, long nowMs) throws IOException {
+  private static boolean tryRoll(LogState state, long nowMs) throws IOException {
     try {
       state.roll(state.endOffset(), nowMs);
       return true;
@@ -51,7 +51,7 @@ public final class LogRetention {
   }
 
   /// Whether the first segment may be deleted before it expires.
-  public static boolean mayGoEarly(LogView log) {
+  public static boolean mayDeleteEarly(LogView log) {
     LogConfig.Retention config = log.config().retention();
     LogSegments segments = log.segments();
     return config.isEarly()
@@ -64,7 +64,7 @@ public final class LogRetention {
   /// longer the first segment, or may not be deleted.
   static boolean deleteEarly(LogState state, LogHome home, Segment first)
       throws LogDirectoryFailedException {
-    if (state.segments().first() != first || !mayGoEarly(state)) {
+    if (state.segments().first() != first || !mayDeleteEarly(state)) {
       return false;
     }
     try {
@@ -96,7 +96,7 @@ public final class LogRetention {
     long maxLagMs = config.compaction().maxLagMs();
     long ms = Math.max(maxLagMs - config.compaction().minLagMs(), maxLagMs / 10);
     return nowMs - active.oldestMs() > ms
-        && nowMs - active.createdMs() > Math.min(ms, LEAST_MS_TO_ROLL);
+        && nowMs - active.createdMs() > Math.min(ms, MIN_MS_TO_ROLL);
   }
 
   /// Rolls the active segment if it has records and there is space.
@@ -104,7 +104,7 @@ public final class LogRetention {
     try {
       if (state.segments().active().sizeInBytes() > 0
           && home.segments().allowsEarlyRoll(state.segments().count())
-          && !isRolled(state, nowMs)) {
+          && !tryRoll(state, nowMs)) {
         LOG.debug("no space for another segment of {}", state);
       }
     } catch (IOException e) {

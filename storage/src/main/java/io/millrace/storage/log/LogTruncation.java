@@ -35,7 +35,7 @@ final class LogTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
   /// The space needed in addition to a copy, for indexes and a checkpoint.
-  private static final long LEAST_FREE_BYTES = 8 << 20;
+  private static final long MIN_FREE_BYTES = 8 << 20;
 
   private final LogHome home;
   private final Disk disk;
@@ -91,7 +91,7 @@ final class LogTruncation {
   }
 
   private void mark(boolean staysCompacted) throws IOException {
-    disk.open(path.resolve(LogNames.BEING_CUT), Disk.OpenMode.CREATE_IF_MISSING).close();
+    disk.open(path.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
     if (!staysCompacted) {
       CompactedOffset.forget(disk, path);
     }
@@ -115,7 +115,7 @@ final class LogTruncation {
     ensureProducersReadable(position > 0 ? ensureReadable(last, position) : last.baseOffset());
     TransactionIndex transactions = checkedTransactionIndex(last);
     transactions.file().writePending();
-    requireRoomToCopy(last, position);
+    requireSpaceToCopy(last, position);
     hasBegun = true;
     deleteLater(state.replace(index + 1, segments.count()));
     if (index + 1 < segments.count()) {
@@ -129,9 +129,9 @@ final class LogTruncation {
   }
 
   /// A segment that is hard-linked from another directory is truncated by copying the part to keep.
-  private void requireRoomToCopy(Segment segment, int size) throws IOException {
+  private void requireSpaceToCopy(Segment segment, int size) throws IOException {
     if (LinkedSegments.contains(disk, path, segment.baseOffset())
-        && disk.space(path).usableBytes() < size + LEAST_FREE_BYTES) {
+        && disk.space(path).usableBytes() < size + MIN_FREE_BYTES) {
       throw new DiskFullException("no space to copy the start of " + segment);
     }
   }

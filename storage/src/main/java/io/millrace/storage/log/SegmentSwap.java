@@ -25,7 +25,7 @@ import java.util.concurrent.locks.ReentrantLock;
 ///   checkpoint, the next start scans the whole log.
 public final class SegmentSwap {
   /// The free space required to begin a swap, because it cannot be left half done.
-  private static final long LEAST_FREE_BYTES = 8 << 20;
+  private static final long MIN_FREE_BYTES = 8 << 20;
 
   private final PartitionLog log;
   private final LogHome home;
@@ -60,7 +60,7 @@ public final class SegmentSwap {
       if (log.isOffline() || !isThere(old, first)) {
         return false;
       }
-      if (disk.space(path).usableBytes() < LEAST_FREE_BYTES) {
+      if (disk.space(path).usableBytes() < MIN_FREE_BYTES) {
         throw new DiskFullException("no space to replace segments of " + path);
       }
       log.flush();

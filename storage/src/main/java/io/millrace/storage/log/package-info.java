@@ -1,5 +1,4 @@
-/// The log of one partition ([io.millrace.storage.log.PartitionLog]): appends, reads, retention and
-/// truncation.
+/// The log of one partition ([PartitionLog]): appends, reads, retention and truncation.
 @NullMarked
 package io.millrace.storage.log;
 

@@ -120,10 +120,10 @@ final class LogFindings implements LogScan.Visitor {
     }
     addSetAside(disk, opened.path(), defects);
     LogDamage damage = opened.damage();
-    if (damage.isOpen() && known != null) {
+    if (damage.isUnresolved() && known != null) {
       addMissing(defects, known, damage.isAtBeginning());
     }
-    if (damage.isOpen() && defects.stream().noneMatch(defect -> defect.effect().isDamage())) {
+    if (damage.isUnresolved() && defects.stream().noneMatch(defect -> defect.effect().isDamage())) {
       // A mark from an earlier start, or file names, show that records are missing.
       defects.add(
           new Defect("", 0, damage.lostFrom(), opened.logEndOffset(), Defect.Effect.MISSING));

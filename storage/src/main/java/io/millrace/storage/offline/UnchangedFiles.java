@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// Reads the real files behind a [TrialDisk], and keeps a few of them open. The owner ensures that
 /// only one task at a time uses it.
 final class UnchangedFiles {
-  private static final int MOST_OPEN = 32;
+  private static final int MAX_OPEN = 32;
 
   /// A copy of fewer bytes is kept in memory.
-  private static final int LEAST_TO_RECOGNISE = 64 << 10;
+  private static final int MIN_BYTES_TO_RECOGNISE = 64 << 10;
 
   /// Bytes of a file, from a position on.
   record Range(Path file, long position) {}
@@ -41,7 +41,7 @@ final class UnchangedFiles {
   /// take no memory.
   @Nullable Range origin(ByteBuffer bytes) throws IOException {
     Range range = lastRead;
-    if (range == null || bytes.remaining() < LEAST_TO_RECOGNISE) {
+    if (range == null || bytes.remaining() < MIN_BYTES_TO_RECOGNISE) {
       return null;
     }
     ByteBuffer stored = ByteBuffer.allocate(bytes.remaining());
@@ -54,7 +54,7 @@ final class UnchangedFiles {
     if (known != null) {
       return known;
     }
-    if (open.size() >= MOST_OPEN) {
+    if (open.size() >= MAX_OPEN) {
       Iterator<Map.Entry<Path, Disk.File>> oldest = open.entrySet().iterator();
       oldest.next().getValue().close();
       oldest.remove();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogLeadership {
   /// How long a client may wait for responses from the previous leader: twice the Java client's
   /// default. Only then does it retry the unacknowledged batches.
-  private static final Duration LATECOMERS = Duration.ofSeconds(60);
+  private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
 
   /// If more batches are held back, the oldest one is forgotten, and then held back once more.
   private static final int MAX_HELD_BACK = 1000;
@@ -43,7 +43,7 @@ public final class LogLeadership {
 
   public void begin(int leaderEpoch, boolean isTakenOver) {
     firstEpoch = leaderEpoch;
-    settledAt = isTakenOver ? clock.deadlineIn(LATECOMERS) : null;
+    settledAt = isTakenOver ? clock.deadlineIn(RETRY_WINDOW) : null;
     heldBack.clear();
   }
 
@@ -56,7 +56,7 @@ public final class LogLeadership {
   ///
   /// A batch is rejected only once. Clients retry it only after all earlier batches have a
   /// response, so the second time it overtakes none.
-  boolean holdsBack(BatchCursor batch) {
+  boolean tryHoldBack(BatchCursor batch) {
     if (settledAt == null) {
       return false;
     }

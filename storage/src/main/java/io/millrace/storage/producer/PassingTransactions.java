@@ -28,7 +28,7 @@ public final class PassingTransactions {
   }
 
   /// Notes a transactional batch of a producer. Returns whether its transaction was aborted.
-  public boolean isAborted(long producerId, long lastOffset) {
+  public boolean noteBatchAndCheckAborted(long producerId, long lastOffset) {
     while (!upcoming.isEmpty() && upcoming.element().firstOffset() <= lastOffset) {
       AbortedTransaction next = upcoming.remove();
       aborted.put(next.producerId(), next);

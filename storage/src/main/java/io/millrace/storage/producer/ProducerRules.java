@@ -29,8 +29,8 @@ public final class ProducerRules {
   ///
   /// A new epoch begins with sequence number 0. A producer without state may begin with any
   /// sequence number, because it was idle for long or its records are deleted. After a leader
-  /// change, however, its earlier batches may still be retried: see [LogLeadership#holdsBack]. In a
-  /// transaction, the verification knows the first sequence number.
+  /// change, however, its earlier batches may still be retried: see [LogLeadership#tryHoldBack]. In
+  /// a transaction, the verification knows the first sequence number.
   public static int checkClient(
       ProducerStates producers,
       BatchCursor batch,
@@ -50,7 +50,7 @@ public final class ProducerRules {
     }
     checkTransaction(producers, state, batch, guard);
     if (state == null) {
-      if (batch.baseSequence() != 0 && !batch.isTransactional() && leadership.holdsBack(batch)) {
+      if (batch.baseSequence() != 0 && !batch.isTransactional() && leadership.tryHoldBack(batch)) {
         // Not OUT_OF_ORDER_SEQUENCE_NUMBER, which clients interpret as lost records.
         throw new InvalidBatchException(
             ErrorCode.NOT_ENOUGH_REPLICAS,

@@ -28,7 +28,7 @@ public final class JournalReplay {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
   /// The maximum number of segments open at the same time.
-  private static final int MOST_OPEN = 256;
+  private static final int MAX_OPEN = 256;
 
   private final Host host;
   private final Disk disk;
@@ -143,13 +143,13 @@ public final class JournalReplay {
 
   private void write(JournalFrame.Stored frame) throws IOException {
     for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
-      if (!isVoid(entry, frame.sequence())) {
+      if (!isInvalidated(entry, frame.sequence())) {
         write(entry);
       }
     }
   }
 
-  private boolean isVoid(JournalFrame.Entry entry, long sequence) {
+  private boolean isInvalidated(JournalFrame.Entry entry, long sequence) {
     return cuts.getOrDefault(entry.log(), List.of()).stream()
         .anyMatch(cut -> sequence <= cut.sequence() && entry.baseOffset() < cut.end());
   }
@@ -171,7 +171,7 @@ public final class JournalReplay {
     if (known != null || missing.contains(path)) {
       return known;
     }
-    close(MOST_OPEN - 1);
+    close(MAX_OPEN - 1);
     try {
       Disk.File opened = disk.open(path, Disk.OpenMode.EXISTING);
       open.put(path, opened);

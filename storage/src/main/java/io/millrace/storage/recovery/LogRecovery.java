@@ -75,7 +75,7 @@ public final class LogRecovery {
 
   /// An upper bound on the records appended to a log after its last checkpoint. If the end of a log
   /// is lost, its last offset is unknown, so the next record's offset skips ahead by this much.
-  static final long MOST_SINCE_CHECKPOINT = 10_000_000;
+  static final long MAX_SINCE_CHECKPOINT = 10_000_000;
 
   private final Disk disk;
   private final Path directory;
@@ -125,7 +125,7 @@ public final class LogRecovery {
     if (state != null) {
       // An epoch that began at the end, without records, may have been forgotten since. It would
       // hide the epochs of the tail.
-      epochs.cutAt(state.offsets().end());
+      epochs.truncateAt(state.offsets().end());
     }
     LogFiles files = LogFiles.in(disk, directory);
     findings.note(files.hadLeftovers(), RecoveryCase.LEFTOVERS_REMOVED);
@@ -165,7 +165,7 @@ public final class LogRecovery {
       reached = Math.max(reached, LeaderEpochs.lastStart(disk, directory));
     }
     boolean isExact = state != null && state.isExact();
-    return findings.isEndLost() && !isExact ? reached + MOST_SINCE_CHECKPOINT : reached;
+    return findings.isEndLost() && !isExact ? reached + MAX_SINCE_CHECKPOINT : reached;
   }
 
   /// Whether the log had records. A new log may be in the checkpoint before its first file is on
@@ -230,7 +230,7 @@ public final class LogRecovery {
       files.removeSnapshotsAbove(-1);
     }
     long end = segments.endOffset();
-    epochs.cutAt(end);
+    epochs.truncateAt(end);
     epochs.startAt(start);
     if (files.removeSnapshotsAbove(end)) {
       // A snapshot that reappeared after a crash would be mistaken for one of later records.

@@ -40,7 +40,7 @@ final class RecoveredEpochs {
   }
 
   /// Forgets the epochs that begin at or after `endOffset`.
-  void cutAt(long endOffset) {
+  void truncateAt(long endOffset) {
     epochs = epochs.upTo(endOffset);
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// quarantines damaged segments. Used by one task.
 final class RecoveredSegments {
   /// More records than any segment holds.
-  private static final int MOST_IN_A_SEGMENT = Integer.MAX_VALUE / 2;
+  private static final int MAX_IN_A_SEGMENT = Integer.MAX_VALUE / 2;
 
   /// If deleted files are kept at least this long, a checkpoint records the deletion before they
   /// are gone.
@@ -157,7 +157,7 @@ final class RecoveredSegments {
     if (state != null || files.hadIndexOfMissing(endOffset, base)) {
       return false;
     }
-    return base - endOffset > MOST_IN_A_SEGMENT
+    return base - endOffset > MAX_IN_A_SEGMENT
         || LinkedSegments.contains(disk, directory, segments.getLast().baseOffset())
         || LostOffsets.read(disk, directory).orElse(List.of()).stream()
             .anyMatch(range -> range.from() <= endOffset && base <= range.to());

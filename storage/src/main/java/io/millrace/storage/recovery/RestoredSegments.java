@@ -42,21 +42,21 @@ public final class RestoredSegments {
     this.directory = directory;
   }
 
-  /// Merges all such files into a log. The log then has the mark [LogNames#BEING_CUT], so that it
-  /// is scanned in full.
-  public static void takeIn(Disk disk, Path directory) throws IOException {
+  /// Merges all such files into a log. The log then has the mark [LogNames#BEING_TRUNCATED], so
+  /// that it is scanned in full.
+  public static void restoreAll(Disk disk, Path directory) throws IOException {
     if (!disk.exists(directory.resolve(LostOffsets.FILE))) {
       return; // Nothing was lost, so the directory need not be listed.
     }
     for (String name : disk.list(directory)) {
       Long base = LogNames.offset(name, LogNames.LOG + LogNames.RESTORED).orElse(null);
       if (base != null) {
-        new RestoredSegments(disk, directory).takeIn(directory.resolve(name), base);
+        new RestoredSegments(disk, directory).restoreAll(directory.resolve(name), base);
       }
     }
   }
 
-  private void takeIn(Path restored, long base) throws IOException {
+  private void restoreAll(Path restored, long base) throws IOException {
     Path live = directory.resolve(LogNames.file(base, LogNames.LOG));
     try (Disk.@Nullable File own = disk.exists(live) ? disk.openReadOnly(live) : null;
         Disk.File other = disk.openReadOnly(restored)) {
@@ -147,7 +147,7 @@ public final class RestoredSegments {
       }
       target.force();
     }
-    disk.open(directory.resolve(LogNames.BEING_CUT), Disk.OpenMode.CREATE_IF_MISSING).close();
+    disk.open(directory.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
     CompactedOffset.forget(disk, directory);
     disk.forceDirectory(directory);
     disk.rename(merged, live);

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /// a time. Otherwise the recovery of each log would wait for the disk, one after the other.
 public final class SegmentTails {
   /// The maximum number of segments forced at the same time.
-  private static final int MOST_FORCING = 8;
+  private static final int MAX_FORCING = 8;
 
   /// The state of a log's last checkpointed segment.
   public enum State {
@@ -100,7 +100,7 @@ public final class SegmentTails {
     List<Helpers.Job> jobs = new ArrayList<>();
     segments.forEach(segment -> jobs.add(() -> forceOne(host.disk(), segment)));
     Helpers helpers = new Helpers(host.tasks(), "log-recovery-", failures::add);
-    helpers.begin(jobs, MOST_FORCING);
+    helpers.begin(jobs, MAX_FORCING);
     helpers.stop();
     if (!failures.isEmpty()) {
       throw failures.remove();

@@ -1,5 +1,4 @@
-/// Opens logs after a clean stop or a crash. [io.millrace.storage.recovery.RecoveryCase] lists
-/// every state that it may find.
+/// Opens logs after a clean stop or a crash. [RecoveryCase] lists every state that it may find.
 @NullMarked
 package io.millrace.storage.recovery;
 

@@ -23,16 +23,16 @@ public final class LogRepairs {
   /// The backoff after the first failed attempt. Each further failure doubles it.
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
 
-  private static final int MOST_DOUBLINGS = 8;
+  private static final int MAX_DOUBLINGS = 8;
 
   /// After this many failed attempts, another replica may take over.
-  private static final int PATIENCE = 3;
+  private static final int ATTEMPTS_BEFORE_HANDOVER = 3;
 
   private final LogHome home;
   private final Function<TopicPartition, Optional<PartitionLog>> logs;
 
   /// The number of failed repair attempts per location.
-  private final Map<DamageReports.Place, Integer> failures = new HashMap<>();
+  private final Map<DamageReports.Location, Integer> failures = new HashMap<>();
 
   private Tasks.@Nullable Task task;
 
@@ -54,19 +54,19 @@ public final class LogRepairs {
   }
 
   private void run(OtherReplicas others) throws InterruptedException {
-    DamageReports.Place place = home.damages().take();
+    DamageReports.Location place = home.damages().take();
     while (place != null && !home.failure().hasHappened()) {
       Optional<PartitionLog> log = logs.apply(place.partition());
-      if (log.isEmpty() || isDone(log.get(), place, others)) {
+      if (log.isEmpty() || tryRepair(log.get(), place, others)) {
         failures.remove(place);
       } else {
         int before = failures.merge(place, 1, Integer::sum) - 1;
-        if (before >= PATIENCE) {
+        if (before >= ATTEMPTS_BEFORE_HANDOVER) {
           LogSegments segments = log.get().view().segments();
           long lostFrom = segments.get(segments.indexOf(place.offset())).baseOffset();
           others.handOver(log.get(), lostFrom);
         }
-        Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(before, MOST_DOUBLINGS));
+        Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(before, MAX_DOUBLINGS));
         home.damages().addLater(place, pause);
       }
       place = home.damages().take();
@@ -74,7 +74,7 @@ public final class LogRepairs {
   }
 
   /// Attempts a repair. Returns false if it must be retried.
-  private boolean isDone(PartitionLog log, DamageReports.Place place, OtherReplicas others)
+  private boolean tryRepair(PartitionLog log, DamageReports.Location place, OtherReplicas others)
       throws InterruptedException {
     try {
       return new SegmentRepair(log, others).run(place.offset());

@@ -170,7 +170,7 @@ public final class Scrubber {
           return true;
         }
         work = work.plus(DirectoryWork.checked(piece.end - begin));
-        if (!pay(piece.end - begin)) {
+        if (!throttle(piece.end - begin)) {
           return false;
         }
       }
@@ -183,7 +183,7 @@ public final class Scrubber {
 
   /// Waits as long as the rate limit requires for `bytes`. Returns false if the scrubber is to
   /// pause.
-  private boolean pay(int bytes) throws InterruptedException {
+  private boolean throttle(int bytes) throws InterruptedException {
     long rate = options.bytesPerSecond();
     if (rate <= 0) {
       return false;

@@ -10,7 +10,7 @@ import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.compaction.CompactedSegment;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.OffsetRange;
-import io.millrace.storage.file.PatchyFile;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.SegmentSwap;
 import io.millrace.storage.segment.LogSegments;
@@ -64,7 +64,7 @@ final class SegmentRepair {
       index++;
     }
     Segment damaged = segments.get(index);
-    if (isWhole(damaged)) {
+    if (verifyIntact(damaged)) {
       return true;
     }
     if (log.truncations() != truncations) {
@@ -85,12 +85,12 @@ final class SegmentRepair {
   }
 
   /// Whether all of a segment can be read, from the disk and from the page cache.
-  private boolean isWhole(Segment segment) {
+  private boolean verifyIntact(Segment segment) {
     int size = segment.sizeInBytes();
     try {
       Disk.File file = segment.file().acquire();
       try (Disk.File uncached = disk.openUncached(segment.file().path())) {
-        return isWhole(file, segment, size) && isWhole(uncached, segment, size);
+        return verifyIntact(file, segment, size) && verifyIntact(uncached, segment, size);
       } finally {
         segment.file().release();
       }
@@ -99,7 +99,7 @@ final class SegmentRepair {
     }
   }
 
-  private boolean isWhole(Disk.File file, Segment segment, int size) throws IOException {
+  private boolean verifyIntact(Disk.File file, Segment segment, int size) throws IOException {
     return scanner(file, segment, size)
             .scan(0, size, segment.baseOffset(), true, (w, at, p, n) -> true)
         == size;
@@ -137,7 +137,7 @@ final class SegmentRepair {
       throws IOException, InterruptedException {
     Disk.File file = damaged.file().acquire();
     try {
-      Disk.File patchy = new PatchyFile(file);
+      Disk.File patchy = new PartlyReadableFile(file);
       int size = damaged.sizeInBytes();
       SegmentSalvage readable =
           SegmentSalvage.of(scanner(patchy, damaged, size), size, damaged.baseOffset());

@@ -22,7 +22,7 @@ public final class Deletions {
 
   /// The minimum time that renamed files stay. By then, a reader that was about to open one has
   /// done so.
-  private static final long LEAST_DELAY_NANOS = 1_000_000_000L;
+  private static final long MIN_DELAY_NANOS = 1_000_000_000L;
 
   private interface Removal {
     void run() throws IOException;
@@ -119,7 +119,7 @@ public final class Deletions {
   /// Removes files before their delay has expired, because the disk is short of space.
   public void runEarly() {
     long now = host.clock().nanos();
-    run(next -> now - next.sinceNanos >= LEAST_DELAY_NANOS);
+    run(next -> now - next.sinceNanos >= MIN_DELAY_NANOS);
   }
 
   /// Removes all files, because they have no more readers.

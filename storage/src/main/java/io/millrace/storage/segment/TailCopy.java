@@ -11,7 +11,7 @@ import java.util.Arrays;
 /// Used under the lock of the log.
 public final class TailCopy {
   /// Above this size, the system call is the smaller part of the cost.
-  public static final int MOST_BYTES = 2 << 10;
+  public static final int MAX_BYTES = 2 << 10;
 
   private static final byte[] NONE = {};
 
@@ -20,7 +20,7 @@ public final class TailCopy {
   /// Notes bytes that were written to the end of the log. Their position does not change.
   public void add(ByteBuffer written) {
     int known = bytes.length;
-    if (written.remaining() > MOST_BYTES - known) {
+    if (written.remaining() > MAX_BYTES - known) {
       clear();
       return;
     }

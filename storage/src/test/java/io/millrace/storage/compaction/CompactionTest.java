@@ -151,7 +151,7 @@ public class CompactionTest {
       batch.next();
       if (batch.isControl()
           || (batch.isTransactional()
-              && aborted.isAborted(batch.producerId(), batch.lastOffset()))) {
+              && aborted.noteBatchAndCheckAborted(batch.producerId(), batch.lastOffset()))) {
         continue;
       }
       try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {

@@ -219,7 +219,7 @@ final class LogMoveTest {
     assertThat(back.logEndOffset()).isEqualTo(60);
     reopenAfterCrash();
     PartitionLog again = Fixture.openLog(first, SMALL_SEGMENTS);
-    assertThat(again.damage().isOpen()).isFalse();
+    assertThat(again.damage().isUnresolved()).isFalse();
     assertThat(again.logStartOffset()).isEqualTo(50);
     assertThat(again.logEndOffset()).isEqualTo(60);
   }

@@ -10,8 +10,8 @@ import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.DescriptorRetryDisk;
 import io.millrace.storage.file.OpenFiles;
-import io.millrace.storage.file.PatientDisk;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.ProducerBudget;
@@ -48,7 +48,7 @@ final class OpenFilesTest {
         () -> {
           directory =
               LogDirectory.open(
-                  host.with(new PatientDisk(host.disk(), host.clock(), files)),
+                  host.with(new DescriptorRetryDisk(host.disk(), host.clock(), files)),
                   DATA,
                   Fixture.withJournal()
                       .withBudgets(new ProducerBudget(1 << 20), new SegmentBudget(1 << 20), files));

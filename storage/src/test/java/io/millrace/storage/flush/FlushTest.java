@@ -142,7 +142,7 @@ final class FlushTest {
   /// The sizes make rounds that the [TailCopy] has whole, in part, and not at all.
   @Test
   void roundsOfSmallAndLargeAppendsOutliveALossOfPower() {
-    int large = TailCopy.MOST_BYTES;
+    int large = TailCopy.MAX_BYTES;
     int[][] rounds = {{1}, {5, 6}, {large, 7}, {7, large}, {8, large, 8}, {900, 900, 900, 9}, {10}};
     long[] end = {0};
     simulation.run(

@@ -20,11 +20,11 @@ final class JournalThresholdTest {
 
   @Test
   void followsTheDiskInBothDirections() {
-    assertThat(threshold.bytesIn(1 << 20)).isEqualTo(JournalThreshold.LEAST_BYTES);
+    assertThat(threshold.bytesIn(1 << 20)).isEqualTo(JournalThreshold.MIN_BYTES);
     assertThat(bytesWith(1_000, 125)).isBetween(100_000, 125_000);
-    assertThat(bytesWith(10_000, 200)).isEqualTo(JournalThreshold.MOST_BYTES);
+    assertThat(bytesWith(10_000, 200)).isEqualTo(JournalThreshold.MAX_BYTES);
     assertThat(bytesWith(100, 550)).isBetween(45_000, 55_000);
-    assertThat(bytesWith(10, 1_000)).isEqualTo(JournalThreshold.LEAST_BYTES);
+    assertThat(bytesWith(10, 1_000)).isEqualTo(JournalThreshold.MIN_BYTES);
   }
 
   @Test

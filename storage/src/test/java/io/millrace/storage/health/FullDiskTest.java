@@ -195,7 +195,7 @@ final class FullDiskTest {
       boolean isReached = disk.untilFull.get() <= 0;
       if (!losesPower) {
         for (PartitionLog log : directory.logs()) {
-          assertThat(host.disk().exists(log.path().resolve(LogNames.BEING_CUT))).isFalse();
+          assertThat(host.disk().exists(log.path().resolve(LogNames.BEING_TRUNCATED))).isFalse();
         }
       }
       if (losesPower) {

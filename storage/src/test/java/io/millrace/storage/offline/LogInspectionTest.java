@@ -153,7 +153,7 @@ final class LogInspectionTest {
     boolean isNoticed =
         report.defects().stream().noneMatch(defect -> defect.effect() == Defect.Effect.NOT_NOTICED);
     assertThat(isReadable(started)).as(context).isEqualTo(isNoticed);
-    if (started.damage().isOpen()) {
+    if (started.damage().isUnresolved()) {
       assertThat(report.isDamaged()).as(context).isTrue();
       assertThat(report.defects()).as(context).isNotEmpty();
     } else if (isNoticed) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A [TrialDisk] behaves like the real one, and leaves the underlying files unchanged.
 final class TrialDiskTest {
   private static final int FILES = 4;
-  private static final int MOST_BYTES = 200_000;
+  private static final int MAX_BYTES = 200_000;
   private static final int OPERATIONS = 400;
 
   @TempDir private Path temporary;
@@ -50,7 +50,7 @@ final class TrialDiskTest {
   }
 
   private static byte[] bytes(SplittableRandom random) {
-    byte[] bytes = new byte[random.nextInt(MOST_BYTES)];
+    byte[] bytes = new byte[random.nextInt(MAX_BYTES)];
     random.nextBytes(bytes);
     return bytes;
   }
@@ -69,18 +69,18 @@ final class TrialDiskTest {
         case 3 -> copy(disk, file, other, random);
         case 4 -> {
           try (Disk.File opened = disk.open(file, Disk.OpenMode.EXISTING)) {
-            opened.truncate(random.nextInt(MOST_BYTES));
+            opened.truncate(random.nextInt(MAX_BYTES));
           }
         }
         case 5 -> {
           try (Disk.File opened = disk.open(file, Disk.OpenMode.CREATE_IF_MISSING)) {
-            opened.write(ByteBuffer.wrap(bytes(random)), random.nextInt(MOST_BYTES));
+            opened.write(ByteBuffer.wrap(bytes(random)), random.nextInt(MAX_BYTES));
           }
         }
         default -> {
           try (Disk.File opened = disk.openReadOnly(file)) {
-            ByteBuffer read = ByteBuffer.allocate(random.nextInt(1, MOST_BYTES));
-            int count = opened.read(read, random.nextInt(MOST_BYTES));
+            ByteBuffer read = ByteBuffer.allocate(random.nextInt(1, MAX_BYTES));
+            int count = opened.read(read, random.nextInt(MAX_BYTES));
             return count + " bytes " + read.flip().hashCode() + " of " + opened.size();
           }
         }
@@ -96,9 +96,9 @@ final class TrialDiskTest {
       throws IOException {
     try (Disk.File source = disk.openReadOnly(from);
         Disk.File target = disk.open(to, Disk.OpenMode.CREATE_IF_MISSING)) {
-      ByteBuffer piece = ByteBuffer.allocate(random.nextInt(1, MOST_BYTES));
-      source.read(piece, random.nextInt(MOST_BYTES));
-      target.write(piece.flip(), random.nextInt(MOST_BYTES));
+      ByteBuffer piece = ByteBuffer.allocate(random.nextInt(1, MAX_BYTES));
+      source.read(piece, random.nextInt(MAX_BYTES));
+      target.write(piece.flip(), random.nextInt(MAX_BYTES));
     }
   }
 

@@ -211,7 +211,7 @@ final class JournalReplayTest {
     int forced = 0;
     int lastTurn = 0;
     for (int i = 0; i < 400; i++) {
-      if (!journal.hasRoom()) {
+      if (!journal.hasSpace()) {
         journal.turn();
         turns++;
         forced = lastTurn; // before the file left at that turn is overwritten

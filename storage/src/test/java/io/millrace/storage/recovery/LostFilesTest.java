@@ -67,7 +67,7 @@ final class LostFilesTest {
     }
     try (LogDirectory directory = Fixture.open(copy)) {
       PartitionLog log = Fixture.openLog(directory, CONFIG);
-      assertThat(log.view().knownHighWatermark()).isGreaterThan(LogRecovery.MOST_SINCE_CHECKPOINT);
+      assertThat(log.view().knownHighWatermark()).isGreaterThan(LogRecovery.MAX_SINCE_CHECKPOINT);
       ByteBuffer copied = batch(1, 300, 0);
       BatchCursor cursor = RecordBatches.over(copied);
       assertThat(cursor.next()).isTrue();

@@ -95,7 +95,7 @@ final class RecoveryTest {
         assertThat(append(recovered, batch(1, 300, end + i)).baseOffset()).isEqualTo(end + i);
       }
       assertHolds(recovered, start, end + 4, lost);
-      if (recovered.damage().isOpen()) {
+      if (recovered.damage().isUnresolved()) {
         recovered.damage().accept();
       }
     }
@@ -244,18 +244,18 @@ final class RecoveryTest {
   void aLogThatWasBeingCutIsNotTakenForDamaged() throws IOException {
     crashWith(5, 0);
     setSize(log(3), BATCH_SIZE);
-    Files.createFile(copy.resolve(Fixture.PARTITION.toString()).resolve(LogNames.BEING_CUT));
+    Files.createFile(copy.resolve(Fixture.PARTITION.toString()).resolve(LogNames.BEING_TRUNCATED));
     try (LogDirectory directory = Fixture.open(copy)) {
       PartitionLog log = Fixture.openLog(directory, CONFIG);
-      assertThat(log.damage().isOpen()).isFalse();
+      assertThat(log.damage().isUnresolved()).isFalse();
       assertHolds(log, 0, 4);
       Path again = copy.resolveSibling("again");
       Fixture.copy(copy, again);
       try (LogDirectory afterAnotherCrash = Fixture.open(again)) {
-        assertThat(Fixture.openLog(afterAnotherCrash, CONFIG).damage().isOpen()).isFalse();
+        assertThat(Fixture.openLog(afterAnotherCrash, CONFIG).damage().isUnresolved()).isFalse();
       }
       log.truncateTo(2);
-      assertThat(Fixture.names(copy)).doesNotContain(LogNames.BEING_CUT);
+      assertThat(Fixture.names(copy)).doesNotContain(LogNames.BEING_TRUNCATED);
     }
   }
 
@@ -272,11 +272,11 @@ final class RecoveryTest {
     }
     try (LogDirectory directory = Fixture.open(again)) {
       PartitionLog log = Fixture.openLog(directory, CONFIG);
-      assertThat(log.damage().isOpen()).isTrue();
+      assertThat(log.damage().isUnresolved()).isTrue();
       log.damage().accept();
     }
     try (LogDirectory directory = Fixture.open(again)) {
-      assertThat(Fixture.openLog(directory, CONFIG).damage().isOpen()).isFalse();
+      assertThat(Fixture.openLog(directory, CONFIG).damage().isUnresolved()).isFalse();
     }
   }
 
@@ -336,7 +336,7 @@ final class RecoveryTest {
       Files.delete(log(base));
     }
     // The records after the checkpoint are unknown.
-    long next = 11 + LogRecovery.MOST_SINCE_CHECKPOINT;
+    long next = 11 + LogRecovery.MAX_SINCE_CHECKPOINT;
     try (LogDirectory directory = Fixture.open(copy)) {
       PartitionLog log = Fixture.openLog(directory, CONFIG);
       assertThat(log.damage().cases())
@@ -536,7 +536,7 @@ final class RecoveryTest {
         RecoveryCase.SEGMENT_MISSING);
     Files.delete(copy.resolve(DirectoryCheckpoint.FILE));
     try (LogDirectory directory = Fixture.open(copy)) {
-      assertThat(Fixture.openLog(directory, CONFIG).damage().isOpen()).as("known").isFalse();
+      assertThat(Fixture.openLog(directory, CONFIG).damage().isUnresolved()).as("known").isFalse();
     }
   }
 

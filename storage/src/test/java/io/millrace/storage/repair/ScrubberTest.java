@@ -71,8 +71,8 @@ final class ScrubberTest {
         });
   }
 
-  private DamageReports.Place found() {
-    DamageReports.Place[] found = new DamageReports.Place[1];
+  private DamageReports.Location found() {
+    DamageReports.Location[] found = new DamageReports.Location[1];
     simulation.run(host, "take", () -> found[0] = directory.home().damages().take());
     return Objects.requireNonNull(found[0]);
   }
@@ -81,7 +81,7 @@ final class ScrubberTest {
   void findsWhatNobodyReads() {
     damage(16);
     directory.scrubWith(new ScrubOptions(1 << 20, Duration.ofDays(7)));
-    assertThat(found()).isEqualTo(new DamageReports.Place(Fixture.PARTITION, 16));
+    assertThat(found()).isEqualTo(new DamageReports.Location(Fixture.PARTITION, 16));
   }
 
   /// 30 batches of 373 bytes at 100 bytes per second, after a minute of rest.

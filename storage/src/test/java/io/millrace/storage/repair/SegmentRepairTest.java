@@ -213,7 +213,7 @@ final class SegmentRepairTest {
     host.disk().delete(temporary.resolve("data").resolve(DirectoryCheckpoint.FILE));
     directory = Fixture.open(temporary.resolve("data"));
     log = Fixture.openLog(directory, CONFIG);
-    assertThat(log.damage().isOpen()).isFalse();
+    assertThat(log.damage().isUnresolved()).isFalse();
     assertHolds(log, 4);
   }
 

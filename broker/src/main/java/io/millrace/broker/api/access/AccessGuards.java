@@ -23,7 +23,7 @@ final class AccessGuards {
 
   private AccessGuards() {}
 
-  static Reply alterUsers(Guard.Asked<AlterUserScramCredentialsRequest> asked)
+  static Reply alterUsers(Guard.Call<AlterUserScramCredentialsRequest> asked)
       throws IOException, InterruptedException {
     return asked.passWithCluster(
         Operation.ALTER,
@@ -47,7 +47,7 @@ final class AccessGuards {
         });
   }
 
-  static Reply createRules(Guard.Asked<CreateAclsRequest> asked)
+  static Reply createRules(Guard.Call<CreateAclsRequest> asked)
       throws IOException, InterruptedException {
     return asked.passWithCluster(
         Operation.ALTER,
@@ -63,7 +63,7 @@ final class AccessGuards {
                 .build());
   }
 
-  static Reply deleteRules(Guard.Asked<DeleteAclsRequest> asked)
+  static Reply deleteRules(Guard.Call<DeleteAclsRequest> asked)
       throws IOException, InterruptedException {
     return asked.passWithCluster(
         Operation.ALTER,
@@ -79,7 +79,7 @@ final class AccessGuards {
                 .build());
   }
 
-  static Reply alterQuotas(Guard.Asked<AlterClientQuotasRequest> asked)
+  static Reply alterQuotas(Guard.Call<AlterClientQuotasRequest> asked)
       throws IOException, InterruptedException {
     return asked.passWithCluster(
         Operation.ALTER_CONFIGS,

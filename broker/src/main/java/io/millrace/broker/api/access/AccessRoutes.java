@@ -12,7 +12,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Host;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.ControllerRuntime;
-import io.millrace.metadata.controller.access.WriteToken;
+import io.millrace.metadata.controller.access.WriteDelegationToken;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
 import java.util.ArrayList;
@@ -36,17 +36,14 @@ public final class AccessRoutes {
     changes.add(new Route<>(new AlterUsersHandler(runtime, clock), AccessGuards::alterUsers));
     changes.add(new Route<>(new QuotaHandlers.Alter(runtime, clock), AccessGuards::alterQuotas));
     if (hasAuthorizer) {
-      changes.add(
-          new Route<>(new AccessRuleHandlers.Create(runtime, clock), AccessGuards::createRules));
-      changes.add(
-          new Route<>(new AccessRuleHandlers.Delete(runtime, clock), AccessGuards::deleteRules));
+      changes.add(new Route<>(new AclHandlers.Create(runtime, clock), AccessGuards::createRules));
+      changes.add(new Route<>(new AclHandlers.Delete(runtime, clock), AccessGuards::deleteRules));
       aclQueries =
           List.of(
               new Route<>(
-                  new AccessRuleHandlers.Describe(local.metadata()),
-                  Guard.cluster(Operation.DESCRIBE)));
+                  new AclHandlers.Describe(local.metadata()), Guard.cluster(Operation.DESCRIBE)));
     } else {
-      aclQueries = NoAccessRules.all().stream().<Route<?>>map(AccessRoutes::open).toList();
+      aclQueries = DisabledAclHandlers.all().stream().<Route<?>>map(AccessRoutes::open).toList();
     }
     writeToken = new Route<>(new WriteTokenHandler(runtime, clock), Guard.nodesOnly());
   }
@@ -100,6 +97,6 @@ public final class AccessRoutes {
         _ -> ControllerReply.DEFAULT_TIMEOUT_MS,
         (image, request, _) ->
             image.tokens().find(request.tokenId()).isEmpty()
-                == (request.change() == WriteToken.Change.REMOVE.id()));
+                == (request.change() == WriteDelegationToken.Change.REMOVE.id()));
   }
 }

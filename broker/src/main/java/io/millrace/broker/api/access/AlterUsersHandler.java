@@ -6,7 +6,7 @@ import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
 import io.millrace.metadata.controller.ControllerRuntime;
-import io.millrace.metadata.controller.access.AlterPasswords;
+import io.millrace.metadata.controller.access.AlterScramCredentials;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.protocol.ApiMessage;
@@ -45,14 +45,15 @@ final class AlterUsersHandler implements ApiHandler<AlterUserScramCredentialsReq
   @Override
   public Reply handle(AlterUserScramCredentialsRequest request, RequestContext context) {
     TreeMap<String, Outcome> refused = new TreeMap<>();
-    List<AlterPasswords.Removal> removals = new ArrayList<>();
+    List<AlterScramCredentials.Removal> removals = new ArrayList<>();
     List<UserScramCredentialRecord> changes = new ArrayList<>();
     for (ScramCredentialDeletion deletion : request.deletions()) {
       complaint(deletion.name(), Scram.forId(deletion.mechanism()), Scram.MIN_ITERATIONS)
           .ifPresentOrElse(
               outcome -> refused.put(deletion.name(), outcome),
               () ->
-                  removals.add(new AlterPasswords.Removal(deletion.name(), deletion.mechanism())));
+                  removals.add(
+                      new AlterScramCredentials.Removal(deletion.name(), deletion.mechanism())));
     }
     for (ScramCredentialUpsertion change : request.upsertions()) {
       Optional<Scram> scram = Scram.forId(change.mechanism());
@@ -65,7 +66,7 @@ final class AlterUsersHandler implements ApiHandler<AlterUserScramCredentialsReq
     request.deletions().forEach(deletion -> users.add(deletion.name()));
     request.upsertions().forEach(change -> users.add(change.name()));
     return replies.propose(
-        new AlterPasswords(removals, changes, refused),
+        new AlterScramCredentials(removals, changes, refused),
         ControllerReply.DEFAULT_TIMEOUT_MS,
         outcomes -> response(users, outcomes),
         failure -> response(users, all(users, failure)));

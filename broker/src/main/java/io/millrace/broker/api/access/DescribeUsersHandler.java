@@ -4,7 +4,7 @@ import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
-import io.millrace.metadata.Passwords;
+import io.millrace.metadata.ScramCredentials;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeUserScramCredentialsRequest;
@@ -44,7 +44,7 @@ public final class DescribeUsersHandler implements ApiHandler<DescribeUserScramC
 
   @Override
   public Reply handle(DescribeUserScramCredentialsRequest request, RequestContext context) {
-    Passwords passwords = metadata.committed().passwords();
+    ScramCredentials passwords = metadata.committed().passwords();
     List<String> named =
         request.users() == null
             ? List.of()
@@ -63,7 +63,8 @@ public final class DescribeUsersHandler implements ApiHandler<DescribeUserScramC
     return new Reply.Now(DescribeUserScramCredentialsResponse.builder().results(results).build());
   }
 
-  private static DescribeUserScramCredentialsResult describe(String user, Passwords passwords) {
+  private static DescribeUserScramCredentialsResult describe(
+      String user, ScramCredentials passwords) {
     if (passwords.of(user).isEmpty()) {
       return failed(user, ErrorCode.RESOURCE_NOT_FOUND, "there is no user " + user);
     }

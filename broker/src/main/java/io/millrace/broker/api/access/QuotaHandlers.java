@@ -7,7 +7,7 @@ import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
-import io.millrace.metadata.QuotaOwner;
+import io.millrace.metadata.QuotaEntity;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.access.AlterQuotas;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -58,7 +58,8 @@ public final class QuotaHandlers {
       }
       if (types.contains("ip") && types.size() > 1) {
         return new Reply.Now(
-            failed(ErrorCode.INVALID_REQUEST, "an ip cannot be combined with a user or a client id"));
+            failed(
+                ErrorCode.INVALID_REQUEST, "an ip cannot be combined with a user or a client id"));
       }
       List<DescribeClientQuotasResponse.EntryData> entries = new ArrayList<>();
       metadata
@@ -110,11 +111,15 @@ public final class QuotaHandlers {
           : Optional.of(
               failed(
                   ErrorCode.INVALID_REQUEST,
-                  "match type " + match + " of entity type " + type + " is not valid with its name"));
+                  "match type "
+                      + match
+                      + " of entity type "
+                      + type
+                      + " is not valid with its name"));
     }
 
     private static boolean fits(
-        DescribeClientQuotasRequest request, Set<String> types, QuotaOwner owner) {
+        DescribeClientQuotasRequest request, Set<String> types, QuotaEntity owner) {
       for (String type : ENTITY_TYPES) {
         if (request.strict() && !types.contains(type) && owner.part(type).isPresent()) {
           return false;
@@ -128,16 +133,16 @@ public final class QuotaHandlers {
                   case MATCH_EXACT ->
                       part.filter(
                               name ->
-                                  !name.equals(QuotaOwner.DEFAULT)
+                                  !name.equals(QuotaEntity.DEFAULT)
                                       && name.equals(component.match()))
                           .isPresent();
-                  case MATCH_DEFAULT -> part.equals(Optional.of(QuotaOwner.DEFAULT));
+                  case MATCH_DEFAULT -> part.equals(Optional.of(QuotaEntity.DEFAULT));
                   default -> part.isPresent();
                 };
               });
     }
 
-    private static List<DescribeClientQuotasResponse.EntityData> entity(QuotaOwner owner) {
+    private static List<DescribeClientQuotasResponse.EntityData> entity(QuotaEntity owner) {
       List<DescribeClientQuotasResponse.EntityData> parts = new ArrayList<>();
       for (String type : ENTITY_TYPES) {
         owner
@@ -147,7 +152,7 @@ public final class QuotaHandlers {
                     parts.add(
                         DescribeClientQuotasResponse.EntityData.builder()
                             .entityType(type)
-                            .entityName(name.equals(QuotaOwner.DEFAULT) ? null : name)
+                            .entityName(name.equals(QuotaEntity.DEFAULT) ? null : name)
                             .build()));
       }
       return parts;
@@ -179,7 +184,7 @@ public final class QuotaHandlers {
     public Reply handle(AlterClientQuotasRequest request, RequestContext context) {
       List<AlterQuotas.Change> changes = new ArrayList<>();
       List<Outcome> outcomes = new ArrayList<>();
-      Set<QuotaOwner> owners = new HashSet<>();
+      Set<QuotaEntity> owners = new HashSet<>();
       for (AlterClientQuotasRequest.EntryData entry : request.entries()) {
         List<AlterQuotas.Change> ofEntry = new ArrayList<>();
         Outcome outcome = read(entry, owners, ofEntry);
@@ -202,9 +207,9 @@ public final class QuotaHandlers {
 
     private static Outcome read(
         AlterClientQuotasRequest.EntryData entry,
-        Set<QuotaOwner> owners,
+        Set<QuotaEntity> owners,
         List<AlterQuotas.Change> changes) {
-      QuotaOwner owner = new QuotaOwner(Optional.empty(), Optional.empty(), Optional.empty());
+      QuotaEntity owner = new QuotaEntity(Optional.empty(), Optional.empty(), Optional.empty());
       if (entry.entity().isEmpty()) {
         return refused("a quota needs a user, a client id or an ip");
       }
@@ -222,7 +227,7 @@ public final class QuotaHandlers {
                   + part.entityType()
                   + " is empty; to set the default, give no name");
         }
-        owner = owner.with(part.entityType(), name == null ? QuotaOwner.DEFAULT : name);
+        owner = owner.with(part.entityType(), name == null ? QuotaEntity.DEFAULT : name);
       }
       if (owner.ip().isPresent() && (owner.user().isPresent() || owner.clientId().isPresent())) {
         return refused("an ip cannot be combined with a user or a client id");

@@ -1,6 +1,6 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.login.LoginSession;
+import io.millrace.broker.login.AuthenticationSession;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Notices;
 import io.millrace.broker.request.Reply;
@@ -32,9 +32,10 @@ final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateReques
   @Override
   public Reply handle(SaslAuthenticateRequest request, RequestContext context)
       throws InterruptedException {
-    LoginSession login = context.caller().login();
+    AuthenticationSession login = context.caller().authentication();
     if (login.mechanisms().isEmpty()) {
-      return new Reply.Now(refusal(ErrorCode.ILLEGAL_SASL_STATE, "no authentication is needed here"));
+      return new Reply.Now(
+          refusal(ErrorCode.ILLEGAL_SASL_STATE, "no authentication is needed here"));
     }
     byte[] message = new byte[request.authBytes().remaining()];
     request.authBytes().duplicate().get(message);

@@ -1,6 +1,6 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.login.LoginSession;
+import io.millrace.broker.login.AuthenticationSession;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
@@ -23,7 +23,7 @@ final class SaslHandshakeHandler implements ApiHandler<SaslHandshakeRequest> {
 
   @Override
   public Reply handle(SaslHandshakeRequest request, RequestContext context) {
-    LoginSession login = context.caller().login();
+    AuthenticationSession login = context.caller().authentication();
     ErrorCode error = login.begin(request.mechanism(), context.version() >= FIRST_WITH_HEADERS);
     return new Reply.Now(
         SaslHandshakeResponse.builder()

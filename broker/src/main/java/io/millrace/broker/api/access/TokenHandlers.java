@@ -2,8 +2,8 @@ package io.millrace.broker.api.access;
 
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Operation;
+import io.millrace.broker.access.Permissions;
 import io.millrace.broker.access.ResourceType;
-import io.millrace.broker.access.Rights;
 import io.millrace.broker.login.Principal;
 import io.millrace.broker.login.TokenSecrets;
 import io.millrace.broker.metadata.ClusterMetadata;
@@ -13,7 +13,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Host;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
-import io.millrace.metadata.controller.access.WriteToken;
+import io.millrace.metadata.controller.access.WriteDelegationToken;
 import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
@@ -114,7 +114,7 @@ public final class TokenHandlers {
     public Reply handle(Q request, RequestContext context)
         throws IOException, InterruptedException {
       if (context.caller().principal().equals(Principal.ANONYMOUS)
-          || context.caller().login().isByToken()) {
+          || context.caller().authentication().isByToken()) {
         return new Reply.Now(refusal.of(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED));
       }
       return secrets.isEmpty()
@@ -125,7 +125,7 @@ public final class TokenHandlers {
 
   private Reply write(
       DelegationTokenRecord token,
-      WriteToken.Change change,
+      WriteDelegationToken.Change change,
       RequestContext context,
       BiFunction<ErrorCode, DelegationTokenRecord, ApiMessage> response)
       throws IOException, InterruptedException {
@@ -149,7 +149,7 @@ public final class TokenHandlers {
                     token));
   }
 
-  private Optional<Rights> rights(RequestContext context) {
+  private Optional<Permissions> rights(RequestContext context) {
     return authorizer.map(rules -> rules.of(context.caller()));
   }
 
@@ -166,7 +166,7 @@ public final class TokenHandlers {
       return new Reply.Now(notCreated(ErrorCode.INVALID_PRINCIPAL_TYPE));
     } else if (!owner.equals(requester)
         && !rights(context)
-            .map(rights -> rights.may(Operation.CREATE_TOKENS, ResourceType.USER, owner))
+            .map(rights -> rights.authorize(Operation.CREATE_TOKENS, ResourceType.USER, owner))
             .orElse(true)) {
       return new Reply.Now(notCreated(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED));
     }
@@ -185,7 +185,7 @@ public final class TokenHandlers {
             .build();
     return write(
         token,
-        WriteToken.Change.CREATE,
+        WriteDelegationToken.Change.CREATE,
         context,
         (error, written) ->
             error == ErrorCode.NONE
@@ -270,7 +270,7 @@ public final class TokenHandlers {
         request.renewPeriodMs() <= 0 ? lifetimeMs : Math.min(lifetimeMs, request.renewPeriodMs());
     return write(
         until(found.token, periodMs),
-        WriteToken.Change.PROLONG,
+        WriteDelegationToken.Change.RENEW,
         context,
         (error, written) -> renewed(error, written.expirationTimestamp()));
   }
@@ -292,7 +292,9 @@ public final class TokenHandlers {
     }
     return write(
         until(found.token, Math.max(0, request.expiryTimePeriodMs())),
-        request.expiryTimePeriodMs() < 0 ? WriteToken.Change.REMOVE : WriteToken.Change.PROLONG,
+        request.expiryTimePeriodMs() < 0
+            ? WriteDelegationToken.Change.REMOVE
+            : WriteDelegationToken.Change.RENEW,
         context,
         (error, written) -> expired(error, written.expirationTimestamp()));
   }
@@ -328,8 +330,9 @@ public final class TokenHandlers {
         || rights(context)
             .map(
                 rights ->
-                    rights.could(Operation.DESCRIBE, ResourceType.DELEGATION_TOKEN, token.tokenId())
-                        || rights.could(
+                    rights.allows(
+                            Operation.DESCRIBE, ResourceType.DELEGATION_TOKEN, token.tokenId())
+                        || rights.allows(
                             Operation.DESCRIBE_TOKENS, ResourceType.USER, token.owner()))
             .orElse(true);
   }

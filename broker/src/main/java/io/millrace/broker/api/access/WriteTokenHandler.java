@@ -6,7 +6,7 @@ import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
 import io.millrace.metadata.controller.ControllerRuntime;
-import io.millrace.metadata.controller.access.WriteToken;
+import io.millrace.metadata.controller.access.WriteDelegationToken;
 import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
@@ -35,7 +35,8 @@ final class WriteTokenHandler implements ApiHandler<WriteDelegationTokenRequest>
 
   @Override
   public Reply handle(WriteDelegationTokenRequest request, RequestContext context) {
-    Optional<WriteToken.Change> change = WriteToken.Change.find(request.change());
+    Optional<WriteDelegationToken.Change> change =
+        WriteDelegationToken.Change.find(request.change());
     if (change.isEmpty()) {
       return new Reply.Now(response(ErrorCode.INVALID_REQUEST));
     }
@@ -50,7 +51,7 @@ final class WriteTokenHandler implements ApiHandler<WriteDelegationTokenRequest>
             .expirationTimestamp(request.expiryTimestampMs())
             .build();
     return replies.propose(
-        new WriteToken(token, change.get()),
+        new WriteDelegationToken(token, change.get()),
         ControllerReply.DEFAULT_TIMEOUT_MS,
         WriteTokenHandler::response,
         failure -> response(failure.error()));

@@ -20,7 +20,7 @@ final class ClusterGuards {
 
   private ClusterGuards() {}
 
-  static Reply describeCluster(Guard.Asked<DescribeClusterRequest> asked)
+  static Reply describeCluster(Guard.Call<DescribeClusterRequest> asked)
       throws IOException, InterruptedException {
     return asked
         .pass()
@@ -29,19 +29,21 @@ final class ClusterGuards {
               DescribeClusterResponse cluster = (DescribeClusterResponse) response;
               return cluster.toBuilder()
                   .clusterAuthorizedOperations(
-                      asked.rights().amongOfCluster(cluster.clusterAuthorizedOperations()))
+                      asked
+                          .rights()
+                          .authorizedClusterOperations(cluster.clusterAuthorizedOperations()))
                   .build();
             });
   }
 
   /// Clients interpret an empty list as an authorization failure.
-  static Reply describeLogDirs(Guard.Asked<DescribeLogDirsRequest> asked)
+  static Reply describeLogDirs(Guard.Call<DescribeLogDirsRequest> asked)
       throws IOException, InterruptedException {
     return asked.passWithCluster(
         Operation.DESCRIBE, _ -> DescribeLogDirsResponse.builder().errorCode(ERROR.code()).build());
   }
 
-  static Reply alterReplicaLogDirs(Guard.Asked<AlterReplicaLogDirsRequest> asked)
+  static Reply alterReplicaLogDirs(Guard.Call<AlterReplicaLogDirsRequest> asked)
       throws IOException, InterruptedException {
     return asked.passWithCluster(
         Operation.ALTER,
@@ -71,15 +73,15 @@ final class ClusterGuards {
         .build();
   }
 
-  static Reply alterReassignments(Guard.Asked<AlterPartitionReassignmentsRequest> asked)
+  static Reply alterReassignments(Guard.Call<AlterPartitionReassignmentsRequest> asked)
       throws IOException, InterruptedException {
     return asked.passWithCluster(
         Operation.ALTER, request -> ClusterRefusals.of(request, ERROR, ERROR.message()));
   }
 
-  static Reply electLeaders(Guard.Asked<ElectLeadersRequest> asked)
+  static Reply electLeaders(Guard.Call<ElectLeadersRequest> asked)
       throws IOException, InterruptedException {
-    return asked.rights().mayWithCluster(Operation.ALTER)
+    return asked.rights().authorizeOnCluster(Operation.ALTER)
         ? asked.pass()
         : asked.refuse(ERROR, ClusterRefusals::of);
   }

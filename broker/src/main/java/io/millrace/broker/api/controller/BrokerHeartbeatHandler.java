@@ -84,7 +84,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
   /// Applies the storage state that the heartbeat reports.
   private ErrorCode prepare(BrokerHeartbeatRequest request) throws InterruptedException {
     try {
-      if (isAheadOfMetadata(request.currentMetadataOffset())) {
+      if (checkAheadOfMetadata(request.currentMetadataOffset())) {
         return ErrorCode.INVALID_REGISTRATION;
       }
       sessions.report(
@@ -99,7 +99,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
   }
 
   /// A broker may be ahead of the committed image of this node, so the command decides.
-  private boolean isAheadOfMetadata(long offset)
+  private boolean checkAheadOfMetadata(long offset)
       throws CommandFailedException, InterruptedException {
     return offset > controller.image().offset()
         && controller.submit(new IsBeyondLog(offset), clock.deadlineIn(COMMIT_LIMIT));

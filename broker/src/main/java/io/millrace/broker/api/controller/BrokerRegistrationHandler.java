@@ -83,7 +83,7 @@ public final class BrokerRegistrationHandler implements ApiHandler<BrokerRegistr
         return failed(error);
       }
       String wentBack =
-          answer.wentBack().stream().map(Uuid::toString).collect(Collectors.joining(" "));
+          answer.rolledBack().stream().map(Uuid::toString).collect(Collectors.joining(" "));
       if (!wentBack.isEmpty()) {
         LOG.warn(
             "Broker {} has an older copy of its log directories {}. Its replicas there are not"

@@ -5,7 +5,7 @@ import static io.millrace.broker.access.ResourceType.TOPIC;
 import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Rights;
+import io.millrace.broker.access.Permissions;
 import io.millrace.broker.api.Guard;
 import io.millrace.broker.api.Split;
 import io.millrace.broker.api.TopicIds;
@@ -52,39 +52,39 @@ record GroupGuards(TopicIds ids) {
   /// Passes a request if its sender is allowed the operation on the group that it names.
   static <Q extends ApiMessage> Guard<Q> group(Operation operation, Function<Q, String> group) {
     return asked ->
-        asked.rights().may(operation, GROUP, group.apply(asked.request()))
+        asked.rights().authorize(operation, GROUP, group.apply(asked.request()))
             ? asked.pass()
             : asked.refuse(ERROR);
   }
 
-  static Reply join(Guard.Asked<JoinGroupRequest> asked) throws IOException, InterruptedException {
-    return asked.rights().may(Operation.READ, GROUP, asked.request().groupId())
+  static Reply join(Guard.Call<JoinGroupRequest> asked) throws IOException, InterruptedException {
+    return asked.rights().authorize(Operation.READ, GROUP, asked.request().groupId())
         ? asked.passWithKnownTopics()
         : asked.refuse(ERROR);
   }
 
-  static Reply consumerHeartbeat(Guard.Asked<ConsumerGroupHeartbeatRequest> asked)
+  static Reply consumerHeartbeat(Guard.Call<ConsumerGroupHeartbeatRequest> asked)
       throws IOException, InterruptedException {
-    if (!asked.rights().may(Operation.READ, GROUP, asked.request().groupId())) {
+    if (!asked.rights().authorize(Operation.READ, GROUP, asked.request().groupId())) {
       return asked.refuse(ERROR);
     }
     @Nullable List<String> topics = asked.request().subscribedTopicNames();
     boolean mayKnow =
         topics == null
             || topics.stream()
-                .allMatch(topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic));
+                .allMatch(topic -> asked.rights().authorize(Operation.DESCRIBE, TOPIC, topic));
     return mayKnow
         ? asked.passWithKnownTopics()
         : asked.refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
 
-  static Reply describe(Guard.Asked<DescribeGroupsRequest> asked)
+  static Reply describe(Guard.Call<DescribeGroupsRequest> asked)
       throws IOException, InterruptedException {
     DescribeGroupsRequest request = asked.request();
-    Rights rights = asked.rights();
+    Permissions rights = asked.rights();
     return asked
         .passAllowed(
-            Split.of(request.groups(), group -> rights.may(Operation.DESCRIBE, GROUP, group)),
+            Split.of(request.groups(), group -> rights.authorize(Operation.DESCRIBE, GROUP, group)),
             part -> request.toBuilder().groups(part).build(),
             group ->
                 DescribeGroupsResponse.DescribedGroup.builder()
@@ -97,7 +97,8 @@ record GroupGuards(TopicIds ids) {
         .map(response -> withRights((DescribeGroupsResponse) response, rights));
   }
 
-  private static DescribeGroupsResponse withRights(DescribeGroupsResponse response, Rights rights) {
+  private static DescribeGroupsResponse withRights(
+      DescribeGroupsResponse response, Permissions rights) {
     return response.toBuilder()
         .groups(
             response.groups().stream()
@@ -105,20 +106,22 @@ record GroupGuards(TopicIds ids) {
                     group ->
                         group.toBuilder()
                             .authorizedOperations(
-                                rights.among(group.authorizedOperations(), GROUP, group.groupId()))
+                                rights.authorizedOperations(
+                                    group.authorizedOperations(), GROUP, group.groupId()))
                             .build())
                 .toList())
         .build();
   }
 
   /// A group is hidden from clients that may not describe the topics that it consumes.
-  static Reply describeConsumers(Guard.Asked<ConsumerGroupDescribeRequest> asked)
+  static Reply describeConsumers(Guard.Call<ConsumerGroupDescribeRequest> asked)
       throws IOException, InterruptedException {
     ConsumerGroupDescribeRequest request = asked.request();
-    Rights rights = asked.rights();
+    Permissions rights = asked.rights();
     return asked
         .passAllowed(
-            Split.of(request.groupIds(), group -> rights.may(Operation.DESCRIBE, GROUP, group)),
+            Split.of(
+                request.groupIds(), group -> rights.authorize(Operation.DESCRIBE, GROUP, group)),
             part -> request.toBuilder().groupIds(part).build(),
             group -> refused(group, ERROR),
             ConsumerGroupDescribeResponse.class,
@@ -134,27 +137,27 @@ record GroupGuards(TopicIds ids) {
   }
 
   private static ConsumerGroupDescribeResponse.DescribedGroup asKnown(
-      ConsumerGroupDescribeResponse.DescribedGroup group, Rights rights) {
+      ConsumerGroupDescribeResponse.DescribedGroup group, Permissions rights) {
     boolean mayKnow =
         group.members().stream()
             .allMatch(
                 member ->
                     member.subscribedTopicNames().stream()
-                            .allMatch(topic -> rights.could(Operation.DESCRIBE, TOPIC, topic))
+                            .allMatch(topic -> rights.allows(Operation.DESCRIBE, TOPIC, topic))
                         && isKnown(member.assignment(), rights)
                         && isKnown(member.targetAssignment(), rights));
     return mayKnow
         ? group.toBuilder()
             .authorizedOperations(
-                rights.among(group.authorizedOperations(), GROUP, group.groupId()))
+                rights.authorizedOperations(group.authorizedOperations(), GROUP, group.groupId()))
             .build()
         : refused(group.groupId(), ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
 
   private static boolean isKnown(
-      ConsumerGroupDescribeResponse.Assignment assignment, Rights rights) {
+      ConsumerGroupDescribeResponse.Assignment assignment, Permissions rights) {
     return assignment.topicPartitions().stream()
-        .allMatch(topic -> rights.could(Operation.DESCRIBE, TOPIC, topic.topicName()));
+        .allMatch(topic -> rights.allows(Operation.DESCRIBE, TOPIC, topic.topicName()));
   }
 
   private static ConsumerGroupDescribeResponse.DescribedGroup refused(
@@ -166,9 +169,9 @@ record GroupGuards(TopicIds ids) {
         .build();
   }
 
-  static Reply list(Guard.Asked<ListGroupsRequest> asked) throws IOException, InterruptedException {
-    Rights rights = asked.rights();
-    if (rights.couldWithCluster(Operation.DESCRIBE)) {
+  static Reply list(Guard.Call<ListGroupsRequest> asked) throws IOException, InterruptedException {
+    Permissions rights = asked.rights();
+    if (rights.allowsOnCluster(Operation.DESCRIBE)) {
       return asked.pass();
     }
     return asked
@@ -179,18 +182,20 @@ record GroupGuards(TopicIds ids) {
               return listed.toBuilder()
                   .groups(
                       listed.groups().stream()
-                          .filter(group -> rights.could(Operation.DESCRIBE, GROUP, group.groupId()))
+                          .filter(
+                              group -> rights.allows(Operation.DESCRIBE, GROUP, group.groupId()))
                           .toList())
                   .build();
             });
   }
 
-  static Reply delete(Guard.Asked<DeleteGroupsRequest> asked)
+  static Reply delete(Guard.Call<DeleteGroupsRequest> asked)
       throws IOException, InterruptedException {
     DeleteGroupsRequest request = asked.request();
     return asked.passAllowed(
         Split.of(
-            request.groupsNames(), group -> asked.rights().may(Operation.DELETE, GROUP, group)),
+            request.groupsNames(),
+            group -> asked.rights().authorize(Operation.DELETE, GROUP, group)),
         part -> request.toBuilder().groupsNames(part).build(),
         group ->
             DeleteGroupsResponse.DeletableGroupResult.builder()
@@ -203,15 +208,16 @@ record GroupGuards(TopicIds ids) {
             deleted.toBuilder().results(Split.joined(deleted.results(), refused)).build());
   }
 
-  static Reply deleteOffsets(Guard.Asked<OffsetDeleteRequest> asked)
+  static Reply deleteOffsets(Guard.Call<OffsetDeleteRequest> asked)
       throws IOException, InterruptedException {
     OffsetDeleteRequest request = asked.request();
-    if (!asked.rights().may(Operation.DELETE, GROUP, request.groupId())) {
+    if (!asked.rights().authorize(Operation.DELETE, GROUP, request.groupId())) {
       return asked.refuse(ERROR);
     }
     return asked.passAllowed(
         Split.of(
-            request.topics(), topic -> asked.rights().may(Operation.READ, TOPIC, topic.name())),
+            request.topics(),
+            topic -> asked.rights().authorize(Operation.READ, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
         topic ->
             OffsetDeleteResponse.OffsetDeleteResponseTopic.builder()
@@ -231,9 +237,9 @@ record GroupGuards(TopicIds ids) {
             deleted.toBuilder().topics(Split.joined(deleted.topics(), refused)).build());
   }
 
-  Reply commit(Guard.Asked<OffsetCommitRequest> asked) throws IOException, InterruptedException {
+  Reply commit(Guard.Call<OffsetCommitRequest> asked) throws IOException, InterruptedException {
     OffsetCommitRequest request = asked.request();
-    if (!asked.rights().may(Operation.READ, GROUP, request.groupId())) {
+    if (!asked.rights().authorize(Operation.READ, GROUP, request.groupId())) {
       return new Reply.Now(OffsetCommits.failed(request, ERROR));
     }
     Split<OffsetCommitRequest.OffsetCommitRequestTopic> topics =
@@ -248,16 +254,16 @@ record GroupGuards(TopicIds ids) {
         (done, refused) -> done.toBuilder().topics(Split.joined(done.topics(), refused)).build());
   }
 
-  private static boolean may(Rights rights, Operation operation, @Nullable String topic) {
-    return topic == null || rights.may(operation, TOPIC, topic);
+  private static boolean may(Permissions rights, Operation operation, @Nullable String topic) {
+    return topic == null || rights.authorize(operation, TOPIC, topic);
   }
 
   /// Removes unauthorized topics from the response. One that was requested by name gets an error.
-  Reply fetch(Guard.Asked<OffsetFetchRequest> asked) throws IOException, InterruptedException {
+  Reply fetch(Guard.Call<OffsetFetchRequest> asked) throws IOException, InterruptedException {
     OffsetFetchRequest request = asked.request();
-    Rights rights = asked.rights();
+    Permissions rights = asked.rights();
     if (asked.version() < FIRST_FETCH_OF_GROUPS) {
-      return rights.may(Operation.DESCRIBE, GROUP, request.groupId())
+      return rights.authorize(Operation.DESCRIBE, GROUP, request.groupId())
           ? asked
               .pass()
               .map(
@@ -268,7 +274,8 @@ record GroupGuards(TopicIds ids) {
     return asked
         .passAllowed(
             Split.of(
-                request.groups(), group -> rights.may(Operation.DESCRIBE, GROUP, group.groupId())),
+                request.groups(),
+                group -> rights.authorize(Operation.DESCRIBE, GROUP, group.groupId())),
             part -> request.toBuilder().groups(part).build(),
             group ->
                 OffsetFetchResponse.OffsetFetchResponseGroup.builder()
@@ -297,7 +304,7 @@ record GroupGuards(TopicIds ids) {
   }
 
   private OffsetFetchResponse.OffsetFetchResponseGroup onlyKnown(
-      OffsetFetchResponse.OffsetFetchResponseGroup group, Rights rights, boolean isForAll) {
+      OffsetFetchResponse.OffsetFetchResponseGroup group, Permissions rights, boolean isForAll) {
     return group.toBuilder()
         .topics(
             group.topics().stream()
@@ -307,9 +314,9 @@ record GroupGuards(TopicIds ids) {
         .build();
   }
 
-  private boolean isKnown(OffsetFetchResponse.OffsetFetchResponseTopics topic, Rights rights) {
+  private boolean isKnown(OffsetFetchResponse.OffsetFetchResponseTopics topic, Permissions rights) {
     @Nullable String name = ids.name(topic.name(), topic.topicId());
-    return name == null || rights.could(Operation.DESCRIBE, TOPIC, name);
+    return name == null || rights.allows(Operation.DESCRIBE, TOPIC, name);
   }
 
   private static OffsetFetchResponse.OffsetFetchResponseTopics refused(
@@ -330,14 +337,15 @@ record GroupGuards(TopicIds ids) {
   }
 
   private static OffsetFetchResponse onlyKnown(
-      OffsetFetchResponse response, Rights rights, boolean isForAll) {
+      OffsetFetchResponse response, Permissions rights, boolean isForAll) {
     return response.toBuilder()
         .topics(
             response.topics().stream()
-                .filter(topic -> !isForAll || rights.could(Operation.DESCRIBE, TOPIC, topic.name()))
+                .filter(
+                    topic -> !isForAll || rights.allows(Operation.DESCRIBE, TOPIC, topic.name()))
                 .map(
                     topic ->
-                        rights.could(Operation.DESCRIBE, TOPIC, topic.name())
+                        rights.allows(Operation.DESCRIBE, TOPIC, topic.name())
                             ? topic
                             : refused(topic))
                 .toList())
@@ -361,7 +369,7 @@ record GroupGuards(TopicIds ids) {
         .build();
   }
 
-  static Reply findCoordinator(Guard.Asked<FindCoordinatorRequest> asked)
+  static Reply findCoordinator(Guard.Call<FindCoordinatorRequest> asked)
       throws IOException, InterruptedException {
     FindCoordinatorRequest request = asked.request();
     boolean isTransaction = request.keyType() == TRANSACTION_KEY;
@@ -374,7 +382,7 @@ record GroupGuards(TopicIds ids) {
             key ->
                 asked
                     .rights()
-                    .may(Operation.DESCRIBE, isTransaction ? TRANSACTIONAL_ID : GROUP, key));
+                    .authorize(Operation.DESCRIBE, isTransaction ? TRANSACTIONAL_ID : GROUP, key));
     if (asked.version() < FIRST_FIND_WITH_KEYS) {
       return keys.isWhole() ? asked.pass() : asked.refuse(error);
     }

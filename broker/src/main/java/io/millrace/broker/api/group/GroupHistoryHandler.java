@@ -7,7 +7,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupMachine;
-import io.millrace.coordinator.group.GroupStanding;
+import io.millrace.coordinator.group.GroupStatus;
 import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
@@ -40,7 +40,7 @@ public final class GroupHistoryHandler implements ApiHandler<GroupHistoryRequest
     return CoordinatorReply.ask(
         groups,
         request.groupId(),
-        new GroupCommand.LookAt(request.groupId()),
+        new GroupCommand.GetStatus(request.groupId()),
         found ->
             found
                 .map(GroupHistoryHandler::response)
@@ -52,7 +52,7 @@ public final class GroupHistoryHandler implements ApiHandler<GroupHistoryRequest
     return GroupHistoryResponse.builder().errorCode(error.code()).build();
   }
 
-  private static GroupHistoryResponse response(GroupStanding group) {
+  private static GroupHistoryResponse response(GroupStatus group) {
     Rebalances.History history = group.history();
     return GroupHistoryResponse.builder()
         .readFromOutside(group.isReadFromOutside())

@@ -60,14 +60,14 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   private final PartitionLocator partitions;
   private final Clock clock;
   private final ProduceVerification verification;
-  private final RefusedBatches refused;
+  private final RejectedBatches refused;
 
   public ProduceHandler(
       PartitionLocator partitions, Clock clock, ProduceVerification verification) {
     this.partitions = partitions;
     this.clock = clock;
     this.verification = verification;
-    this.refused = new RefusedBatches(clock);
+    this.refused = new RejectedBatches(clock);
   }
 
   @Override

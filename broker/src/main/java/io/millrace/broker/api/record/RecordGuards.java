@@ -4,7 +4,7 @@ import static io.millrace.broker.access.ResourceType.TOPIC;
 import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Rights;
+import io.millrace.broker.access.Permissions;
 import io.millrace.broker.api.Guard;
 import io.millrace.broker.api.Split;
 import io.millrace.broker.api.TopicIds;
@@ -39,16 +39,17 @@ public record RecordGuards(TopicIds ids) {
   private static final int NO_SESSION = -1;
 
   /// Unknown topic ids pass; the handler reports them.
-  private boolean may(Rights rights, Operation operation, String given, Uuid id) {
+  private boolean may(Permissions rights, Operation operation, String given, Uuid id) {
     @Nullable String name = ids.name(given, id);
-    return name == null || rights.may(operation, TOPIC, name);
+    return name == null || rights.authorize(operation, TOPIC, name);
   }
 
-  Reply produce(Guard.Asked<ProduceRequest> asked) throws IOException, InterruptedException {
+  Reply produce(Guard.Call<ProduceRequest> asked) throws IOException, InterruptedException {
     ProduceRequest request = asked.request();
     String transaction = request.transactionalId();
     boolean isOwn =
-        transaction == null || asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, transaction);
+        transaction == null
+            || asked.rights().authorize(Operation.WRITE, TRANSACTIONAL_ID, transaction);
     ErrorCode error = isOwn ? ERROR : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     Split<ProduceRequest.TopicProduceData> topics =
         Split.of(
@@ -72,7 +73,7 @@ public record RecordGuards(TopicIds ids) {
   /// A session remembers partitions that later fetches omit, while ACLs may change. So a denied
   /// partition never enters a session: the client continues without one, and names the partition
   /// again.
-  public Reply fetch(Guard.Asked<FetchRequest> asked) throws IOException, InterruptedException {
+  public Reply fetch(Guard.Call<FetchRequest> asked) throws IOException, InterruptedException {
     FetchRequest request = asked.request();
     if (Followers.idOf(request) >= 0) {
       return asked.passWithCluster(Operation.CLUSTER_ACTION);
@@ -98,7 +99,7 @@ public record RecordGuards(TopicIds ids) {
   }
 
   /// Returns the response, or ends the session if the client may no longer read one of its topics.
-  private FetchResponse onlyReadable(FetchResponse response, Rights rights) {
+  private FetchResponse onlyReadable(FetchResponse response, Permissions rights) {
     boolean isReadable =
         response.responses().stream()
             .allMatch(topic -> may(rights, Operation.READ, topic.topic(), topic.topicId()));
@@ -114,12 +115,12 @@ public record RecordGuards(TopicIds ids) {
     return FetchResponse.builder().errorCode(ErrorCode.INVALID_FETCH_SESSION_EPOCH.code()).build();
   }
 
-  Reply listOffsets(Guard.Asked<ListOffsetsRequest> asked)
-      throws IOException, InterruptedException {
+  Reply listOffsets(Guard.Call<ListOffsetsRequest> asked) throws IOException, InterruptedException {
     ListOffsetsRequest request = asked.request();
     return asked.passAllowed(
         Split.of(
-            request.topics(), topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.name())),
+            request.topics(),
+            topic -> asked.rights().authorize(Operation.DESCRIBE, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
         topic -> RecordRefusals.of(topic, ERROR),
         ListOffsetsResponse.class,
@@ -127,12 +128,13 @@ public record RecordGuards(TopicIds ids) {
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
   }
 
-  Reply deleteRecords(Guard.Asked<DeleteRecordsRequest> asked)
+  Reply deleteRecords(Guard.Call<DeleteRecordsRequest> asked)
       throws IOException, InterruptedException {
     DeleteRecordsRequest request = asked.request();
     return asked.passAllowed(
         Split.of(
-            request.topics(), topic -> asked.rights().may(Operation.DELETE, TOPIC, topic.name())),
+            request.topics(),
+            topic -> asked.rights().authorize(Operation.DELETE, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
         topic -> RecordRefusals.of(topic, ERROR),
         DeleteRecordsResponse.class,
@@ -140,16 +142,16 @@ public record RecordGuards(TopicIds ids) {
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
   }
 
-  Reply offsetForLeaderEpoch(Guard.Asked<OffsetForLeaderEpochRequest> asked)
+  Reply offsetForLeaderEpoch(Guard.Call<OffsetForLeaderEpochRequest> asked)
       throws IOException, InterruptedException {
-    if (asked.rights().couldWithCluster(Operation.CLUSTER_ACTION)) {
+    if (asked.rights().allowsOnCluster(Operation.CLUSTER_ACTION)) {
       return asked.pass();
     }
     OffsetForLeaderEpochRequest request = asked.request();
     return asked.passAllowed(
         Split.of(
             request.topics(),
-            topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.topic())),
+            topic -> asked.rights().authorize(Operation.DESCRIBE, TOPIC, topic.topic())),
         part -> request.toBuilder().topics(part).build(),
         topic -> RecordRefusals.of(topic, ERROR),
         OffsetForLeaderEpochResponse.class,
@@ -157,12 +159,13 @@ public record RecordGuards(TopicIds ids) {
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
   }
 
-  Reply describeBacklog(Guard.Asked<DescribeBacklogRequest> asked)
+  Reply describeBacklog(Guard.Call<DescribeBacklogRequest> asked)
       throws IOException, InterruptedException {
     DescribeBacklogRequest request = asked.request();
     return asked.passAllowed(
         Split.of(
-            request.topics(), topic -> asked.rights().may(Operation.DESCRIBE, TOPIC, topic.name())),
+            request.topics(),
+            topic -> asked.rights().authorize(Operation.DESCRIBE, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
         topic -> RecordRefusals.of(topic, ERROR),
         DescribeBacklogResponse.class,
@@ -170,12 +173,13 @@ public record RecordGuards(TopicIds ids) {
             found.toBuilder().topics(Split.joined(found.topics(), refused)).build());
   }
 
-  Reply describeProducers(Guard.Asked<DescribeProducersRequest> asked)
+  Reply describeProducers(Guard.Call<DescribeProducersRequest> asked)
       throws IOException, InterruptedException {
     DescribeProducersRequest request = asked.request();
     return asked.passAllowed(
         Split.of(
-            request.topics(), topic -> asked.rights().may(Operation.READ, TOPIC, topic.name())),
+            request.topics(),
+            topic -> asked.rights().authorize(Operation.READ, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
         topic -> RecordRefusals.of(topic, ERROR),
         DescribeProducersResponse.class,

@@ -68,7 +68,7 @@ public final class CheckedSettings {
               .ifPresent(value -> values.put(setting.name(), value));
         }
         checks
-            .complaint(
+            .validate(
                 new Change(
                     resource.resourceType(), resource.resourceName(), values, Optional.empty()),
                 request.validateOnly())
@@ -120,7 +120,7 @@ public final class CheckedSettings {
                         .toList())
                 .build();
         checks
-            .complaint(change(resource), request.validateOnly())
+            .validate(change(resource), request.validateOnly())
             .ifPresentOrElse(
                 why ->
                     refused.add(

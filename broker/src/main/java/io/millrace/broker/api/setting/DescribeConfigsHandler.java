@@ -69,9 +69,9 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
     String name = resource.resourceName();
     return switch (ConfigResource.Type.forId(resource.resourceType())) {
       case TOPIC -> {
-        if (TopicNames.complaint(name).isPresent()) {
+        if (TopicNames.validationError(name).isPresent()) {
           yield new Outcome(
-              ErrorCode.INVALID_TOPIC_EXCEPTION, TopicNames.complaint(name).orElseThrow());
+              ErrorCode.INVALID_TOPIC_EXCEPTION, TopicNames.validationError(name).orElseThrow());
         }
         yield now.topic(name).isPresent()
             ? Outcome.DONE

@@ -1,7 +1,7 @@
 package io.millrace.broker.api.setting;
 
 import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.config.ValueProviders;
+import io.millrace.broker.config.ConfigProviders;
 import io.millrace.broker.listeners.StoreChanges;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ConfigResource;
@@ -36,7 +36,7 @@ public record NodeSecurityChecks(
       Optional<Set<String>> removed) {}
 
   /// Returns the reason to reject the change; empty if it may go to the controller.
-  Optional<String> complaint(Change change, boolean validateOnly) {
+  Optional<String> validate(Change change, boolean validateOnly) {
     if (change.type() != ConfigResource.Type.BROKER.id()) {
       return Optional.empty();
     }
@@ -69,18 +69,18 @@ public record NodeSecurityChecks(
     return type == ConfigResource.Type.BROKER.id()
         && resource.equals(Integer.toString(config.node().id()))
         && value != null
-        && ValueProviders.isOfProviders(name)
+        && ConfigProviders.isOfProviders(name)
         && config.network().providers().has(name, value);
   }
 
   /// Only secrets can have placeholders, since other values appear in messages.
   private static Optional<String> ofProviders(String name, String value) {
-    if (ValueProviders.isOfProviders(name) && !value.isBlank()) {
+    if (ConfigProviders.isOfProviders(name) && !value.isBlank()) {
       return Optional.of(
           name
               + " is taken from server.properties only, and can be repeated for one broker as it is there: set it there, and restart the broker");
     }
-    return ValueProviders.hasPlaceholder(value)
+    return ConfigProviders.hasPlaceholder(value)
             && !(StoreKeys.contains(name) && BrokerConfigs.mayBeSecret(name))
         ? Optional.of(
             name
@@ -133,7 +133,7 @@ public record NodeSecurityChecks(
         .filter(name -> !after.containsKey(name))
         .forEach(name -> listener(name).filter(stores::has).ifPresent(set::add));
     Optional<String> complaint =
-        set.stream().flatMap(listener -> stores.complaint(listener, after).stream()).findFirst();
+        set.stream().flatMap(listener -> stores.validate(listener, after).stream()).findFirst();
     if (complaint.isEmpty() && !validateOnly) {
       set.stream()
           .filter(

@@ -1,8 +1,8 @@
 package io.millrace.broker.api.setting;
 
 import io.millrace.broker.access.Operation;
+import io.millrace.broker.access.Permissions;
 import io.millrace.broker.access.ResourceType;
-import io.millrace.broker.access.Rights;
 import io.millrace.broker.api.Guard;
 import io.millrace.broker.api.Split;
 import io.millrace.broker.request.Reply;
@@ -21,11 +21,11 @@ import java.io.IOException;
 final class SettingGuards {
   private SettingGuards() {}
 
-  private static boolean may(Rights rights, Operation operation, byte type, String name) {
+  private static boolean may(Permissions rights, Operation operation, byte type, String name) {
     return switch (error(type)) {
-      case TOPIC_AUTHORIZATION_FAILED -> rights.may(operation, ResourceType.TOPIC, name);
-      case GROUP_AUTHORIZATION_FAILED -> rights.may(operation, ResourceType.GROUP, name);
-      default -> rights.mayWithCluster(operation);
+      case TOPIC_AUTHORIZATION_FAILED -> rights.authorize(operation, ResourceType.TOPIC, name);
+      case GROUP_AUTHORIZATION_FAILED -> rights.authorize(operation, ResourceType.GROUP, name);
+      default -> rights.authorizeOnCluster(operation);
     };
   }
 
@@ -38,7 +38,7 @@ final class SettingGuards {
         : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
   }
 
-  static Reply describe(Guard.Asked<DescribeConfigsRequest> asked)
+  static Reply describe(Guard.Call<DescribeConfigsRequest> asked)
       throws IOException, InterruptedException {
     DescribeConfigsRequest request = asked.request();
     return asked.passAllowed(
@@ -63,7 +63,7 @@ final class SettingGuards {
             described.toBuilder().results(Split.joined(described.results(), refused)).build());
   }
 
-  static Reply alter(Guard.Asked<AlterConfigsRequest> asked)
+  static Reply alter(Guard.Call<AlterConfigsRequest> asked)
       throws IOException, InterruptedException {
     AlterConfigsRequest request = asked.request();
     return asked.passAllowed(
@@ -88,7 +88,7 @@ final class SettingGuards {
             done.toBuilder().responses(Split.joined(done.responses(), refused)).build());
   }
 
-  static Reply alterSome(Guard.Asked<IncrementalAlterConfigsRequest> asked)
+  static Reply alterSome(Guard.Call<IncrementalAlterConfigsRequest> asked)
       throws IOException, InterruptedException {
     IncrementalAlterConfigsRequest request = asked.request();
     return asked.passAllowed(

@@ -3,7 +3,7 @@ package io.millrace.broker.api.topic;
 import static io.millrace.broker.access.ResourceType.TOPIC;
 
 import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Rights;
+import io.millrace.broker.access.Permissions;
 import io.millrace.broker.api.Guard;
 import io.millrace.broker.api.Split;
 import io.millrace.broker.api.TopicIds;
@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
 public record TopicGuards(TopicIds ids, boolean areAutomatic) {
   private static final ErrorCode ERROR = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 
-  public Reply metadata(Guard.Asked<MetadataRequest> asked)
+  public Reply metadata(Guard.Call<MetadataRequest> asked)
       throws IOException, InterruptedException {
     MetadataRequest request = asked.request();
-    Rights rights = asked.rights();
+    Permissions rights = asked.rights();
     List<MetadataRequestTopic> named = request.topics();
     if (named == null || (named.isEmpty() && asked.version() == 0)) {
       return asked.pass().map(response -> onlyKnown((MetadataResponse) response, rights));
@@ -76,19 +76,20 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
   }
 
   /// @param mayCreate whether a missing topic is auto-created
-  private boolean mayAskFor(MetadataRequestTopic topic, boolean mayCreate, Rights rights) {
+  private boolean mayAskFor(MetadataRequestTopic topic, boolean mayCreate, Permissions rights) {
     @Nullable String name =
         topic.topicId().isZero() ? topic.name() : ids.name(null, topic.topicId());
     if (name == null) {
       return true;
     }
     boolean isThere = ids.metadata().committed().topic(name).isPresent();
-    return rights.may(Operation.DESCRIBE, TOPIC, name)
+    return rights.authorize(Operation.DESCRIBE, TOPIC, name)
         && (isThere || !mayCreate || mayCreate(rights, name));
   }
 
-  private static boolean mayCreate(Rights rights, String topic) {
-    return rights.couldWithCluster(Operation.CREATE) || rights.may(Operation.CREATE, TOPIC, topic);
+  private static boolean mayCreate(Permissions rights, String topic) {
+    return rights.allowsOnCluster(Operation.CREATE)
+        || rights.authorize(Operation.CREATE, TOPIC, topic);
   }
 
   private static MetadataResponseTopic refused(MetadataRequestTopic topic) {
@@ -99,35 +100,37 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
         .build();
   }
 
-  private static MetadataResponse onlyKnown(MetadataResponse response, Rights rights) {
+  private static MetadataResponse onlyKnown(MetadataResponse response, Permissions rights) {
     return response.toBuilder()
         .topics(
             response.topics().stream()
                 .filter(
                     topic ->
                         topic.name() == null
-                            || rights.could(Operation.DESCRIBE, TOPIC, topic.name()))
+                            || rights.allows(Operation.DESCRIBE, TOPIC, topic.name()))
                 .map(topic -> withRights(topic, rights))
                 .toList())
-        .clusterAuthorizedOperations(rights.amongOfCluster(response.clusterAuthorizedOperations()))
+        .clusterAuthorizedOperations(
+            rights.authorizedClusterOperations(response.clusterAuthorizedOperations()))
         .build();
   }
 
-  private static MetadataResponseTopic withRights(MetadataResponseTopic topic, Rights rights) {
+  private static MetadataResponseTopic withRights(MetadataResponseTopic topic, Permissions rights) {
     return topic.name() == null || topic.topicAuthorizedOperations() < 0
         ? topic
         : topic.toBuilder()
             .topicAuthorizedOperations(
-                rights.among(topic.topicAuthorizedOperations(), TOPIC, topic.name()))
+                rights.authorizedOperations(topic.topicAuthorizedOperations(), TOPIC, topic.name()))
             .build();
   }
 
-  public Reply describePartitions(Guard.Asked<DescribeTopicPartitionsRequest> asked)
+  public Reply describePartitions(Guard.Call<DescribeTopicPartitionsRequest> asked)
       throws IOException, InterruptedException {
     DescribeTopicPartitionsRequest request = asked.request();
-    Rights rights = asked.rights();
+    Permissions rights = asked.rights();
     Split<DescribeTopicPartitionsRequest.TopicRequest> topics =
-        Split.of(request.topics(), topic -> rights.may(Operation.DESCRIBE, TOPIC, topic.name()));
+        Split.of(
+            request.topics(), topic -> rights.authorize(Operation.DESCRIBE, TOPIC, topic.name()));
     List<DescribeTopicPartitionsResponseTopic> refused =
         topics.refused().stream()
             .map(
@@ -155,16 +158,17 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
   }
 
   private static DescribeTopicPartitionsResponseTopic withRights(
-      DescribeTopicPartitionsResponseTopic topic, Rights rights) {
+      DescribeTopicPartitionsResponseTopic topic, Permissions rights) {
     return topic.toBuilder()
         .topicAuthorizedOperations(
-            rights.among(topic.topicAuthorizedOperations(), TOPIC, String.valueOf(topic.name())))
+            rights.authorizedOperations(
+                topic.topicAuthorizedOperations(), TOPIC, String.valueOf(topic.name())))
         .build();
   }
 
-  Reply create(Guard.Asked<CreateTopicsRequest> asked) throws IOException, InterruptedException {
+  Reply create(Guard.Call<CreateTopicsRequest> asked) throws IOException, InterruptedException {
     CreateTopicsRequest request = asked.request();
-    Rights rights = asked.rights();
+    Permissions rights = asked.rights();
     return asked
         .passAllowed(
             Split.of(request.topics(), topic -> mayCreate(rights, topic.name())),
@@ -176,14 +180,14 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
         .map(response -> onlyKnown((CreateTopicsResponse) response, rights));
   }
 
-  private static CreateTopicsResponse onlyKnown(CreateTopicsResponse response, Rights rights) {
+  private static CreateTopicsResponse onlyKnown(CreateTopicsResponse response, Permissions rights) {
     return response.toBuilder()
         .topics(
             response.topics().stream()
                 .map(
                     topic ->
                         topic.errorCode() != ErrorCode.NONE.code()
-                                || rights.could(Operation.DESCRIBE_CONFIGS, TOPIC, topic.name())
+                                || rights.allows(Operation.DESCRIBE_CONFIGS, TOPIC, topic.name())
                             ? topic
                             : withoutSettings(topic))
                 .toList())
@@ -200,11 +204,11 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
   }
 
   /// DELETE on the cluster allows deleting any topic.
-  public Reply delete(Guard.Asked<DeleteTopicsRequest> asked)
+  public Reply delete(Guard.Call<DeleteTopicsRequest> asked)
       throws IOException, InterruptedException {
     DeleteTopicsRequest request = asked.request();
-    Rights rights = asked.rights();
-    if (rights.couldWithCluster(Operation.DELETE)) {
+    Permissions rights = asked.rights();
+    if (rights.allowsOnCluster(Operation.DELETE)) {
       return asked.pass();
     }
     List<DeletableTopicResult> refused = new ArrayList<>();
@@ -227,7 +231,8 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
             });
   }
 
-  private Optional<DeletableTopicResult> deletionRefusal(DeleteTopicState topic, Rights rights) {
+  private Optional<DeletableTopicResult> deletionRefusal(
+      DeleteTopicState topic, Permissions rights) {
     @Nullable String given = topic.name();
     Uuid id = topic.topicId();
     if ((given == null) == id.isZero()) {
@@ -241,32 +246,34 @@ public record TopicGuards(TopicIds ids, boolean areAutomatic) {
       // The controller may know the id already, and would delete the topic unchecked.
       return Optional.of(TopicRefusals.ofDeletion(null, id, ErrorCode.UNKNOWN_TOPIC_ID));
     }
-    @Nullable String shown = rights.could(Operation.DESCRIBE, TOPIC, name) ? name : null;
-    return rights.may(Operation.DELETE, TOPIC, name)
+    @Nullable String shown = rights.allows(Operation.DESCRIBE, TOPIC, name) ? name : null;
+    return rights.authorize(Operation.DELETE, TOPIC, name)
         ? Optional.empty()
         : Optional.of(TopicRefusals.ofDeletion(shown, id, ERROR));
   }
 
   /// Only a client that may describe a topic learns that it is missing.
-  private Optional<DeletableTopicResult> deletionRefusal(String name, Rights rights) {
+  private Optional<DeletableTopicResult> deletionRefusal(String name, Permissions rights) {
     boolean isMissing = ids.metadata().committed().topic(name).isEmpty();
     if (isMissing
-        && !rights.could(Operation.DELETE, TOPIC, name)
-        && rights.could(Operation.DESCRIBE, TOPIC, name)) {
+        && !rights.allows(Operation.DELETE, TOPIC, name)
+        && rights.allows(Operation.DESCRIBE, TOPIC, name)) {
       return Optional.of(
           TopicRefusals.ofDeletion(name, Uuid.ZERO, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
     }
-    return rights.may(Operation.DELETE, TOPIC, name) && rights.may(Operation.DESCRIBE, TOPIC, name)
+    return rights.authorize(Operation.DELETE, TOPIC, name)
+            && rights.authorize(Operation.DESCRIBE, TOPIC, name)
         ? Optional.empty()
         : Optional.of(TopicRefusals.ofDeletion(name, Uuid.ZERO, ERROR));
   }
 
-  Reply createPartitions(Guard.Asked<CreatePartitionsRequest> asked)
+  Reply createPartitions(Guard.Call<CreatePartitionsRequest> asked)
       throws IOException, InterruptedException {
     CreatePartitionsRequest request = asked.request();
     return asked.passAllowed(
         Split.of(
-            request.topics(), topic -> asked.rights().may(Operation.ALTER, TOPIC, topic.name())),
+            request.topics(),
+            topic -> asked.rights().authorize(Operation.ALTER, TOPIC, topic.name())),
         part -> request.toBuilder().topics(part).build(),
         topic -> TopicRefusals.of(topic, ERROR),
         CreatePartitionsResponse.class,

@@ -15,9 +15,9 @@ final class MarkerGuard {
   private MarkerGuard() {}
 
   /// For coordinators, and for operators who end a hanging transaction.
-  static Reply writeMarkers(Guard.Asked<WriteTxnMarkersRequest> asked)
+  static Reply writeMarkers(Guard.Call<WriteTxnMarkersRequest> asked)
       throws IOException, InterruptedException {
-    if (asked.rights().couldWithCluster(Operation.ALTER)) {
+    if (asked.rights().allowsOnCluster(Operation.ALTER)) {
       return asked.pass();
     }
     return asked.passWithCluster(

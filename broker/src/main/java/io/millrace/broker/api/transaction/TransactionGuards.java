@@ -5,7 +5,7 @@ import static io.millrace.broker.access.ResourceType.TOPIC;
 import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Rights;
+import io.millrace.broker.access.Permissions;
 import io.millrace.broker.api.Guard;
 import io.millrace.broker.api.Split;
 import io.millrace.broker.api.TopicIds;
@@ -34,21 +34,21 @@ record TransactionGuards(TopicIds ids) {
   private static final short FIRST_OF_BROKERS = 4;
 
   /// WRITE on any topic is enough for an idempotent producer (KIP-679).
-  static Reply initProducerId(Guard.Asked<InitProducerIdRequest> asked)
+  static Reply initProducerId(Guard.Call<InitProducerIdRequest> asked)
       throws IOException, InterruptedException {
     String id = asked.request().transactionalId();
     if (id != null) {
-      return asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, id)
+      return asked.rights().authorize(Operation.WRITE, TRANSACTIONAL_ID, id)
           ? asked.pass()
           : asked.refuse(ERROR);
     }
-    return asked.rights().couldSomewhere(Operation.WRITE, TOPIC)
+    return asked.rights().allowsOnAny(Operation.WRITE, TOPIC)
         ? asked.pass()
         : asked.passWithCluster(Operation.IDEMPOTENT_WRITE);
   }
 
   /// Clients send versions up to 3; only brokers send later ones.
-  static Reply addPartitions(Guard.Asked<AddPartitionsToTxnRequest> asked)
+  static Reply addPartitions(Guard.Call<AddPartitionsToTxnRequest> asked)
       throws IOException, InterruptedException {
     if (asked.version() >= FIRST_OF_BROKERS) {
       return asked.passWithCluster(Operation.CLUSTER_ACTION);
@@ -56,13 +56,13 @@ record TransactionGuards(TopicIds ids) {
     AddPartitionsToTxnRequest request = asked.request();
     if (!asked
         .rights()
-        .may(Operation.WRITE, TRANSACTIONAL_ID, request.v3AndBelowTransactionalId())) {
+        .authorize(Operation.WRITE, TRANSACTIONAL_ID, request.v3AndBelowTransactionalId())) {
       return refused(request, _ -> ERROR);
     }
     Split<AddPartitionsToTxnTopic> topics =
         Split.of(
             request.v3AndBelowTopics(),
-            topic -> asked.rights().may(Operation.WRITE, TOPIC, topic.name()));
+            topic -> asked.rights().authorize(Operation.WRITE, TOPIC, topic.name()));
     return topics.isWhole()
         ? asked.pass()
         : refused(
@@ -100,31 +100,33 @@ record TransactionGuards(TopicIds ids) {
         .build();
   }
 
-  static Reply addOffsets(Guard.Asked<AddOffsetsToTxnRequest> asked)
+  static Reply addOffsets(Guard.Call<AddOffsetsToTxnRequest> asked)
       throws IOException, InterruptedException {
     AddOffsetsToTxnRequest request = asked.request();
-    if (!asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
+    if (!asked.rights().authorize(Operation.WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
       return asked.refuse(ERROR);
     }
-    return asked.rights().may(Operation.READ, GROUP, request.groupId())
+    return asked.rights().authorize(Operation.READ, GROUP, request.groupId())
         ? asked.pass()
         : asked.refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
   }
 
-  static Reply end(Guard.Asked<EndTxnRequest> asked) throws IOException, InterruptedException {
-    return asked.rights().may(Operation.WRITE, TRANSACTIONAL_ID, asked.request().transactionalId())
+  static Reply end(Guard.Call<EndTxnRequest> asked) throws IOException, InterruptedException {
+    return asked
+            .rights()
+            .authorize(Operation.WRITE, TRANSACTIONAL_ID, asked.request().transactionalId())
         ? asked.pass()
         : asked.refuse(ERROR);
   }
 
-  Reply commitOffsets(Guard.Asked<TxnOffsetCommitRequest> asked)
+  Reply commitOffsets(Guard.Call<TxnOffsetCommitRequest> asked)
       throws IOException, InterruptedException {
     TxnOffsetCommitRequest request = asked.request();
-    Rights rights = asked.rights();
-    if (!rights.may(Operation.WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
+    Permissions rights = asked.rights();
+    if (!rights.authorize(Operation.WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
       return new Reply.Now(OffsetCommits.failed(request, ERROR));
     }
-    if (!rights.may(Operation.READ, GROUP, request.groupId())) {
+    if (!rights.authorize(Operation.READ, GROUP, request.groupId())) {
       return new Reply.Now(OffsetCommits.failed(request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
     }
     Split<TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic> topics =
@@ -132,7 +134,7 @@ record TransactionGuards(TopicIds ids) {
             request.topics(),
             topic -> {
               @Nullable String name = ids.name(topic.name(), topic.topicId());
-              return name == null || rights.may(Operation.READ, TOPIC, name);
+              return name == null || rights.authorize(Operation.READ, TOPIC, name);
             });
     return asked.passAllowed(
         topics,
@@ -142,15 +144,15 @@ record TransactionGuards(TopicIds ids) {
         (done, refused) -> done.toBuilder().topics(Split.joined(done.topics(), refused)).build());
   }
 
-  static Reply describe(Guard.Asked<DescribeTransactionsRequest> asked)
+  static Reply describe(Guard.Call<DescribeTransactionsRequest> asked)
       throws IOException, InterruptedException {
     DescribeTransactionsRequest request = asked.request();
-    Rights rights = asked.rights();
+    Permissions rights = asked.rights();
     return asked
         .passAllowed(
             Split.of(
                 request.transactionalIds(),
-                id -> rights.may(Operation.DESCRIBE, TRANSACTIONAL_ID, id)),
+                id -> rights.authorize(Operation.DESCRIBE, TRANSACTIONAL_ID, id)),
             part -> request.toBuilder().transactionalIds(part).build(),
             id ->
                 DescribeTransactionsResponse.TransactionState.builder()
@@ -175,16 +177,16 @@ record TransactionGuards(TopicIds ids) {
   }
 
   private static DescribeTransactionsResponse.TransactionState onlyKnown(
-      DescribeTransactionsResponse.TransactionState state, Rights rights) {
+      DescribeTransactionsResponse.TransactionState state, Permissions rights) {
     return state.toBuilder()
         .topics(
             state.topics().stream()
-                .filter(topic -> rights.could(Operation.DESCRIBE, TOPIC, topic.topic()))
+                .filter(topic -> rights.allows(Operation.DESCRIBE, TOPIC, topic.topic()))
                 .toList())
         .build();
   }
 
-  static Reply list(Guard.Asked<ListTransactionsRequest> asked)
+  static Reply list(Guard.Call<ListTransactionsRequest> asked)
       throws IOException, InterruptedException {
     return asked
         .pass()
@@ -198,7 +200,7 @@ record TransactionGuards(TopicIds ids) {
                               state ->
                                   asked
                                       .rights()
-                                      .could(
+                                      .allows(
                                           Operation.DESCRIBE,
                                           TRANSACTIONAL_ID,
                                           state.transactionalId()))

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /// The uniform assignment of a group whose members have different subscriptions, in three steps:
 ///
 /// 1. Members keep their partitions, and each of the other partitions goes to the least loaded of
-/// the subscribers of its topic.
+///    the subscribers of its topic.
 /// 2. Topic by topic, the most loaded subscribers pass partitions on to the least loaded ones.
-/// 3. [PassingOn] finds moves that need a chain of members, each passing a partition to the next.
+/// 3. [ChainBalancer] finds moves that need a chain of members, each passing a partition to the
+///    next.
 ///
 /// Racks matter in the first step only, and only among members that are equally loaded.
 final class UnevenSubscriptions {
@@ -56,7 +57,7 @@ final class UnevenSubscriptions {
     }
     // Topics with few subscribers go first; the more flexible ones can compensate later.
     topics.sort(Comparator.comparingInt(topic -> layout.subscribers[topic].length));
-    @Nullable NearMembers near = layout.hasRacks() ? new NearMembers(layout, loads) : null;
+    @Nullable RackMembers near = layout.hasRacks() ? new RackMembers(layout, loads) : null;
     for (int topic : topics) {
       fill(topic, near);
     }
@@ -64,10 +65,10 @@ final class UnevenSubscriptions {
     for (int i = 0; i < MAX_ROUNDS * topics.size() && balanced < topics.size(); i++) {
       balanced = balance(topics.get(i % topics.size())) ? 0 : balanced + 1;
     }
-    new PassingOn(layout, owners, before, loads).balance();
+    new ChainBalancer(layout, owners, before, loads).balance();
   }
 
-  private void fill(int topic, @Nullable NearMembers near) {
+  private void fill(int topic, @Nullable RackMembers near) {
     int[] subscribers = layout.subscribers[topic];
     boolean isFilled = false;
     for (int p = layout.firstPartition[topic]; p < layout.firstPartition[topic + 1]; p++) {

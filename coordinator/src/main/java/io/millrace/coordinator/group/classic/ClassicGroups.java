@@ -282,7 +282,8 @@ public final class ClassicGroups implements GroupPart<ClassicTimeout> {
       String what = "the assignment of group " + draft.group().id();
       draft.afterwards(() -> context.budget().noteRefusal(what, now));
       rebalance.cancelAssignment(draft, ErrorCode.GROUP_MAX_SIZE_REACHED);
-      rebalance.prepare(draft, new Reason(Cause.OTHER, "no memory is left for its assignment"), now);
+      rebalance.prepare(
+          draft, new Reason(Cause.OTHER, "no memory is left for its assignment"), now);
       return;
     }
     ClassicGroup group = draft.group().in(ClassicState.STABLE, now.wallMs());

@@ -217,7 +217,7 @@ final class ClassicJoin {
             "static member " + old.instanceId() + " rejoins as " + newId + join.because());
     switch (before.classicState()) {
       case STABLE -> {
-        if (!keepsAssignments(draft, join, newId, before.leaderId())) {
+        if (!tryKeepAssignments(draft, join, newId, before.leaderId())) {
           rebalance.prepare(draft, reason, now);
         }
       }
@@ -231,7 +231,7 @@ final class ClassicJoin {
 
   /// Responds to a returning static member with its old assignment. Returns false if the group must
   /// rebalance instead.
-  private boolean keepsAssignments(
+  private boolean tryKeepAssignments(
       ClassicDraft draft, Join join, String memberId, @Nullable String leaderBefore) {
     ClassicGroup group = draft.group();
     ClassicMember member = group.member(memberId);

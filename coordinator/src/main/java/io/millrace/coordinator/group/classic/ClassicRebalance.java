@@ -267,8 +267,7 @@ final class ClassicRebalance {
     prepare(
         draft,
         new Reason(
-            Cause.REBALANCE_TIMEOUT,
-            group.pendingSyncs() + " did not send SyncGroup in time"),
+            Cause.REBALANCE_TIMEOUT, group.pendingSyncs() + " did not send SyncGroup in time"),
         now);
   }
 

@@ -255,7 +255,7 @@ public final class ClassicProtocolMembers {
     } else if (request.generationId() != member.epoch()) {
       return heartbeatAnswer(ErrorCode.ILLEGAL_GENERATION);
     }
-    boolean hasToJoin = hasToJoin(group, member);
+    boolean hasToJoin = mustRejoin(group, member);
     return heartbeatAnswer(hasToJoin ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE)
         .changing(
             () -> {
@@ -267,7 +267,7 @@ public final class ClassicProtocolMembers {
   }
 
   /// Whether the member must rejoin to learn of a change.
-  private static boolean hasToJoin(ConsumerGroup group, ConsumerMember member) {
+  private static boolean mustRejoin(ConsumerGroup group, ConsumerMember member) {
     MemberState state = member.current().state();
     return member.epoch() < group.target().epoch()
         || state == MemberState.UNREVOKED_PARTITIONS

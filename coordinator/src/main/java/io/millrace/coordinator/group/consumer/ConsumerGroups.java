@@ -100,7 +100,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     for (ConsumerGroup group : context.groups().all(ConsumerGroup.class)) {
       for (ConsumerMember member : group.members().values()) {
         if (member.metadata().equals(ConsumerMember.NO_METADATA)) {
-          timers.sendAway(group.id(), member);
+          timers.expireNow(group.id(), member);
           continue;
         }
         timers.awaitHeartbeat(group.id(), member);

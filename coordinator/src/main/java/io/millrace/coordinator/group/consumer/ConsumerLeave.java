@@ -45,14 +45,14 @@ final class ConsumerLeave {
             .memberEpoch(request.memberEpoch())
             .build();
     if (request.memberEpoch() == ConsumerMember.LEAVE_STATIC_EPOCH) {
-      return setAside(draft, member).decision(response);
+      return leaveTemporarily(draft, member).decision(response);
     }
     return remove(group, List.of(member), Cause.LEFT, now).decision(response);
   }
 
   /// Records that a static member has left and is expected back within its session timeout. It
   /// keeps its partitions.
-  private ConsumerDraft setAside(ConsumerDraft draft, ConsumerMember member) {
+  private ConsumerDraft leaveTemporarily(ConsumerDraft draft, ConsumerMember member) {
     String groupId = draft.group().id();
     MemberAssignment left =
         new MemberAssignment(

@@ -42,7 +42,7 @@ final class ConsumerTimers {
   }
 
   /// Removes a member whose subscription is missing in the log, so that it rejoins.
-  void sendAway(String groupId, ConsumerMember member) {
+  void expireNow(String groupId, ConsumerMember member) {
     set(
         Kind.SESSION,
         groupId,

@@ -13,10 +13,10 @@ public final class OutsideCommits {
   private static final long LONGEST_MS = 300_000;
 
   private final Predicate<String> exists;
-  private final Map<String, Rhythm> byGroup = new HashMap<>();
+  private final Map<String, CommitInterval> byGroup = new HashMap<>();
 
   /// @param gapMs the time between the last two commits; 0 after the first one
-  private record Rhythm(long lastMs, long gapMs) {}
+  private record CommitInterval(long lastMs, long gapMs) {}
 
   /// @param exists whether there is a group with this id: others are not remembered
   OutsideCommits(Predicate<String> exists) {
@@ -26,15 +26,16 @@ public final class OutsideCommits {
   /// Records an offset commit by a non-member.
   public void note(String groupId, long nowMs) {
     if (exists.test(groupId)) {
-      Rhythm before = byGroup.get(groupId);
+      CommitInterval before = byGroup.get(groupId);
       byGroup.put(
-          groupId, new Rhythm(nowMs, before == null ? 0 : Math.max(1, nowMs - before.lastMs)));
+          groupId,
+          new CommitInterval(nowMs, before == null ? 0 : Math.max(1, nowMs - before.lastMs)));
     }
   }
 
   /// Whether the commits continue, that is, the next one is not yet overdue.
-  public boolean goOn(String groupId, long nowMs) {
-    Rhythm rhythm = byGroup.get(groupId);
+  public boolean isActive(String groupId, long nowMs) {
+    CommitInterval rhythm = byGroup.get(groupId);
     return rhythm != null
         && rhythm.gapMs > 0
         && nowMs - rhythm.lastMs < Math.clamp(2 * rhythm.gapMs, SHORTEST_MS, LONGEST_MS);

@@ -67,11 +67,11 @@ public final class OffsetCommits {
     final long expireMs;
     final int maxMetadata;
     final List<StateRecord> records = new ArrayList<>();
-    final CommitRoom room;
+    final CommitBudget room;
     long bytes;
 
     Batch(String groupId, long nowMs, long expireMs, boolean isTransactional) {
-      this.room = new CommitRoom(context, table, groupId, isTransactional);
+      this.room = new CommitBudget(context, table, groupId, isTransactional);
       Config config = context.settings().broker();
       this.groupId = groupId;
       this.nowMs = nowMs;
@@ -91,7 +91,7 @@ public final class OffsetCommits {
       String metadata = commit.metadata() == null ? "" : commit.metadata();
       if (metadata.length() > maxMetadata) {
         return ErrorCode.OFFSET_METADATA_TOO_LARGE.code();
-      } else if (!room.take(topic.name(), commit.partition(), metadata, expireMs)) {
+      } else if (!room.tryReserve(topic.name(), commit.partition(), metadata, expireMs)) {
         // No client retries this error.
         return ErrorCode.INVALID_COMMIT_OFFSET_SIZE.code();
       }
@@ -254,7 +254,7 @@ public final class OffsetCommits {
   /// @param verification from [Verifications#begin]; ends with this command
   public Decision<TxnOffsetCommitResponse> commitInTransaction(
       TxnOffsetCommitRequest request, short version, long verification, Now now) {
-    return verifications.isGood(verification, request.producerId())
+    return verifications.isValid(verification, request.producerId())
         ? commitInTransaction(request, version, now).changing(() -> verifications.end(verification))
         : Decision.reply(failed(request, ErrorCode.INVALID_TXN_STATE));
   }

@@ -123,7 +123,7 @@ public final class OffsetRemoval {
   }
 
   /// Schedules the next step of a long operation.
-  private void goOnWith(String name, OffsetTimeout next) {
+  private void scheduleStep(String name, OffsetTimeout next) {
     context.timeouts().set(name, Duration.ZERO, next);
   }
 
@@ -150,7 +150,7 @@ public final class OffsetRemoval {
         // The group that has filled the chunk may have more.
         String next = chunk.isFull() ? group.id() : group.id() + "\0";
         return Decision.write(chunk.records)
-            .changing(() -> goOnWith(EXPIRY, new OffsetTimeout.Expiry(next)));
+            .changing(() -> scheduleStep(EXPIRY, new OffsetTimeout.Expiry(next)));
       }
     }
     return Decision.write(chunk.records).changing(this::scheduleExpiry);
@@ -199,7 +199,7 @@ public final class OffsetRemoval {
   private void remove(List<DeletedTopic> topics) {
     if (!topics.isEmpty()) {
       deletedTopics.addAll(topics);
-      goOnWith(DELETED_TOPICS, new OffsetTimeout.DeletedTopics());
+      scheduleStep(DELETED_TOPICS, new OffsetTimeout.DeletedTopics());
     }
   }
 
@@ -220,19 +220,19 @@ public final class OffsetRemoval {
       }
     }
     String reached = next;
-    return Decision.write(chunk.records).changing(() -> goOn(reached));
+    return Decision.write(chunk.records).changing(() -> scheduleNextTopicStep(reached));
   }
 
   /// Sets a timeout for the next step.
   ///
   /// @param next the group with which the first of the topics continues; null if the topic is done
-  private void goOn(@Nullable String next) {
+  private void scheduleNextTopicStep(@Nullable String next) {
     nextGroup = next == null ? "" : next;
     if (next == null) {
       deletedTopics.remove();
     }
     if (!deletedTopics.isEmpty()) {
-      goOnWith(DELETED_TOPICS, new OffsetTimeout.DeletedTopics());
+      scheduleStep(DELETED_TOPICS, new OffsetTimeout.DeletedTopics());
     }
   }
 
@@ -248,7 +248,7 @@ public final class OffsetRemoval {
         partitions.add(entry.partition());
       }
     }
-    for (OffsetTable.Place place : offsets.pendingOf(groupId)) {
+    for (OffsetTable.GroupPartition place : offsets.pendingOf(groupId)) {
       if (place.topic().equals(topic.name())) {
         if (place.partition() >= partitionCount
             && offsets.pendingAt(place).stream().allMatch(topic::isFor)) {
@@ -315,7 +315,7 @@ public final class OffsetRemoval {
           .changing(
               () -> {
                 deleting.add(groupId);
-                goOnWith("delete-group-" + deletions++, rest);
+                scheduleStep("delete-group-" + deletions++, rest);
               });
     }
     chunk.addGroup(group);
@@ -347,7 +347,7 @@ public final class OffsetRemoval {
       }
       chunk.add(CommittedOffset.tombstone(groupId, entry.topic(), entry.partition()));
     }
-    for (OffsetTable.Place place : offsets.pendingOf(groupId)) {
+    for (OffsetTable.GroupPartition place : offsets.pendingOf(groupId)) {
       if (chunk.isFull()) {
         return false;
       }

@@ -30,13 +30,13 @@ final class OffsetTable {
   private final TreeSet<OffsetBlock> blocks = new TreeSet<>(OffsetBlock.ORDER);
 
   /// The pending offsets, by producer id.
-  private final TreeMap<Long, TreeMap<Place, CommittedOffset>> pending = new TreeMap<>();
+  private final TreeMap<Long, TreeMap<GroupPartition, CommittedOffset>> pending = new TreeMap<>();
 
   /// The epoch of each producer that has committed offsets in a transaction that has not ended.
   private final TreeMap<Long, Short> epochs = new TreeMap<>();
 
   /// The producers that have pending offsets for a partition.
-  private final TreeMap<Place, TreeSet<Long>> producers = new TreeMap<>();
+  private final TreeMap<GroupPartition, TreeSet<Long>> producers = new TreeMap<>();
 
   private long heapBytes;
   private long size;
@@ -45,9 +45,10 @@ final class OffsetTable {
   record Entry(String topic, int partition, CommittedOffset offset) {}
 
   /// A partition for which a group commits offsets.
-  record Place(String groupId, String topic, int partition) implements Comparable<Place> {
+  record GroupPartition(String groupId, String topic, int partition)
+      implements Comparable<GroupPartition> {
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(GroupPartition other) {
       int order = groupId.compareTo(other.groupId);
       if (order == 0) {
         order = topic.compareTo(other.topic);
@@ -58,14 +59,15 @@ final class OffsetTable {
 
   void apply(StateRecord record, Machine.Provenance provenance) {
     OffsetCommitKey key = (OffsetCommitKey) record.key();
-    Place place = new Place(key.group(), key.topic(), key.partition());
+    GroupPartition place = new GroupPartition(key.group(), key.topic(), key.partition());
     if (!(record.value() instanceof OffsetCommitValue value)) {
       remove(place);
       return;
     }
     CommittedOffset committed = CommittedOffset.of(value, provenance.offset());
     if (provenance.isTransactional()) {
-      Place kept = new Place(key.group().intern(), key.topic().intern(), key.partition());
+      GroupPartition kept =
+          new GroupPartition(key.group().intern(), key.topic().intern(), key.partition());
       CommittedOffset before =
           pending
               .computeIfAbsent(provenance.producerId(), _ -> new TreeMap<>())
@@ -93,7 +95,7 @@ final class OffsetTable {
     return found != null && OffsetBlock.ORDER.compare(found, wanted) == 0 ? found : null;
   }
 
-  private void put(Place place, CommittedOffset committed) {
+  private void put(GroupPartition place, CommittedOffset committed) {
     OffsetBlock block = block(place.groupId(), place.topic(), place.partition());
     if (block == null) {
       // Each record has its own copies of the names.
@@ -106,7 +108,7 @@ final class OffsetTable {
     size += block.size();
   }
 
-  private void remove(Place place) {
+  private void remove(GroupPartition place) {
     OffsetBlock block = block(place.groupId(), place.topic(), place.partition());
     int index = block == null ? -1 : block.indexOf(place.partition());
     if (block != null && index >= 0) {
@@ -123,8 +125,8 @@ final class OffsetTable {
     }
   }
 
-  private void removePending(long producerId, Place place) {
-    TreeMap<Place, CommittedOffset> offsets = pending.get(producerId);
+  private void removePending(long producerId, GroupPartition place) {
+    TreeMap<GroupPartition, CommittedOffset> offsets = pending.get(producerId);
     if (offsets != null) {
       heapBytes -= pendingBytes(offsets.remove(place));
       if (offsets.isEmpty()) {
@@ -136,7 +138,7 @@ final class OffsetTable {
 
   /// Commits or discards the pending offsets of a transaction.
   void applyMarker(Machine.EndMarker marker) {
-    TreeMap<Place, CommittedOffset> ended = pending.remove(marker.producerId());
+    TreeMap<GroupPartition, CommittedOffset> ended = pending.remove(marker.producerId());
     epochs.remove(marker.producerId());
     if (ended == null) {
       return;
@@ -248,23 +250,24 @@ final class OffsetTable {
   }
 
   /// The partitions for which a group has pending offsets.
-  SortedSet<Place> pendingOf(String groupId) {
+  SortedSet<GroupPartition> pendingOf(String groupId) {
     return producers
         .navigableKeySet()
         .subSet(
-            new Place(groupId, "", Integer.MIN_VALUE),
-            new Place(groupId + "\0", "", Integer.MIN_VALUE));
+            new GroupPartition(groupId, "", Integer.MIN_VALUE),
+            new GroupPartition(groupId + "\0", "", Integer.MIN_VALUE));
   }
 
   boolean isPending(String groupId, String topic, int partition) {
-    return producers.containsKey(new Place(groupId, topic, partition));
+    return producers.containsKey(new GroupPartition(groupId, topic, partition));
   }
 
   /// The pending offsets for a partition.
-  List<CommittedOffset> pendingAt(Place place) {
+  List<CommittedOffset> pendingAt(GroupPartition place) {
     List<CommittedOffset> found = new ArrayList<>();
     for (long producerId : producers.getOrDefault(place, new TreeSet<>())) {
-      TreeMap<Place, CommittedOffset> offsets = pending.getOrDefault(producerId, new TreeMap<>());
+      TreeMap<GroupPartition, CommittedOffset> offsets =
+          pending.getOrDefault(producerId, new TreeMap<>());
       found.add(Objects.requireNonNull(offsets.get(place)));
     }
     return found;
@@ -283,10 +286,11 @@ final class OffsetTable {
 
   /// The committed and the pending offsets.
   List<Object> hardState() {
-    TreeMap<Place, CommittedOffset> committed = new TreeMap<>();
+    TreeMap<GroupPartition, CommittedOffset> committed = new TreeMap<>();
     for (OffsetBlock block : blocks) {
       for (int i = 0; i < block.size(); i++) {
-        committed.put(new Place(block.groupId, block.topic, block.partitionAt(i)), block.at(i));
+        committed.put(
+            new GroupPartition(block.groupId, block.topic, block.partitionAt(i)), block.at(i));
       }
     }
     return List.of(committed, pending);

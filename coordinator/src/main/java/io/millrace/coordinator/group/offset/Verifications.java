@@ -30,15 +30,15 @@ public final class Verifications {
 
   /// Returns whether the commit of this verification would still be accepted.
   public Decision<Boolean> check(long verification) {
-    return Decision.reply(isGood(verification));
+    return Decision.reply(isValid(verification));
   }
 
-  private boolean isGood(long verification) {
+  private boolean isValid(long verification) {
     return producers.containsKey(verification);
   }
 
   /// Whether the verification belongs to this producer. Another term may have used the same number.
-  boolean isGood(long verification, long producerId) {
+  boolean isValid(long verification, long producerId) {
     return Long.valueOf(producerId).equals(producers.get(verification));
   }
 

@@ -23,12 +23,12 @@ class OffsetTableTest {
     for (long seed = 0; seed < 10L * Integer.getInteger("millrace.rounds", 1); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       OffsetTable table = new OffsetTable();
-      TreeMap<OffsetTable.Place, CommittedOffset> expected = new TreeMap<>();
+      TreeMap<OffsetTable.GroupPartition, CommittedOffset> expected = new TreeMap<>();
       int first =
           List.of(0, 240, -20, Integer.MAX_VALUE - 40, Integer.MIN_VALUE).get((int) (seed % 5));
       for (int step = 0; step < 3_000; step++) {
         var place =
-            new OffsetTable.Place(
+            new OffsetTable.GroupPartition(
                 pick(GROUPS, random), pick(TOPICS, random), first + random.nextInt(41));
         if (random.nextInt(3_000) < step) {
           remove(table, place);
@@ -55,8 +55,9 @@ class OffsetTableTest {
     }
   }
 
-  private static List<Map.Entry<OffsetTable.Place, CommittedOffset>> entries(OffsetTable table) {
-    List<Map.Entry<OffsetTable.Place, CommittedOffset>> all = new ArrayList<>();
+  private static List<Map.Entry<OffsetTable.GroupPartition, CommittedOffset>> entries(
+      OffsetTable table) {
+    List<Map.Entry<OffsetTable.GroupPartition, CommittedOffset>> all = new ArrayList<>();
     for (String group : GROUPS) {
       table
           .of(group)
@@ -64,13 +65,13 @@ class OffsetTableTest {
               each ->
                   all.add(
                       Map.entry(
-                          new OffsetTable.Place(group, each.topic(), each.partition()),
+                          new OffsetTable.GroupPartition(group, each.topic(), each.partition()),
                           each.offset())));
     }
     return all;
   }
 
-  private static void remove(OffsetTable table, OffsetTable.Place place) {
+  private static void remove(OffsetTable table, OffsetTable.GroupPartition place) {
     table.apply(
         CommittedOffset.tombstone(place.groupId(), place.topic(), place.partition()),
         new Machine.Provenance(0, -1, (short) -1));

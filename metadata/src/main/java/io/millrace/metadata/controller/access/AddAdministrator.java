@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller.access;
 
-import io.millrace.metadata.AccessRule;
+import io.millrace.metadata.Acl;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
@@ -11,7 +11,7 @@ import java.util.List;
 
 /// Creates the first user of a cluster, with ACLs that allow it everything. Does nothing once a
 /// user exists.
-public record AddAdministrator(List<UserScramCredentialRecord> passwords, List<AccessRule> rules)
+public record AddAdministrator(List<UserScramCredentialRecord> passwords, List<Acl> rules)
     implements Command<Boolean> {
   @Override
   public Decision<Boolean> decide(Situation situation) {
@@ -19,7 +19,7 @@ public record AddAdministrator(List<UserScramCredentialRecord> passwords, List<A
       return Decision.unchanged(false);
     }
     List<MetadataRecord> records = new ArrayList<>(passwords);
-    records.addAll(AddAccessRules.records(situation, rules));
+    records.addAll(CreateAcls.records(situation, rules));
     return new Decision<>(records, true);
   }
 }

@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller.access;
 
-import io.millrace.metadata.QuotaOwner;
+import io.millrace.metadata.QuotaEntity;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -13,7 +13,7 @@ import java.util.Optional;
 /// Sets and removes client quotas.
 public record AlterQuotas(List<Change> changes) implements Command<Outcome> {
   /// A new value for a quota; empty to remove it.
-  public record Change(QuotaOwner owner, String key, Optional<Double> value) {}
+  public record Change(QuotaEntity owner, String key, Optional<Double> value) {}
 
   @Override
   public Decision<Outcome> decide(Situation situation) {

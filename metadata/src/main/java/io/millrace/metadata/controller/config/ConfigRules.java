@@ -82,7 +82,7 @@ final class ConfigRules {
     try {
       // Invalid stored settings must not block changes to other settings.
       SortedMap<String, String> relevant = new TreeMap<>(after);
-      StoredSettings.complaints(started, image, resource)
+      StoredSettings.validationErrors(started, image, resource)
           .keySet()
           .forEach(name -> relevant.remove(name, before.get(name)));
       switch (resource.type()) {
@@ -117,7 +117,7 @@ final class ConfigRules {
       }
     }
     Config below = resource.equals(ConfigResource.ALL_BROKERS) ? started : brokers;
-    for (Map.Entry<String, String> each : BrokerConfigs.complaints(below, after).entrySet()) {
+    for (Map.Entry<String, String> each : BrokerConfigs.validationErrors(below, after).entrySet()) {
       if (!after.getOrDefault(each.getKey(), "").equals(before.get(each.getKey()))) {
         return invalidConfig(each.getValue());
       }

@@ -91,7 +91,8 @@ public record UpdateFeatures(
     }
     if (update.level() > before && update.type() != UpgradeType.UPGRADE) {
       return invalid(
-          "%s is at level %d: %d is not a downgrade".formatted(update.name(), before, update.level()));
+          "%s is at level %d: %d is not a downgrade"
+              .formatted(update.name(), before, update.level()));
     }
     return checkNodes(image, update);
   }

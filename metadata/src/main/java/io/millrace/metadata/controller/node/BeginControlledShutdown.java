@@ -42,7 +42,7 @@ public record BeginControlledShutdown(int brokerId, long brokerEpoch)
     }
     if (!broker.fenced()) {
       PartitionChanges changes = new PartitionChanges(situation.after(records));
-      changes.all(partition -> partition.countsOn(brokerId));
+      changes.all(partition -> partition.isLeaderOrInSync(brokerId));
       records.addAll(changes.records());
     }
     int leaderships = countMovable(situation.after(records).image());

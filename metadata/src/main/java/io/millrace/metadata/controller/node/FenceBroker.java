@@ -33,7 +33,7 @@ public record FenceBroker(int brokerId, long brokerEpoch, int limit) implements 
     List<MetadataRecord> records = new ArrayList<>();
     records.add(broker.fencing(true));
     PartitionChanges changes = new PartitionChanges(situation.after(records));
-    changes.some(partition -> partition.countsOn(brokerId), limit, _ -> {});
+    changes.some(partition -> partition.isLeaderOrInSync(brokerId), limit, _ -> {});
     records.addAll(changes.records());
     return new Decision<>(records, outcome);
   }

@@ -45,7 +45,7 @@ public record RegisterBroker(
   /// The epoch under which a broker is registered, -1 if it is not.
   ///
   /// @param wentBack its log directories that are older than the state the cluster last saw
-  public record Registration(Outcome outcome, long brokerEpoch, Set<Uuid> wentBack) {
+  public record Registration(Outcome outcome, long brokerEpoch, Set<Uuid> rolledBack) {
     public Registration(Outcome outcome, long brokerEpoch) {
       this(outcome, brokerEpoch, Set.of());
     }
@@ -107,7 +107,7 @@ public record RegisterBroker(
             .or(
                 () ->
                     proof
-                        .objection(brokerId, image)
+                        .mismatch(brokerId, image)
                         .map(why -> Outcome.failed(ErrorCode.INVALID_REGISTRATION, why)));
     if (refusal.isPresent()) {
       return Decision.unchanged(new Registration(refusal.get(), -1));
@@ -116,7 +116,7 @@ public record RegisterBroker(
       return Decision.unchanged(new Registration(Outcome.DONE, broker.epoch()));
     }
     BrokerStorage recorded = image.nodes().storageOf(brokerId);
-    Set<Uuid> wentBack = isSame ? Set.of() : proof.wentBack(recorded);
+    Set<Uuid> wentBack = isSame ? Set.of() : proof.rolledBack(recorded);
     List<MetadataRecord> records = new ArrayList<>();
     records.add(
         broker.toRecord(

@@ -18,7 +18,7 @@ public record ReplaceFenced(int brokerId, long brokerEpoch, int limit) implement
             .filter(broker -> broker.fenced() && broker.epoch() == brokerEpoch)
             .isPresent();
     return isFenced
-        ? Moved.some(situation, limit, partition -> partition.countsOn(brokerId), _ -> {})
+        ? Moved.some(situation, limit, partition -> partition.isLeaderOrInSync(brokerId), _ -> {})
         : Decision.unchanged(new Moved(0, false));
   }
 }

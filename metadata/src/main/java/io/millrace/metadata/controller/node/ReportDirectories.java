@@ -26,7 +26,7 @@ public record ReportDirectories(List<Report> reports) implements Command<Outcome
   public record Report(int brokerId, long brokerEpoch, List<DirectoryStatus> directories) {
     /// The statuses that add something to the image. A stamp never decreases, because heartbeats
     /// may be reordered.
-    public List<DirectoryStatus> news(ClusterImage image) {
+    public List<DirectoryStatus> updates(ClusterImage image) {
       if (!BrokerEpoch.check(image, brokerId, brokerEpoch).isDone()) {
         return List.of();
       }
@@ -53,7 +53,7 @@ public record ReportDirectories(List<Report> reports) implements Command<Outcome
     List<MetadataRecord> records = new ArrayList<>();
     List<Integer> concerned = new ArrayList<>();
     for (Report report : reports) {
-      List<DirectoryStatus> news = report.news(image);
+      List<DirectoryStatus> news = report.updates(image);
       if (!news.isEmpty()) {
         Broker broker = image.broker(report.brokerId()).orElseThrow();
         records.add(broker.change().unknownTaggedFields(DirectoryStatus.toFields(news)).build());
@@ -66,7 +66,8 @@ public record ReportDirectories(List<Report> reports) implements Command<Outcome
       PartitionChanges changes = new PartitionChanges(situation.after(records));
       changes.all(
           partition ->
-              partition.isr().size() > 1 && concerned.stream().anyMatch(partition::countsOn));
+              partition.isr().size() > 1
+                  && concerned.stream().anyMatch(partition::isLeaderOrInSync));
       records.addAll(changes.records());
     }
     return new Decision<>(records, Outcome.DONE);

@@ -70,7 +70,7 @@ public record StorageProof(
   /// Returns why the broker cannot have written its data under this metadata; empty if it can. The
   /// metadata is then an older copy, or comes from controllers that started empty under the same
   /// cluster id.
-  Optional<String> objection(int brokerId, ClusterImage image) {
+  Optional<String> mismatch(int brokerId, ClusterImage image) {
     for (DirectoryStatus each : storage.directories()) {
       if (each.stamp() != DirectoryStatus.TRUSTED && each.stamp() > image.offset()) {
         return Optional.of(
@@ -98,7 +98,7 @@ public record StorageProof(
   }
 
   /// The directories that are older than the state the cluster last saw.
-  Set<Uuid> wentBack(BrokerStorage recorded) {
+  Set<Uuid> rolledBack(BrokerStorage recorded) {
     Set<Uuid> found = new TreeSet<>();
     for (DirectoryStatus each : storage.directories()) {
       if (each.stamp() < recorded.stamp(each.id())) {

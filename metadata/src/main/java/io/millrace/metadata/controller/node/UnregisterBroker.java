@@ -41,7 +41,7 @@ public record UnregisterBroker(int brokerId) implements Command<Outcome> {
             .brokerEpoch(broker.get().epoch())
             .build());
     PartitionChanges changes = new PartitionChanges(situation.after(records));
-    changes.all(partition -> partition.countsOn(brokerId));
+    changes.all(partition -> partition.isLeaderOrInSync(brokerId));
     records.addAll(changes.records());
     return new Decision<>(records, Outcome.DONE);
   }

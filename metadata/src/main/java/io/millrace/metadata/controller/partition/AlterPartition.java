@@ -159,7 +159,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
           "While it is recovering only the leader can be in the ISR, not " + isr);
     }
     for (IsrMember member : proposal.isr()) {
-      Optional<String> complaint = complaint(image, topic, partition, member);
+      Optional<String> complaint = whyIneligible(image, topic, partition, member);
       if (complaint.isPresent()) {
         return Outcome.failed(
             ErrorCode.INELIGIBLE_REPLICA,
@@ -171,7 +171,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
 
   /// Returns why a broker cannot be in the ISR. The leader always can, even during controlled
   /// shutdown: it proposes other replicas so that one of them can take over.
-  private Optional<String> complaint(
+  private Optional<String> whyIneligible(
       ClusterImage image, String topic, Partition partition, IsrMember member) {
     Optional<Broker> broker = image.broker(member.brokerId());
     if (broker.isEmpty()) {

@@ -61,7 +61,8 @@ public record ElectLeaders(ElectionType type, @Nullable List<TopicPartition> par
       case PREFERRED -> {
         int preferred = partition.replicas().getFirst();
         if (partition.leader() == preferred) {
-          yield Outcome.failed(ErrorCode.ELECTION_NOT_NEEDED, "The preferred replica is already the leader");
+          yield Outcome.failed(
+              ErrorCode.ELECTION_NOT_NEEDED, "The preferred replica is already the leader");
         }
         yield changes.add(change.preferred()).leader() == preferred
             ? Outcome.DONE

@@ -20,19 +20,19 @@ import java.util.function.IntPredicate;
 /// decisions about partitions go through this class, so that the rules are in one place:
 ///
 /// 1. A reassignment ends when all replicas that it adds are in sync. As many of the remaining
-/// replicas as a commit needs must have all committed records.
+///    replicas as a commit needs must have all committed records.
 /// 2. Only active replicas are in the ISR: their brokers are in service, and their log directories
-/// are online. A replica on a broker in controlled shutdown stays only while no other replica is in
-/// sync. A replica that would stall commits ([Impairment]) stays only while every other one would
-/// too.
+///    are online. A replica on a broker in controlled shutdown stays only while no other replica is
+///    in sync. A replica that would stall commits ([Impairment]) stays only while every other one
+///    would too.
 /// 3. While the ISR is smaller than `min.insync.replicas`, nothing is committed. So a replica that
-/// leaves the ISR then, or whose leaving makes it that small, stays eligible to lead (KIP-966),
-/// unless it has lost records.
+///    leaves the ISR then, or whose leaving makes it that small, stays eligible to lead (KIP-966),
+///    unless it has lost records.
 /// 4. The leader stays if it can, and no ISR member is less impaired. Otherwise the least impaired
-/// replica that can lead is elected, in replica order: first from the ISR, then from the ELR. If
-/// both fail, the last leader is elected or, if the topic allows unclean elections, any replica.
-/// Such a leader may lack committed records, so the partition is recovering until its leader
-/// reports that it has recovered.
+///    replica that can lead is elected, in replica order: first from the ISR, then from the ELR. If
+///    both fail, the last leader is elected or, if the topic allows unclean elections, any replica.
+///    Such a leader may lack committed records, so the partition is recovering until its leader
+///    reports that it has recovered.
 public final class PartitionChange {
   private final Situation situation;
   private final ClusterImage image;

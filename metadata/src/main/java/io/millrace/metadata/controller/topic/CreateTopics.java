@@ -122,7 +122,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
     }
 
     private Outcome checkName(String name) {
-      Optional<String> complaint = TopicNames.complaint(name);
+      Optional<String> complaint = TopicNames.validationError(name);
       if (complaint.isPresent()) {
         return invalidName(complaint.get());
       }
@@ -136,7 +136,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       Optional<String> rival =
           image
               .topics()
-              .rival(name)
+              .findCollision(name)
               .or(() -> Optional.ofNullable(createdInMetrics.get(TopicNames.inMetrics(name))));
       if (rival.isPresent()) {
         return invalidName(

@@ -30,7 +30,7 @@ final class StorageProofTest {
     ClusterImage grown = ClusterImage.EMPTY.applyAll(1, Collections.nCopies(50, registration));
     StorageProof sent =
         new StorageProof(stamped(20), -1, List.of(), Map.of(DIRECTORY, seenRecorded));
-    return StorageProof.in(sent.toFields(), -1).objection(1, grown);
+    return StorageProof.in(sent.toFields(), -1).mismatch(1, grown);
   }
 
   @Test

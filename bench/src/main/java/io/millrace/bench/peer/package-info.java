@@ -1,0 +1,5 @@
+/// Finds this checkout, and starts Apache Kafka from it to compare with.
+@NullMarked
+package io.millrace.bench.peer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,484 @@
+package io.millrace.client.internal.group;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.ClusterView;
+import io.millrace.client.cluster.CoordinatorKind;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.observe.ClientEvent;
+import io.millrace.connection.VersionedRequest;
+import io.millrace.host.Deadline;
+import io.millrace.host.Tasks;
+import io.millrace.protocol.ByTopic;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest.TopicPartitions;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
+import io.millrace.protocol.message.ErrorCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// A member in the protocol of KIP-848. The coordinator decides who has which partitions; members
+/// send heartbeats, give up what is taken from them, and say what they have.
+///
+/// Two tasks: one sends heartbeats, whatever else happens, the other takes over assignments, which
+/// may take as long as the records that are being worked on.
+public final class ConsumerMember implements Membership {
+  private static final int NEWEST = 1;
+  private static final int LEAVE = -1;
+  private static final int LEAVE_FOR_A_WHILE = -2;
+  private static final int NOT_JOINED = 0;
+
+  private final Cluster cluster;
+  private final GroupSettings settings;
+  private final Owner owner;
+  private final String memberId;
+  private final Tasks.Task beating;
+  private final Tasks.Task following;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  @GuardedBy("lock")
+  private int epoch = NOT_JOINED;
+
+  /// What this member works on.
+  @GuardedBy("lock")
+  private final Set<TopicPartition> owned = new TreeSet<>();
+
+  /// What it has to work on; null if there is no news.
+  @GuardedBy("lock")
+  private @Nullable List<Part> target;
+
+  /// Whether the coordinator has to hear what is owned.
+  @GuardedBy("lock")
+  private boolean mustReport = true;
+
+  /// Whether the partitions belong to others since the coordinator has removed this member.
+  @GuardedBy("lock")
+  private boolean isLost;
+
+  @GuardedBy("lock")
+  private boolean isHurried;
+
+  /// Whether the coordinator may know this member.
+  @GuardedBy("lock")
+  private boolean hasAsked;
+
+  /// Whether no more assignments are taken over.
+  @GuardedBy("lock")
+  private boolean isClosing;
+
+  /// Whether no more heartbeats are sent either.
+  @GuardedBy("lock")
+  private boolean isClosed;
+
+  @GuardedBy("lock")
+  private List<String> topics;
+
+  /// Whether the coordinator has to hear of other topics.
+  @GuardedBy("lock")
+  private boolean mustSubscribe;
+
+  private final Trouble trouble;
+
+  private record Part(Uuid topic, List<Integer> partitions) {}
+
+  public ConsumerMember(Cluster cluster, GroupSettings settings, Owner owner) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.owner = owner;
+    this.topics = settings.topics();
+    this.trouble = cluster.observation().trouble(settings.subject());
+    this.memberId =
+        new Uuid(cluster.host().entropy().nextLong(), cluster.host().entropy().nextLong())
+            .toString();
+    String name = "group " + settings.groupId();
+    this.beating = cluster.host().tasks().start(name + " heartbeats", this::beat);
+    this.following = cluster.host().tasks().start(name + " assignment", this::follow);
+  }
+
+  @Override
+  public Member member() {
+    lock.lock();
+    try {
+      return new Member(memberId, epoch);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void refresh() {
+    lock.lock();
+    try {
+      isHurried = true;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void subscribe(List<String> others) {
+    lock.lock();
+    try {
+      topics = others;
+      mustSubscribe = true;
+      refresh();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void reportIgnoredSessionTimeout() {
+    if (!settings.sessionTimeout().equals(GroupSettings.SESSION_TIMEOUT)) {
+      cluster
+          .observation()
+          .events()
+          .report(
+              ClientEvent.Kind.SETTING_IGNORED,
+              settings.subject(),
+              "sessionTimeout has no effect, because the group uses the consumer protocol (KIP-848), in which the cluster decides. Set consumer.session.timeout.ms=%d for the group: kafka-configs.sh --alter --entity-type groups"
+                  .formatted(settings.sessionTimeout().toMillis()),
+              null);
+    }
+  }
+
+  /// The body of the task that sends heartbeats.
+  private void beat() throws InterruptedException {
+    int failures = 0;
+    boolean isFull = true;
+    boolean hasJoined = false;
+    Deadline next = cluster.host().clock().deadlineIn(Duration.ZERO);
+    while (awaitBeat(next)) {
+      Duration pause;
+      try {
+        ConsumerGroupHeartbeatResponse response = send(request(isFull));
+        ErrorCode error = ErrorCode.forCode(response.errorCode());
+        isFull = error != ErrorCode.NONE;
+        if (error == ErrorCode.NONE) {
+          accept(response);
+          trouble.end();
+          if (!hasJoined) {
+            hasJoined = true;
+            reportIgnoredSessionTimeout();
+          }
+          failures = 0;
+          pause = Duration.ofMillis(response.heartbeatIntervalMs());
+        } else if (handle(error, response.errorMessage())) {
+          trouble.retry(error.message() + " (" + error + ")", null);
+          pause = cluster.pause(failures++);
+        } else {
+          return;
+        }
+      } catch (IOException e) {
+        cluster.forgetCoordinator(CoordinatorKind.GROUP, settings.groupId());
+        trouble.retry(e);
+        isFull = true;
+        pause = cluster.pause(failures++);
+      } catch (ClientException e) {
+        end();
+        owner.failed(e);
+        return;
+      }
+      next = cluster.host().clock().deadlineIn(pause);
+    }
+  }
+
+  /// Waits for the next heartbeat. Returns false once this member is closed.
+  private boolean awaitBeat(Deadline next) throws InterruptedException {
+    lock.lock();
+    try {
+      while (!isClosed && !isHurried && !cluster.host().clock().isPast(next)) {
+        cluster.host().clock().await(lock, changed, next);
+      }
+      isHurried = false;
+      return !isClosed;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private ConsumerGroupHeartbeatResponse send(ConsumerGroupHeartbeatRequest request)
+      throws IOException {
+    return (ConsumerGroupHeartbeatResponse)
+        cluster.once(
+            cluster.coordinator(CoordinatorKind.GROUP, settings.groupId()).endpoint(),
+            VersionedRequest.of(ApiKey.CONSUMER_GROUP_HEARTBEAT, NEWEST, request));
+  }
+
+  /// @param isFull whether to say everything, because the coordinator may not know it
+  private ConsumerGroupHeartbeatRequest request(boolean isFull) {
+    lock.lock();
+    try {
+      hasAsked = true;
+      var request =
+          ConsumerGroupHeartbeatRequest.builder()
+              .groupId(settings.groupId())
+              .memberId(memberId)
+              .memberEpoch(epoch)
+              .instanceId(settings.instanceId())
+              .rebalanceTimeoutMs(-1)
+              .subscribedTopicNames(null)
+              .topicPartitions(null);
+      if (isFull || epoch == NOT_JOINED || (mustSubscribe && epoch > NOT_JOINED)) {
+        mustSubscribe = false;
+        request
+            .rebalanceTimeoutMs((int) settings.announcedHandOver(cluster).toMillis())
+            .subscribedTopicNames(topics);
+      }
+      if (epoch >= NOT_JOINED && (isFull || mustReport || epoch == NOT_JOINED)) {
+        request.topicPartitions(ownedByTopic());
+        mustReport = false;
+      }
+      return request.build();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private List<TopicPartitions> ownedByTopic() {
+    if (epoch == NOT_JOINED) {
+      return List.of();
+    }
+    ClusterView view = cluster.metadata().view();
+    List<TopicPartition> known =
+        owned.stream().filter(partition -> view.topic(partition.topic()) != null).toList();
+    return ByTopic.indexes(
+        known,
+        (topic, partitions) ->
+            TopicPartitions.builder().topicId(view.topicId(topic)).partitions(partitions).build());
+  }
+
+  private void accept(ConsumerGroupHeartbeatResponse response) {
+    lock.lock();
+    try {
+      if (isClosed) {
+        return;
+      }
+      epoch = response.memberEpoch();
+      if (response.assignment() != null) {
+        target =
+            response.assignment().topicPartitions().stream()
+                .map(topic -> new Part(topic.topicId(), topic.partitions()))
+                .toList();
+        changed.signalAll();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns false if the membership has ended.
+  private boolean handle(ErrorCode error, @Nullable String message) {
+    if (Cluster.isMoved(error)) {
+      cluster.forgetCoordinator(CoordinatorKind.GROUP, settings.groupId());
+      return true;
+    }
+    if (error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+        || error == ErrorCode.UNRELEASED_INSTANCE_ID) {
+      return true;
+    }
+    if (error == ErrorCode.FENCED_MEMBER_EPOCH || error == ErrorCode.UNKNOWN_MEMBER_ID) {
+      lock.lock();
+      try {
+        if (isClosing) {
+          return true;
+        }
+        epoch = NOT_JOINED;
+        isLost = true;
+        target = null;
+        changed.signalAll();
+        return true;
+      } finally {
+        lock.unlock();
+      }
+    }
+    end();
+    String group = settings.subject();
+    owner.failed(
+        error == ErrorCode.FENCED_INSTANCE_ID
+            ? new ClientException.Fenced(
+                "another program is member '" + settings.instanceId() + "' of " + group)
+            : ClientException.Refused.because("joining " + group, error, message));
+    return false;
+  }
+
+  /// Ends both tasks.
+  private void end() {
+    stopFollowing();
+    stopBeating();
+  }
+
+  private void stopFollowing() {
+    lock.lock();
+    try {
+      isClosing = true;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void stopBeating() {
+    lock.lock();
+    try {
+      isClosed = true;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The body of the task that takes over assignments.
+  private void follow() throws InterruptedException {
+    int failures = 0;
+    Trouble assignment = cluster.observation().trouble("the assignment of " + settings.subject());
+    while (awaitNews()) {
+      News news = takeNews();
+      try {
+        if (news.isLost) {
+          owner.lost(news.before);
+        }
+        if (news.target != null) {
+          take(news.isLost ? Set.of() : news.before, resolve(news.target));
+        }
+        failures = 0;
+        assignment.end();
+      } catch (ClientException.TimedOut e) {
+        assignment.retry(e);
+        putBack(news);
+        cluster.host().clock().sleep(cluster.pause(failures++));
+      } catch (ClientException e) {
+        end();
+        owner.failed(e);
+      }
+    }
+  }
+
+  /// The changes that the task which applies assignments has not seen yet.
+  ///
+  /// @param before what this member worked on
+  /// @param isLost whether that belongs to others by now
+  /// @param target what it has to work on; null if that has not changed
+  private record News(Set<TopicPartition> before, boolean isLost, @Nullable List<Part> target) {}
+
+  private News takeNews() {
+    lock.lock();
+    try {
+      News news = new News(new TreeSet<>(owned), isLost, target);
+      if (isLost) {
+        owned.clear();
+      }
+      isLost = false;
+      target = null;
+      return news;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Has an assignment taken over later, unless there is a newer one.
+  private void putBack(News news) {
+    lock.lock();
+    try {
+      if (target == null && !isLost) {
+        target = news.target;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean awaitNews() throws InterruptedException {
+    lock.lock();
+    try {
+      while (!isClosing && target == null && !isLost) {
+        changed.await();
+      }
+      return !isClosing;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Set<TopicPartition> resolve(List<Part> parts) {
+    Set<TopicPartition> partitions = new TreeSet<>();
+    Map<Uuid, String> names = new HashMap<>();
+    for (Part part : parts) {
+      String name = names.computeIfAbsent(part.topic, cluster::topicName);
+      part.partitions.forEach(index -> partitions.add(new TopicPartition(name, index)));
+    }
+    return partitions;
+  }
+
+  private void take(Set<TopicPartition> before, Set<TopicPartition> now) {
+    Set<TopicPartition> taken = new TreeSet<>(before);
+    taken.removeAll(now);
+    Set<TopicPartition> added = new TreeSet<>(now);
+    added.removeAll(before);
+    if (!taken.isEmpty()) {
+      owner.revoked(taken);
+    }
+    lock.lock();
+    try {
+      if (isLost) {
+        owned.removeAll(taken);
+        return;
+      }
+      owned.clear();
+      owned.addAll(now);
+      mustReport = true;
+      isHurried = true;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+    if (!added.isEmpty()) {
+      owner.assigned(added);
+    }
+  }
+
+  @Override
+  public void close() {
+    stopFollowing();
+    try {
+      // It may be giving up partitions. To commit what is done, this has to stay a member.
+      following.join();
+      stopBeating();
+      beating.join();
+      if (prepareToLeave()) {
+        send(request(false));
+      }
+    } catch (IOException | ClientException e) {
+      // The coordinator notices it by the silence.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      stopBeating();
+    }
+  }
+
+  /// Returns false if the coordinator cannot know this member.
+  private boolean prepareToLeave() {
+    lock.lock();
+    try {
+      epoch = settings.instanceId() == null ? LEAVE : LEAVE_FOR_A_WHILE;
+      return hasAsked;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

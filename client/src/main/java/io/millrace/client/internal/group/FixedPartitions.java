@@ -1,0 +1,22 @@
+package io.millrace.client.internal.group;
+
+import io.millrace.protocol.TopicPartition;
+import java.util.Set;
+
+/// Partitions that a program has chosen itself. The group only keeps their offsets.
+public final class FixedPartitions implements Membership {
+  public FixedPartitions(Set<TopicPartition> partitions, Owner owner) {
+    owner.assigned(partitions);
+  }
+
+  @Override
+  public Member member() {
+    return Member.NONE;
+  }
+
+  @Override
+  public void refresh() {}
+
+  @Override
+  public void close() {}
+}

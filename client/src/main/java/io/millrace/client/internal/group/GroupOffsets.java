@@ -1,0 +1,257 @@
+package io.millrace.client.internal.group;
+
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.CoordinatorKind;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.cluster.TopicIdentity;
+import io.millrace.client.internal.group.Membership.Member;
+import io.millrace.connection.VersionedRequest;
+import io.millrace.protocol.ByTopic;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.OffsetCommitRequest;
+import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
+import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestTopic;
+import io.millrace.protocol.message.OffsetCommitResponse;
+import io.millrace.protocol.message.OffsetFetchRequest;
+import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
+import io.millrace.protocol.message.OffsetFetchResponse;
+import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
+import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The committed offsets of a group: the next record to be read in each partition.
+public final class GroupOffsets {
+  private static final int NEWEST_COMMIT = 10;
+  private static final int LAST_COMMIT_WITH_NAMES = 9;
+
+  /// The newest version in which topics have their names.
+  private static final int NEWEST_FETCH = 9;
+
+  private static final int FIRST_WITH_GROUPS = 8;
+
+  private final Cluster cluster;
+  private final String groupId;
+
+  public GroupOffsets(Cluster cluster, String groupId) {
+    this.cluster = cluster;
+    this.groupId = groupId;
+  }
+
+  public String groupId() {
+    return groupId;
+  }
+
+  /// Commits offsets, whatever topics have the names now. Returns why the group does not take them
+  /// from this member; `NONE` if it does.
+  ///
+  /// @throws ClientException if it is refused for another reason, or no node answers
+  public ErrorCode commit(
+      Map<TopicPartition, Long> offsets, Member member, @Nullable String instanceId) {
+    Map<TopicPartition, Done> done = new TreeMap<>();
+    offsets.forEach((partition, offset) -> done.put(partition, new Done(Uuid.ZERO, offset)));
+    return commitRead(done, member, instanceId);
+  }
+
+  /// Commits how far topics were read. Clusters that know their ids in commits refuse what is about
+  /// a deleted one.
+  public ErrorCode commitRead(
+      Map<TopicPartition, Done> offsets, Member member, @Nullable String instanceId) {
+    if (offsets.isEmpty()) {
+      return ErrorCode.NONE;
+    }
+    boolean hasIds = offsets.values().stream().noneMatch(done -> done.topic().isZero());
+    OffsetCommitRequest request =
+        OffsetCommitRequest.builder()
+            .groupId(groupId)
+            .memberId(member.id())
+            .generationIdOrMemberEpoch(member.epoch())
+            .groupInstanceId(instanceId)
+            .topics(
+                ByTopic.list(
+                    offsets.entrySet(),
+                    each -> new TopicIdentity(each.getKey().topic(), each.getValue().topic()),
+                    GroupOffsets::partition,
+                    (topic, partitions) ->
+                        OffsetCommitRequestTopic.builder()
+                            .name(topic.name())
+                            .topicId(topic.id())
+                            .partitions(partitions)
+                            .build()))
+            .build();
+    String what = "committing offsets of group '" + groupId + "'";
+    OffsetCommitResponse response =
+        cluster.atCoordinator(
+            CoordinatorKind.GROUP,
+            groupId,
+            what,
+            VersionedRequest.of(
+                ApiKey.OFFSET_COMMIT, hasIds ? NEWEST_COMMIT : LAST_COMMIT_WITH_NAMES, request),
+            OffsetCommitResponse.class,
+            GroupOffsets::error);
+    ErrorCode error = error(response);
+    if (error == ErrorCode.NONE || isAboutMembership(error)) {
+      return error;
+    }
+    throw ClientException.Refused.because(what, error, null);
+  }
+
+  private static OffsetCommitRequestPartition partition(Map.Entry<TopicPartition, Done> done) {
+    return OffsetCommitRequestPartition.builder()
+        .partitionIndex(done.getKey().partition())
+        .committedOffset(done.getValue().offset())
+        .committedLeaderEpoch(done.getValue().leaderEpoch())
+        .committedMetadata("")
+        .build();
+  }
+
+  private static ErrorCode error(OffsetCommitResponse response) {
+    return response.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .map(partition -> ErrorCode.forCode(partition.errorCode()))
+        .filter(error -> error != ErrorCode.NONE)
+        .findFirst()
+        .orElse(ErrorCode.NONE);
+  }
+
+  /// Whether the coordinator sees this member differently than it does itself.
+  static boolean isAboutMembership(ErrorCode error) {
+    return switch (error) {
+      case STALE_MEMBER_EPOCH,
+          FENCED_MEMBER_EPOCH,
+          UNKNOWN_MEMBER_ID,
+          ILLEGAL_GENERATION,
+          REBALANCE_IN_PROGRESS,
+          FENCED_INSTANCE_ID ->
+          true;
+      default -> false;
+    };
+  }
+
+  /// The committed offsets of these partitions; those without one are left out.
+  public Map<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
+    return withoutEpochs(committedWithEpochs(partitions));
+  }
+
+  /// The same, with the leader epochs that were committed.
+  public Map<TopicPartition, Done> committedWithEpochs(Collection<TopicPartition> partitions) {
+    return fetch(topics(partitions));
+  }
+
+  private static Map<TopicPartition, Long> withoutEpochs(Map<TopicPartition, Done> committed) {
+    Map<TopicPartition, Long> offsets = new TreeMap<>();
+    committed.forEach((partition, done) -> offsets.put(partition, done.offset()));
+    return offsets;
+  }
+
+  private static List<OffsetFetchRequestTopics> topics(Collection<TopicPartition> partitions) {
+    return ByTopic.indexes(
+        partitions,
+        (name, indexes) ->
+            OffsetFetchRequestTopics.builder().name(name).partitionIndexes(indexes).build());
+  }
+
+  /// All committed offsets.
+  public Map<TopicPartition, Long> committed() {
+    return withoutEpochs(fetch(null));
+  }
+
+  /// Those of the partitions with an offset in a transaction that has not ended yet. Where to begin
+  /// with them depends on how it ends.
+  public Set<TopicPartition> undecided(Collection<TopicPartition> partitions) {
+    OffsetFetchResponse response =
+        ask(topics(partitions), answer -> ErrorCode.forCode(group(answer).errorCode()));
+    Set<TopicPartition> undecided = new TreeSet<>();
+    for (OffsetFetchResponseTopics topic : group(response).topics()) {
+      for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+        if (partition.errorCode() == ErrorCode.UNSTABLE_OFFSET_COMMIT.code()) {
+          undecided.add(new TopicPartition(topic.name(), partition.partitionIndex()));
+        }
+      }
+    }
+    return undecided;
+  }
+
+  private OffsetFetchResponse ask(
+      @Nullable List<OffsetFetchRequestTopics> topics,
+      Function<OffsetFetchResponse, ErrorCode> error) {
+    return cluster.atCoordinator(
+        CoordinatorKind.GROUP,
+        groupId,
+        asking(),
+        new VersionedRequest(
+            ApiKey.OFFSET_FETCH, NEWEST_FETCH, version -> request(version, topics)),
+        OffsetFetchResponse.class,
+        error);
+  }
+
+  private String asking() {
+    return "asking for the offsets of group '" + groupId + "'";
+  }
+
+  private Map<TopicPartition, Done> fetch(@Nullable List<OffsetFetchRequestTopics> topics) {
+    OffsetFetchResponse response =
+        ask(
+            topics,
+            answer -> {
+              ErrorCode error = error(answer);
+              // The offsets of a transaction that has not ended yet.
+              return error == ErrorCode.UNSTABLE_OFFSET_COMMIT
+                  ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+                  : error;
+            });
+    ErrorCode error = error(response);
+    if (error != ErrorCode.NONE) {
+      throw ClientException.Refused.because(asking(), error, null);
+    }
+    Map<TopicPartition, Done> offsets = new TreeMap<>();
+    for (OffsetFetchResponseTopics topic : group(response).topics()) {
+      for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+        if (partition.committedOffset() >= 0) {
+          offsets.put(
+              new TopicPartition(topic.name(), partition.partitionIndex()),
+              new Done(Uuid.ZERO, partition.committedOffset(), partition.committedLeaderEpoch()));
+        }
+      }
+    }
+    return offsets;
+  }
+
+  private OffsetFetchRequest request(int version, @Nullable List<OffsetFetchRequestTopics> topics) {
+    if (version < FIRST_WITH_GROUPS) {
+      throw new ClientException.Refused(
+          ErrorCode.UNSUPPORTED_VERSION, "the cluster is older than Apache Kafka 3.0");
+    }
+    var group = OffsetFetchRequestGroup.builder().groupId(groupId).topics(topics);
+    return OffsetFetchRequest.builder().requireStable(true).groups(List.of(group.build())).build();
+  }
+
+  private static OffsetFetchResponseGroup group(OffsetFetchResponse response) {
+    return response.groups().getFirst();
+  }
+
+  private static ErrorCode error(OffsetFetchResponse response) {
+    OffsetFetchResponseGroup group = group(response);
+    ErrorCode error = ErrorCode.forCode(group.errorCode());
+    if (error != ErrorCode.NONE) {
+      return error;
+    }
+    return group.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .map(partition -> ErrorCode.forCode(partition.errorCode()))
+        .filter(each -> each != ErrorCode.NONE)
+        .findFirst()
+        .orElse(ErrorCode.NONE);
+  }
+}

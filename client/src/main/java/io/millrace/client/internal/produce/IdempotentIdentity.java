@@ -1,0 +1,131 @@
+package io.millrace.client.internal.produce;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.produce.Acks;
+import io.millrace.connection.VersionedRequest;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.InitProducerIdRequest;
+import io.millrace.protocol.message.InitProducerIdResponse;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// A producer outside of transactions. It gets its id from the cluster when it has something to
+/// send. Without acknowledgement by all replicas it has none, since nothing is repeated safely
+/// then.
+final class IdempotentIdentity implements Identity {
+  private static final int NEWEST_PRODUCE = 13;
+  private static final int NEWEST_INIT = 5;
+
+  private final Cluster cluster;
+  private final Runnable onChange;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private volatile @Nullable ProducerId id;
+  private volatile @Nullable ClientException refusal;
+
+  @GuardedBy("lock")
+  private boolean isAsking;
+
+  /// @param onChange run when the id is there, or never will be
+  IdempotentIdentity(Cluster cluster, Acks acks, Runnable onChange) {
+    this.cluster = cluster;
+    this.onChange = onChange;
+    this.id = acks == Acks.ALL ? null : ProducerId.NONE;
+  }
+
+  @Override
+  public @Nullable ProducerId current() {
+    ProducerId known = id;
+    if (known == null) {
+      ask();
+    }
+    return known;
+  }
+
+  @Override
+  public @Nullable ClientException refusal() {
+    return refusal;
+  }
+
+  @Override
+  public void replace(ProducerId used) {
+    lock.lock();
+    try {
+      if (used.equals(id)) {
+        id = null;
+      }
+    } finally {
+      lock.unlock();
+    }
+    ask();
+  }
+
+  private void ask() {
+    lock.lock();
+    try {
+      if (isAsking || id != null) {
+        return;
+      }
+      isAsking = true;
+      refusal = null;
+    } finally {
+      lock.unlock();
+    }
+    cluster.host().tasks().start("producer id", this::init);
+  }
+
+  private void init() {
+    InitProducerIdRequest request =
+        InitProducerIdRequest.builder().transactionalId(null).transactionTimeoutMs(0).build();
+    try {
+      InitProducerIdResponse response =
+          cluster.atAny(
+              "asking for a producer id",
+              VersionedRequest.of(ApiKey.INIT_PRODUCER_ID, NEWEST_INIT, request),
+              InitProducerIdResponse.class,
+              answer -> ErrorCode.forCode(answer.errorCode()));
+      ErrorCode error = ErrorCode.forCode(response.errorCode());
+      if (error == ErrorCode.NONE) {
+        id = new ProducerId(response.producerId(), response.producerEpoch());
+      } else {
+        refusal = ClientException.Refused.because("sending records", error, null);
+      }
+    } catch (ClientException.TimedOut e) {
+      // Records that wait for it say so when their own time is over, and new ones ask again.
+    } catch (ClientException e) {
+      refusal = e;
+    } finally {
+      lock.lock();
+      try {
+        isAsking = false;
+      } finally {
+        lock.unlock();
+      }
+    }
+    onChange.run();
+  }
+
+  @Override
+  public @Nullable String transactionalId() {
+    return null;
+  }
+
+  @Override
+  public boolean admits(TopicPartition partition) {
+    return true;
+  }
+
+  @Override
+  public int newestProduce() {
+    return NEWEST_PRODUCE;
+  }
+
+  @Override
+  public ClientException failed(ClientException reason) {
+    return reason;
+  }
+}

@@ -1,0 +1,43 @@
+package io.millrace.client.internal.produce;
+
+import io.millrace.client.observe.Tracer;
+import io.millrace.protocol.record.RecordHeader;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// A record in bytes.
+///
+/// @param partition -1 to choose one
+/// @param partitioner the program's choice for a number of partitions; null for the usual one
+/// @param span ends with the outcome
+@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+public record Outgoing(
+    int partition,
+    byte @Nullable [] key,
+    byte @Nullable [] value,
+    List<RecordHeader> headers,
+    long timeMs,
+    @Nullable IntUnaryOperator partitioner,
+    Tracer.Span span) {
+  private static final int OVERHEAD = 24;
+
+  public Outgoing(
+      int partition,
+      byte @Nullable [] key,
+      byte @Nullable [] value,
+      List<RecordHeader> headers,
+      long timeMs) {
+    this(partition, key, value, headers, timeMs, null, Tracer.Span.NONE);
+  }
+
+  /// About what it takes in memory.
+  int size() {
+    int size = OVERHEAD + (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
+    for (RecordHeader header : headers) {
+      size += header.key().length() + OVERHEAD;
+      size += header.value() == null ? 0 : header.value().remaining();
+    }
+    return size;
+  }
+}

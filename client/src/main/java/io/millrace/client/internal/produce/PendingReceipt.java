@@ -1,0 +1,112 @@
+package io.millrace.client.internal.produce;
+
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.observe.ClientEvent.Kind;
+import io.millrace.client.observe.Metric;
+import io.millrace.client.observe.Tracer;
+import io.millrace.client.record.Receipt;
+import io.millrace.host.StopSignal;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// The future of a record. It counts the outcome, reports a failure, and ends the record's span.
+final class PendingReceipt extends CompletableFuture<Receipt> {
+  private final Observation observation;
+  private final String topic;
+  private final Tracer.Span span;
+
+  /// Whether the program is sure to hear of a failure. Most do not look at the future of `post`.
+  private final boolean isWatched;
+
+  /// A client that stops fails records whose answer may still come.
+  private final AtomicBoolean hasOutcome = new AtomicBoolean();
+
+  private volatile @Nullable StopSignal completion;
+
+  PendingReceipt(Observation observation, String topic, Outgoing record, boolean isWatched) {
+    this.observation = observation;
+    this.topic = topic;
+    this.span = record.span();
+    this.isWatched = isWatched;
+  }
+
+  @Override
+  public boolean complete(Receipt receipt) {
+    if (!hasOutcome.getAndSet(true)) {
+      observation.metrics().add(Metric.RECORDS_SENT, 1);
+      span.end(null);
+    }
+    return super.complete(receipt);
+  }
+
+  /// The program may call this too, as `orTimeout` does. The record is still on its way then.
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    if (failure instanceof ClientException && !hasOutcome.getAndSet(true)) {
+      report(failure);
+    }
+    return super.completeExceptionally(failure);
+  }
+
+  private void report(Throwable failure) {
+    observation.metrics().add(Metric.SEND_FAILURES, 1);
+    span.end(failure);
+    String subject = "topic '" + topic + "'";
+    String text = "a record was not sent: " + failure.getMessage();
+    if (isWatched) {
+      observation.events().reportQuietly(Kind.SEND_FAILED, subject, text, failure);
+    } else {
+      observation.events().report(Kind.SEND_FAILED, subject, text, failure);
+    }
+  }
+
+  @Override
+  public Receipt join() {
+    checkMayWait();
+    return super.join();
+  }
+
+  @Override
+  public Receipt get() throws InterruptedException, ExecutionException {
+    checkMayWait();
+    return super.get();
+  }
+
+  @Override
+  public Receipt get(long timeout, TimeUnit unit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    checkMayWait();
+    if (!isDone()) {
+      // On the client's clock, which may be a simulated one.
+      Duration limit = Duration.ofNanos(Math.clamp(unit.toNanos(timeout), 0, Long.MAX_VALUE / 4));
+      if (!completion().await(limit) && !isDone()) {
+        throw new TimeoutException("a record for topic '" + topic + "' has no receipt yet");
+      }
+    }
+    return super.get();
+  }
+
+  /// There is one signal for all waits, so that a program that polls adds nothing to the future.
+  private StopSignal completion() {
+    StopSignal signal = completion;
+    if (signal == null) {
+      StopSignal added = new StopSignal(observation.clock());
+      var unused = whenComplete((receipt, failure) -> added.give());
+      completion = signal = added;
+    }
+    return signal;
+  }
+
+  private void checkMayWait() {
+    if (!isDone()) {
+      CallbackScope.checkMayWait("waiting for a receipt");
+    }
+  }
+}

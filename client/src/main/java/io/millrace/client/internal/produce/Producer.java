@@ -1,0 +1,456 @@
+package io.millrace.client.internal.produce;
+
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.Metadata;
+import io.millrace.client.cluster.Node;
+import io.millrace.client.cluster.TopicView;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.MetricValues;
+import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.observe.ClientEvent;
+import io.millrace.client.observe.Metric;
+import io.millrace.client.record.Receipt;
+import io.millrace.client.record.SendCallback;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.host.StopSignal;
+import io.millrace.protocol.TopicPartition;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Sends records to the leaders of their partitions. Start here.
+///
+/// A record goes to the [TopicQueue] of its topic and from there to a [PartitionQueue]. While that
+/// has batches, it is offered to the [NodeSender] of its leader, which takes one batch at a time. A
+/// failed batch returns to the queue, and after a pause it is offered to the current leader.
+public final class Producer implements Closeable {
+
+  private static final Duration EXPIRY_CHECK = Duration.ofMillis(500);
+
+  private final Cluster cluster;
+  private final ProduceSettings settings;
+  private final Identity identity;
+  private final BufferMemory memory;
+  private final Announcements announcements = new Announcements();
+  private final StopSignal stop;
+  private final Map<String, TopicQueue> topics = new ConcurrentSkipListMap<>();
+  private final Map<Integer, NodeSender> senders = new ConcurrentHashMap<>();
+  private final Runnable onMetadata = this::placeWaiting;
+  private final Consumer<ClientException> onFailure = this::breakDown;
+  private final Observation observation;
+  private final MetricValues.Gauge buffered;
+
+  /// The partitions whose last batch has failed.
+  private final Map<TopicPartition, Trouble> troubles = new ConcurrentHashMap<>();
+
+  /// No more records are taken.
+  private volatile boolean isClosed;
+
+  /// Nothing is sent any more.
+  private volatile boolean hasEnded;
+
+  /// A producer outside of transactions.
+  public Producer(Cluster cluster, ProduceSettings settings) {
+    this(
+        cluster,
+        settings,
+        producer -> new IdempotentIdentity(cluster, settings.acks(), producer::placeWaiting));
+  }
+
+  Producer(Cluster cluster, ProduceSettings settings, Function<Producer, Identity> identity) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.memory = new BufferMemory(cluster.host().clock(), settings.bufferBytes());
+    this.stop = new StopSignal(cluster.host().clock());
+    this.observation = cluster.observation();
+    this.buffered = observation.metrics().register(Metric.BUFFERED_BYTES, memory::used);
+    this.identity = identity.apply(this);
+    cluster.supervisor().onFailure(onFailure);
+    cluster.metadata().onChange(onMetadata);
+    cluster.host().tasks().start("expiry of records", this::expire);
+  }
+
+  /// Sends a record without waiting for anything. If there is no room for it, that is its failure.
+  public CompletableFuture<Receipt> send(String topic, Outgoing record) {
+    CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, false);
+    send(topic, record, receipt);
+    return receipt;
+  }
+
+  /// The same with a callback. It is registered first, so that no later outcome overtakes it.
+  public void send(String topic, Outgoing record, SendCallback callback) {
+    CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, true);
+    var unused =
+        receipt.whenComplete(
+            (stored, failure) -> {
+              try {
+                callback.completed(stored, (ClientException) failure);
+              } catch (Throwable e) {
+                observation
+                    .events()
+                    .report(
+                        ClientEvent.Kind.CALLBACK_FAILED,
+                        "topic '" + topic + "'",
+                        "a callback threw " + e,
+                        e);
+              }
+            });
+    send(topic, record, receipt);
+  }
+
+  private void send(String topic, Outgoing record, CompletableFuture<Receipt> receipt) {
+    if (isClosed) {
+      receipt.completeExceptionally(closed());
+    } else if (!memory.tryTake(record.size())) {
+      receipt.completeExceptionally(memory.full());
+    } else {
+      add(topic, record, receipt);
+    }
+  }
+
+  /// Sends a record, and waits for room if there is none.
+  public CompletableFuture<Receipt> sendWhenRoom(String topic, Outgoing record) {
+    reserve(record);
+    return sendReserved(topic, record, false);
+  }
+
+  /// Sends a record, and waits until it is acknowledged.
+  public Receipt sendAndWait(String topic, Outgoing record) {
+    reserve(record);
+    try {
+      return sendReserved(topic, record, true).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ClientException cause) {
+        throw cause;
+      }
+      throw e;
+    }
+  }
+
+  /// Waits for room for a record. The caller then calls [#sendReserved] or [#release].
+  void reserve(Outgoing record) {
+    if (memory.tryTake(record.size())) {
+      return;
+    }
+    try {
+      CallbackScope.checkMayWait("waiting for room in the buffer");
+      memory.take(record.size(), cluster.host().clock().deadlineIn(settings.deliveryTimeout()));
+    } catch (RuntimeException e) {
+      record.span().end(e);
+      throw e;
+    }
+  }
+
+  void release(Outgoing record) {
+    memory.release(record.size());
+  }
+
+  /// @param isWatched whether the program hears of a failure without looking at the future
+  CompletableFuture<Receipt> sendReserved(String topic, Outgoing record, boolean isWatched) {
+    if (isClosed) {
+      ClientException refusal = closed();
+      release(record);
+      record.span().end(refusal);
+      throw refusal;
+    }
+    CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, isWatched);
+    add(topic, record, receipt);
+    return receipt;
+  }
+
+  private ClientException closed() {
+    ClientException failure = cluster.supervisor().failure();
+    return failure == null ? new ClientException.Closed("the client was closed") : failure;
+  }
+
+  /// Fails everything, also what is on its way: the task that would hear of it may be gone.
+  private void breakDown(ClientException reason) {
+    isClosed = true;
+    hasEnded = true;
+    abandon(reason);
+    announcements.of(
+        () ->
+            unfinished().stream()
+                .<Runnable>map(receipt -> () -> receipt.completeExceptionally(reason))
+                .toList());
+  }
+
+  private void add(String name, Outgoing record, CompletableFuture<Receipt> receipt) {
+    TopicQueue topic = topic(name);
+    if (topic.isMissing()) {
+      leaveIfGone(topic);
+    }
+    boolean isFirst = topic.add(record, receipt);
+    if (topic.queues().isEmpty()) {
+      // Both are asked for at the same time. After the record was added, so that the news find it.
+      identity.current();
+      TopicView view =
+          isFirst ? cluster.metadata().use(name) : cluster.metadata().view().topic(name);
+      if (view != null) {
+        update(topic, view);
+      }
+    } else if (isFirst) {
+      lookUpIfNeeded(topic);
+    }
+    if (hasEnded) {
+      abandon(closed());
+    } else if (identity.transactionalId() != null) {
+      ClientException refusal = identity.refusal();
+      if (refusal != null) {
+        abandon(refusal);
+      }
+    }
+  }
+
+  private TopicQueue topic(String name) {
+    TopicQueue known = topics.get(name);
+    return known != null
+        ? known
+        : topics.computeIfAbsent(
+            name,
+            key ->
+                new TopicQueue(
+                    key, cluster.host(), settings, identity, memory, announcements, this::next));
+  }
+
+  private void update(TopicQueue topic, TopicView view) {
+    topic.update(
+        view,
+        new ClientException.Aborted(
+            "topic '" + topic.name() + "' was deleted, and made anew under its name", null));
+    lookUpIfNeeded(topic);
+  }
+
+  private void lookUpIfNeeded(TopicQueue topic) {
+    topic
+        .beginLookUp()
+        .ifPresent(
+            number ->
+                cluster
+                    .host()
+                    .tasks()
+                    .start("partitions of " + topic.name(), () -> lookUp(topic, number)));
+  }
+
+  /// Sends the records for partitions that were added lately, and refuses the other waiting ones.
+  private void lookUp(TopicQueue topic, long number) {
+    try {
+      TopicView view = cluster.metadata().describeFresh(topic.name(), cluster.patience());
+      update(topic, view);
+      topic.refuseMissing(view, number);
+    } catch (ClientException.TimedOut e) {
+      // The records wait for the next look-up, until their own deadlines.
+    } catch (ClientException e) {
+      topic.expire(e);
+    } finally {
+      topic.endLookUp();
+    }
+    lookUpIfNeeded(topic);
+  }
+
+  private void next(PartitionQueue queue, PartitionQueue.Next next) {
+    switch (next) {
+      case NOTHING -> {}
+      case PLACE -> place(queue);
+      case PLACE_LATER -> placeLater(queue);
+      case WAKE -> {
+        Node leader = cluster.metadata().view().leader(queue.partition());
+        NodeSender sender = leader == null ? null : senders.get(leader.id());
+        if (sender != null) {
+          sender.wake();
+        }
+      }
+    }
+  }
+
+  /// Offers a queue to the sender of its leader, or has it wait until there is one.
+  private void place(PartitionQueue queue) {
+    if (hasEnded) {
+      queue.abandon(closed());
+      return;
+    }
+    Node leader = cluster.leader(queue.partition());
+    if (leader == null) {
+      trouble(queue).retry("it has no leader", null);
+      queue.pause();
+      placeLater(queue);
+      return;
+    }
+    NodeSender sender = senders.get(leader.id());
+    if (sender == null || !sender.node().equals(leader)) {
+      sender = sender(leader);
+    }
+    queue.moveTo(sender);
+    if (!sender.offer(queue)) {
+      queue.pause();
+      placeLater(queue);
+    }
+  }
+
+  private NodeSender sender(Node node) {
+    return senders.compute(
+        node.id(),
+        (id, old) -> {
+          if (old != null && old.node().equals(node)) {
+            return old;
+          }
+          if (old != null) {
+            old.close();
+          }
+          return new NodeSender(cluster, node, settings, identity, new Owner());
+        });
+  }
+
+  private void placeLater(PartitionQueue queue) {
+    cluster
+        .host()
+        .tasks()
+        .start(
+            "retry of " + queue.partition(),
+            () -> {
+              cluster.host().clock().sleep(cluster.pause(1));
+              if (queue.resume()) {
+                place(queue);
+              }
+            });
+  }
+
+  private Trouble trouble(PartitionQueue queue) {
+    return troubles.computeIfAbsent(
+        queue.partition(), partition -> observation.trouble("sending to " + partition));
+  }
+
+  private final class Owner implements NodeSender.Owner {
+    @Override
+    public void next(PartitionQueue queue, PartitionQueue.Next next) {
+      Producer.this.next(queue, next);
+    }
+
+    @Override
+    public void retries(PartitionQueue queue, String reason) {
+      trouble(queue).retry(reason, null);
+    }
+
+    @Override
+    public void answered(PartitionQueue queue) {
+      Trouble over = troubles.isEmpty() ? null : troubles.remove(queue.partition());
+      if (over != null) {
+        over.end();
+      }
+    }
+
+    @Override
+    public void unreachable(List<PartitionQueue> queues, @Nullable IOException cause) {
+      cluster.metadata().refresh();
+      for (PartitionQueue queue : queues) {
+        if (cause != null) {
+          trouble(queue).retry(cause);
+        }
+        queue.pause();
+        placeLater(queue);
+      }
+    }
+  }
+
+  /// Places what has waited for news: of topics, of leaders, of who this producer is.
+  void placeWaiting() {
+    Metadata metadata = cluster.metadata();
+    for (TopicQueue topic : topics.values()) {
+      TopicView view = metadata.view().topic(topic.name());
+      if (view != null) {
+        update(topic, view);
+      } else {
+        leaveIfGone(topic);
+      }
+      for (PartitionQueue queue : topic.queues()) {
+        queue.abandonIfRefused();
+        if (queue.unpark()) {
+          place(queue);
+        }
+      }
+    }
+  }
+
+  /// Gives up what waits for a topic that is not there. Nodes hear of topics at different times, so
+  /// that takes a moment to be sure of.
+  private void leaveIfGone(TopicQueue topic) {
+    ClientException refusal = cluster.metadata().refusal(topic.name());
+    if (refusal == null) {
+      topic.miss();
+    } else {
+      topic.leave(refusal);
+    }
+  }
+
+  /// The body of the task that gives up what has waited too long.
+  private void expire() throws InterruptedException {
+    while (!stop.await(EXPIRY_CHECK)) {
+      for (TopicQueue topic : topics.values()) {
+        topic.expire(null);
+        topic.queues().forEach(PartitionQueue::expire);
+      }
+    }
+  }
+
+  /// Waits until everything that was sent before is acknowledged or has failed, and whoever has
+  /// sent it knows.
+  public void flush() {
+    if (CallbackScope.isInside() && unfinished().stream().anyMatch(each -> !each.isDone())) {
+      CallbackScope.checkMayWait("flush");
+    }
+    awaitReceipts(Deadline.NEVER);
+    announcements.await(cluster.host().clock(), Deadline.NEVER);
+  }
+
+  private void awaitReceipts(Deadline deadline) {
+    unfinished().forEach(receipt -> announcements.await(receipt, cluster.host().clock(), deadline));
+  }
+
+  private List<CompletableFuture<Receipt>> unfinished() {
+    List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
+    topics.values().forEach(topic -> topic.addUnfinished(receipts));
+    return receipts;
+  }
+
+  /// Fails all that is not on its way.
+  void abandon(ClientException reason) {
+    for (TopicQueue topic : topics.values()) {
+      topic.expire(reason);
+      topic.queues().forEach(queue -> queue.abandon(reason));
+    }
+  }
+
+  /// Sends what is left, then ends.
+  ///
+  /// Both waits have a deadline. A callback that calls `System.exit` never returns while a shutdown
+  /// hook closes the client, and it holds up the later receipts of its node.
+  @Override
+  public void close() {
+    isClosed = true;
+    Clock clock = cluster.host().clock();
+    awaitReceipts(
+        clock.deadlineIn(settings.deliveryTimeout().plus(cluster.settings().requestTimeout())));
+    announcements.await(clock, cluster.requestDeadline());
+    hasEnded = true;
+    // What came while it was closed.
+    abandon(closed());
+    stop.give();
+    cluster.metadata().ignore(onMetadata);
+    cluster.supervisor().ignore(onFailure);
+    buffered.close();
+    senders.values().forEach(NodeSender::close);
+  }
+}

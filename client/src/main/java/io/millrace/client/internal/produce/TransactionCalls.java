@@ -1,0 +1,236 @@
+package io.millrace.client.internal.produce;
+
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.CoordinatorKind;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.Membership.Member;
+import io.millrace.connection.VersionedRequest;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.ByTopic;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.AddOffsetsToTxnRequest;
+import io.millrace.protocol.message.AddOffsetsToTxnResponse;
+import io.millrace.protocol.message.AddPartitionsToTxnRequest;
+import io.millrace.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
+import io.millrace.protocol.message.AddPartitionsToTxnResponse;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.EndTxnRequest;
+import io.millrace.protocol.message.EndTxnResponse;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.InitProducerIdRequest;
+import io.millrace.protocol.message.InitProducerIdResponse;
+import io.millrace.protocol.message.TxnOffsetCommitRequest;
+import io.millrace.protocol.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
+import io.millrace.protocol.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
+import io.millrace.protocol.message.TxnOffsetCommitResponse;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/// The requests of transactions, each tried until it has an answer that counts.
+///
+/// Clusters with version 2 of the protocol (KIP-890) give a producer a new epoch with each
+/// transaction, and see from its records and offsets what belongs to it. With version 1 they have
+/// to be told before.
+final class TransactionCalls {
+  private static final int NEWEST_INIT = 5;
+  private static final int NEWEST_ADD_PARTITIONS = 3;
+  private static final int NEWEST_ADD_OFFSETS = 3;
+
+  private final Cluster cluster;
+  private final String id;
+  private final boolean isSecondVersion;
+
+  TransactionCalls(Cluster cluster, String id, boolean isSecondVersion) {
+    this.cluster = cluster;
+    this.id = id;
+    this.isSecondVersion = isSecondVersion;
+  }
+
+  boolean isSecondVersion() {
+    return isSecondVersion;
+  }
+
+  private <R extends ApiMessage> R call(
+      CoordinatorKind kind,
+      String key,
+      VersionedRequest request,
+      Class<R> type,
+      Function<R, ErrorCode> error) {
+    String what = "a transaction of '" + id + "'";
+    R response = cluster.atCoordinator(kind, key, what, request, type, error);
+    ErrorCode code = error.apply(response);
+    return switch (code) {
+      case NONE -> response;
+      case PRODUCER_FENCED, INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED ->
+          throw new ClientException.Fenced(
+              "another program uses transactional id '" + id + "', or it took too long");
+      // The cluster forgets an id that was not used for long. To ask for an epoch tells whether
+      // another program has it now.
+      case INVALID_PRODUCER_ID_MAPPING,
+          TRANSACTION_ABORTABLE,
+          UNKNOWN_MEMBER_ID,
+          ILLEGAL_GENERATION,
+          FENCED_MEMBER_EPOCH,
+          STALE_MEMBER_EPOCH ->
+          throw new ClientException.Aborted(what + " was refused: " + code, null);
+      default -> throw ClientException.Refused.because(what, code, null);
+    };
+  }
+
+  /// Begins to use the transactional id, or goes on with the next epoch after a failure. What its
+  /// last user left open is aborted.
+  ///
+  /// @param last who it was until now; `NONE` at the start
+  ProducerId init(ProducerId last, Duration timeout) {
+    InitProducerIdRequest request =
+        InitProducerIdRequest.builder()
+            .transactionalId(id)
+            .transactionTimeoutMs((int) timeout.toMillis())
+            .producerId(last.id())
+            .producerEpoch(last.epoch())
+            .build();
+    InitProducerIdResponse response =
+        call(
+            CoordinatorKind.TRANSACTION,
+            id,
+            VersionedRequest.of(ApiKey.INIT_PRODUCER_ID, NEWEST_INIT, request),
+            InitProducerIdResponse.class,
+            answer -> ErrorCode.forCode(answer.errorCode()));
+    return new ProducerId(response.producerId(), response.producerEpoch());
+  }
+
+  void add(ProducerId producer, Set<TopicPartition> partitions) {
+    AddPartitionsToTxnRequest request =
+        AddPartitionsToTxnRequest.builder()
+            .v3AndBelowTransactionalId(id)
+            .v3AndBelowProducerId(producer.id())
+            .v3AndBelowProducerEpoch(producer.epoch())
+            .v3AndBelowTopics(
+                ByTopic.indexes(
+                    partitions,
+                    (name, indexes) ->
+                        AddPartitionsToTxnTopic.builder().name(name).partitions(indexes).build()))
+            .build();
+    call(
+        CoordinatorKind.TRANSACTION,
+        id,
+        VersionedRequest.of(ApiKey.ADD_PARTITIONS_TO_TXN, NEWEST_ADD_PARTITIONS, request),
+        AddPartitionsToTxnResponse.class,
+        TransactionCalls::error);
+  }
+
+  private static ErrorCode error(AddPartitionsToTxnResponse response) {
+    return response.resultsByTopicV3AndBelow().stream()
+        .flatMap(topic -> topic.resultsByPartition().stream())
+        .map(partition -> ErrorCode.forCode(partition.partitionErrorCode()))
+        .filter(error -> error != ErrorCode.NONE && error != ErrorCode.OPERATION_NOT_ATTEMPTED)
+        .findFirst()
+        .orElse(ErrorCode.NONE);
+  }
+
+  /// Commits offsets of a group with the transaction.
+  void addOffsets(
+      ProducerId producer, String groupId, Member member, Map<TopicPartition, Done> offsets) {
+    if (!isSecondVersion) {
+      AddOffsetsToTxnRequest request =
+          AddOffsetsToTxnRequest.builder()
+              .transactionalId(id)
+              .producerId(producer.id())
+              .producerEpoch(producer.epoch())
+              .groupId(groupId)
+              .build();
+      call(
+          CoordinatorKind.TRANSACTION,
+          id,
+          VersionedRequest.of(ApiKey.ADD_OFFSETS_TO_TXN, NEWEST_ADD_OFFSETS, request),
+          AddOffsetsToTxnResponse.class,
+          answer -> ErrorCode.forCode(answer.errorCode()));
+    }
+    TxnOffsetCommitRequest request =
+        TxnOffsetCommitRequest.builder()
+            .transactionalId(id)
+            .groupId(groupId)
+            .producerId(producer.id())
+            .producerEpoch(producer.epoch())
+            .generationIdOrMemberEpoch(member.epoch())
+            .memberId(member.id())
+            .topics(
+                ByTopic.list(
+                    offsets.entrySet(),
+                    offset -> offset.getKey().topic(),
+                    offset ->
+                        TxnOffsetCommitRequestPartition.builder()
+                            .partitionIndex(offset.getKey().partition())
+                            .committedOffset(offset.getValue().offset())
+                            .committedLeaderEpoch(offset.getValue().leaderEpoch())
+                            .committedMetadata("")
+                            .build(),
+                    (name, partitions) ->
+                        TxnOffsetCommitRequestTopic.builder()
+                            .name(name)
+                            .partitions(partitions)
+                            .build()))
+            .build();
+    call(
+        CoordinatorKind.GROUP,
+        groupId,
+        VersionedRequest.of(ApiKey.TXN_OFFSET_COMMIT, isSecondVersion ? 5 : 4, request),
+        TxnOffsetCommitResponse.class,
+        answer -> {
+          ErrorCode error = error(answer);
+          // The transaction has ended while the coordinator verified it (KIP-890).
+          return error == ErrorCode.INVALID_TXN_STATE ? ErrorCode.TRANSACTION_ABORTABLE : error;
+        });
+  }
+
+  private static ErrorCode error(TxnOffsetCommitResponse response) {
+    return response.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .map(partition -> ErrorCode.forCode(partition.errorCode()))
+        .filter(error -> error != ErrorCode.NONE)
+        .findFirst()
+        .orElse(ErrorCode.NONE);
+  }
+
+  /// Aborts the transaction, if there is one. Returns who the producer is from now on.
+  ProducerId abort(ProducerId producer) {
+    try {
+      return end(producer, false);
+    } catch (ClientException.Refused e) {
+      if (e.code() != ErrorCode.INVALID_TXN_STATE) {
+        throw e;
+      }
+    }
+    // Version 2 refuses it only if the transaction was committed and the answer lost. It comes
+    // again.
+    return isSecondVersion ? end(producer, true) : producer;
+  }
+
+  /// Ends the transaction. Returns who the producer is from now on.
+  ProducerId end(ProducerId producer, boolean isCommit) {
+    EndTxnRequest request =
+        EndTxnRequest.builder()
+            .transactionalId(id)
+            .producerId(producer.id())
+            .producerEpoch(producer.epoch())
+            .committed(isCommit)
+            .build();
+    EndTxnResponse response =
+        call(
+            CoordinatorKind.TRANSACTION,
+            id,
+            VersionedRequest.of(ApiKey.END_TXN, isSecondVersion ? 5 : 4, request),
+            EndTxnResponse.class,
+            answer -> {
+              ErrorCode error = ErrorCode.forCode(answer.errorCode());
+              // The outcome is unknown, so the request has to be repeated.
+              return error == ErrorCode.UNKNOWN_SERVER_ERROR ? ErrorCode.REQUEST_TIMED_OUT : error;
+            });
+    return response.producerId() >= 0
+        ? new ProducerId(response.producerId(), response.producerEpoch())
+        : producer;
+  }
+}

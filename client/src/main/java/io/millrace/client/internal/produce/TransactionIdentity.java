@@ -1,0 +1,222 @@
+package io.millrace.client.internal.produce;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.error.ClientException;
+import io.millrace.host.Tasks;
+import io.millrace.protocol.TopicPartition;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// The producer identity of a transaction. Knows which partitions belong to it, and whether it can
+/// still be committed.
+final class TransactionIdentity implements Identity {
+  /// Reacts to changes of the transaction. Neither method may be called with a lock held.
+  interface Listener {
+    void placeWaiting();
+
+    void abandon(ClientException reason);
+  }
+
+  private final Cluster cluster;
+  private final String id;
+  private final TransactionCalls calls;
+  private final Listener listener;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile @Nullable ProducerId producer;
+  private volatile @Nullable ClientException failure;
+
+  @GuardedBy("lock")
+  private final Set<TopicPartition> added = new TreeSet<>();
+
+  /// Those that the coordinator has to be told of.
+  @GuardedBy("lock")
+  private final Set<TopicPartition> toAdd = new TreeSet<>();
+
+  @GuardedBy("lock")
+  private boolean isAdding;
+
+  @GuardedBy("lock")
+  private Tasks.@Nullable Task adding;
+
+  /// Takes back what follows a failure.
+  @GuardedBy("lock")
+  private Tasks.@Nullable Task abandoning;
+
+  TransactionIdentity(Cluster cluster, String id, TransactionCalls calls, Listener listener) {
+    this.cluster = cluster;
+    this.id = id;
+    this.calls = calls;
+    this.listener = listener;
+  }
+
+  @Override
+  public @Nullable ProducerId current() {
+    return producer;
+  }
+
+  /// Begins a transaction.
+  void begin(ProducerId now) {
+    awaitAbandoned();
+    lock.lock();
+    try {
+      producer = now;
+      failure = null;
+      added.clear();
+      toAdd.clear();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// What a failed transaction takes back must not be of the next one.
+  private void awaitAbandoned() {
+    Tasks.Task last;
+    lock.lock();
+    try {
+      last = abandoning;
+      abandoning = null;
+    } finally {
+      lock.unlock();
+    }
+    join(last, "beginning a transaction");
+  }
+
+  /// Returns when the coordinator is told of no more partitions. If one came after the end of the
+  /// transaction, it would begin another.
+  void awaitAdded() {
+    Tasks.Task last;
+    lock.lock();
+    try {
+      toAdd.clear();
+      last = adding;
+      adding = null;
+    } finally {
+      lock.unlock();
+    }
+    join(last, "ending a transaction");
+  }
+
+  private static void join(Tasks.@Nullable Task task, String what) {
+    try {
+      if (task != null) {
+        task.join();
+      }
+    } catch (InterruptedException e) {
+      throw new ClientException.Interrupted(what);
+    }
+  }
+
+  /// Why the transaction cannot be committed; null if nothing is known against it.
+  @Nullable ClientException failure() {
+    return failure;
+  }
+
+  /// Whether records were sent.
+  boolean isUsed() {
+    lock.lock();
+    try {
+      return !added.isEmpty() || !toAdd.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public @Nullable ClientException refusal() {
+    return failure;
+  }
+
+  @Override
+  public void replace(ProducerId used) {
+    throw new IllegalStateException("the coordinator gives out the epochs of transactions");
+  }
+
+  @Override
+  public String transactionalId() {
+    return id;
+  }
+
+  @Override
+  public boolean admits(TopicPartition partition) {
+    lock.lock();
+    try {
+      if (added.contains(partition)) {
+        return true;
+      }
+      if (calls.isSecondVersion()) {
+        added.add(partition);
+        return true;
+      }
+      toAdd.add(partition);
+      if (!isAdding) {
+        isAdding = true;
+        adding = cluster.host().tasks().start("partitions of " + id, this::add);
+      }
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The body of the task that tells the coordinator of partitions.
+  private void add() {
+    for (Set<TopicPartition> next = takeToAdd(); !next.isEmpty(); next = takeToAdd()) {
+      ProducerId now = producer;
+      try {
+        if (now != null) {
+          calls.add(now, next);
+        }
+        lock.lock();
+        try {
+          added.addAll(next);
+        } finally {
+          lock.unlock();
+        }
+        listener.placeWaiting();
+      } catch (ClientException e) {
+        failed(e);
+      }
+    }
+  }
+
+  private Set<TopicPartition> takeToAdd() {
+    lock.lock();
+    try {
+      Set<TopicPartition> taken = new TreeSet<>(toAdd);
+      // A second request for a partition could come after the commit, and begin a transaction.
+      taken.removeAll(added);
+      toAdd.clear();
+      isAdding = !taken.isEmpty();
+      return taken;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public int newestProduce() {
+    return calls.isSecondVersion() ? 13 : 11;
+  }
+
+  @Override
+  public ClientException failed(ClientException reason) {
+    ClientException first;
+    lock.lock();
+    try {
+      if (failure == null) {
+        failure = reason;
+        abandoning = cluster.host().tasks().start("abort of " + id, () -> listener.abandon(reason));
+      }
+      first = failure;
+    } finally {
+      lock.unlock();
+    }
+    return first instanceof ClientException.Fenced
+        ? first
+        : new ClientException.Aborted(
+            "the transaction of '" + id + "' failed: " + first.getMessage(), first);
+  }
+}

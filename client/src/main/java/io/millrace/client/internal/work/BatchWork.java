@@ -1,0 +1,280 @@
+package io.millrace.client.internal.work;
+
+import io.millrace.client.error.ClientException;
+import io.millrace.client.fetch.Chunk;
+import io.millrace.client.fetch.ChunkReader;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.client.work.Retry;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Hands out the records of one partition in batches, one batch at a time. The records of a batch
+/// that has failed for good are handed out one by one, so that only those at fault are given up.
+final class BatchWork implements PartitionTask {
+  /// A batch that has this many bytes is full, whatever its number of records.
+  private static final long MAX_BYTES = 64 << 20;
+
+  private final Clock clock;
+  private final Retry retry;
+  private final Batching batching;
+  private final Slots slots;
+  private final HandlerCalls calls;
+  private final Consumer<ClientException> onFailure;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  // Guarded by the lock.
+  private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
+
+  private boolean isPaused;
+
+  private boolean isStopping;
+
+  /// Whether a batch has its slot and is not finished.
+  private boolean isHandling;
+
+  private volatile long doneTo;
+
+  // Used by the only task.
+  private final ArrayDeque<StoredRecord<byte[], byte[]>> pending = new ArrayDeque<>();
+  private long pendingBytes;
+  private long readTo;
+  private Deadline due = Deadline.NEVER;
+
+  /// What ends the partition after the pending records.
+  private @Nullable ClientException damage;
+
+  BatchWork(
+      Host host,
+      Held held,
+      long start,
+      Retry retry,
+      Batching batching,
+      Slots slots,
+      HandlerCalls calls) {
+    this.clock = host.clock();
+    this.retry = retry;
+    this.batching = batching;
+    this.slots = slots;
+    this.calls = calls;
+    this.onFailure = held::failed;
+    this.doneTo = start;
+    this.readTo = start;
+    host.tasks().start("batches of " + held.partition, this::run);
+  }
+
+  @Override
+  public void take(Chunk chunk) {
+    change(() -> chunks.addLast(chunk));
+  }
+
+  private void run() throws InterruptedException {
+    try {
+      while (gather() && handleNext()) {
+        due = pending.isEmpty() ? Deadline.NEVER : due;
+      }
+    } catch (ClientException e) {
+      onFailure.accept(e);
+    }
+  }
+
+  /// Reads chunks until a batch is due. Returns false if the partition is given back.
+  private boolean gather() throws InterruptedException {
+    while (true) {
+      if (pending.isEmpty()) {
+        doneTo = readTo;
+        if (damage != null) {
+          throw damage;
+        }
+      }
+      Chunk chunk;
+      lock.lock();
+      try {
+        boolean wantsMore =
+            pending.size() < batching.maxRecords() && pendingBytes < MAX_BYTES && damage == null;
+        while (!isStopping && wantsMore && chunks.isEmpty() && !clock.isPast(due)) {
+          clock.await(lock, changed, due);
+        }
+        if (isStopping || !wantsMore || chunks.isEmpty()) {
+          return !isStopping;
+        }
+        chunk = chunks.removeFirst();
+      } finally {
+        lock.unlock();
+      }
+      read(chunk);
+    }
+  }
+
+  private void read(Chunk chunk) {
+    try (ChunkReader reader = chunk.records()) {
+      for (var record = reader.next(); record != null; record = reader.next()) {
+        due = pending.isEmpty() ? clock.deadlineIn(batching.maxWait()) : due;
+        pending.addLast(record);
+        pendingBytes += size(record);
+        readTo = record.offset() + 1;
+      }
+      readTo = Math.max(readTo, chunk.next());
+    } catch (ClientException e) {
+      damage = e;
+    }
+    chunk.release();
+  }
+
+  private static long size(StoredRecord<byte[], byte[]> record) {
+    return (record.key() == null ? 0 : record.key().length)
+        + (record.value() == null ? 0L : record.value().length);
+  }
+
+  /// Returns false if the partition is given back.
+  private boolean handleNext() throws InterruptedException {
+    if (!begin()) {
+      return false;
+    }
+    try {
+      return handle(pending.stream().limit(batching.maxRecords()).toList());
+    } finally {
+      slots.release();
+      change(() -> isHandling = false);
+    }
+  }
+
+  /// Takes a slot at a moment at which the partition is not paused.
+  private boolean begin() throws InterruptedException {
+    while (sleep(Duration.ZERO)) {
+      slots.take();
+      lock.lock();
+      try {
+        isHandling = !isStopping && !isPaused;
+        if (isHandling) {
+          return true;
+        }
+      } finally {
+        lock.unlock();
+      }
+      slots.release();
+    }
+    return false;
+  }
+
+  private boolean handle(List<StoredRecord<byte[], byte[]>> batch) {
+    for (int attempt = 1; batch.size() > 1; attempt++) {
+      Throwable failure = calls.call(batch, attempt, () -> batching.handler().handle(batch));
+      if (failure == null) {
+        batch.forEach(record -> noteDone());
+        return true;
+      } else if (calls.judge(batch, attempt, failure) != HandlerCalls.Verdict.RETRY) {
+        break;
+      } else if (!sleepWithoutSlot(retry.pause(attempt))) {
+        return false;
+      }
+    }
+    for (StoredRecord<byte[], byte[]> record : batch) {
+      if (!calls.deliver(record, new Single(), this::sleepWithoutSlot)) {
+        return false;
+      }
+      noteDone();
+      if (!sleepWithoutSlot(Duration.ZERO)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void noteDone() {
+    pendingBytes -= size(pending.removeFirst());
+    doneTo = pending.isEmpty() ? readTo : pending.getFirst().offset();
+  }
+
+  /// Hands a record out as a batch of one.
+  private final class Single implements Handler {
+    @Override
+    public void handle(StoredRecord<byte[], byte[]> record) throws Exception {
+      batching.handler().handle(List.of(record));
+    }
+
+    @Override
+    public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) throws Exception {
+      batching.handler().giveUp(record, reason);
+    }
+  }
+
+  private boolean sleepWithoutSlot(Duration pause) {
+    slots.release();
+    try {
+      return sleep(pause);
+    } catch (InterruptedException e) {
+      return false;
+    } finally {
+      slots.takeUninterruptibly();
+    }
+  }
+
+  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
+  /// is given back.
+  private boolean sleep(Duration pause) throws InterruptedException {
+    Deadline end = clock.deadlineIn(pause);
+    lock.lock();
+    try {
+      while (!isStopping && (isPaused || !clock.isPast(end))) {
+        clock.await(lock, changed, isPaused ? Deadline.NEVER : end);
+      }
+      return !isStopping;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public long doneTo() {
+    return doneTo;
+  }
+
+  @Override
+  public void setPaused(boolean value) {
+    change(() -> isPaused = value);
+  }
+
+  @Override
+  public void stop() {
+    change(() -> isStopping = true);
+  }
+
+  @Override
+  public boolean finish(Deadline deadline) {
+    lock.lock();
+    try {
+      while (isHandling && !clock.isPast(deadline)) {
+        clock.await(lock, changed, deadline);
+      }
+      return !isHandling;
+    } catch (InterruptedException e) {
+      throw new ClientException.Interrupted("finishing a batch");
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void abandon() {
+    stop();
+  }
+
+  private void change(Runnable change) {
+    lock.lock();
+    try {
+      change.run();
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,16 @@
+package io.millrace.client.internal.work;
+
+import java.time.Duration;
+
+/// How records are gathered for a handler of batches.
+///
+/// @param maxWait how long a batch that is not full waits for more records
+public record Batching(int maxRecords, Duration maxWait, RecordsHandler handler) {
+  public Batching {
+    if (maxRecords < 1 || maxWait.isNegative()) {
+      throw new IllegalArgumentException(
+          "a batch needs maxRecords of at least 1 and no negative maxWait, not %d and %s"
+              .formatted(maxRecords, maxWait));
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.millrace.client.internal.work;
+
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.GroupOffsets;
+import io.millrace.client.internal.group.Membership;
+import io.millrace.client.internal.group.Membership.Member;
+import io.millrace.client.internal.produce.TransactionalProducer;
+import io.millrace.client.observe.ClientEvent;
+import io.millrace.client.observe.Metric;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Commits offsets in the name of a member, which the coordinator may see differently for a moment.
+final class Commits {
+  private static final int ATTEMPTS = 10;
+
+  private final Cluster cluster;
+  private final GroupOffsets offsets;
+  private final @Nullable String instanceId;
+  private final Supplier<@Nullable Membership> membership;
+  private final Consumer<Map<TopicPartition, Done>> onCommitted;
+
+  /// One commit after the other, so that none is overtaken by an older one.
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// @param instanceId the name of the member that outlives the process; null for none
+  /// @param membership who commits; null until it is known, and commits wait
+  /// @param onCommitted is told before the next commit begins
+  Commits(
+      Cluster cluster,
+      GroupOffsets offsets,
+      @Nullable String instanceId,
+      Supplier<@Nullable Membership> membership,
+      Consumer<Map<TopicPartition, Done>> onCommitted) {
+    this.cluster = cluster;
+    this.offsets = offsets;
+    this.instanceId = instanceId;
+    this.membership = membership;
+    this.onCommitted = onCommitted;
+  }
+
+  /// Returns false if the partitions belong to somebody else by now, or are not there.
+  ///
+  /// @param wanted asked again for every attempt, since partitions may go meanwhile
+  boolean commit(Supplier<Map<TopicPartition, Done>> wanted) {
+    lock.lock();
+    try {
+      for (int i = 0; i < ATTEMPTS; i++) {
+        Map<TopicPartition, Done> done = wanted.get();
+        if (done.isEmpty()) {
+          return false;
+        }
+        Membership joined = membership.get();
+        if (joined != null) {
+          Member member = joined.member();
+          ErrorCode error = offsets.commitRead(done, member, instanceId);
+          if (error == ErrorCode.NONE) {
+            onCommitted.accept(done);
+            cluster.observation().metrics().add(Metric.COMMITS, 1);
+            return true;
+          }
+          if (!isAhead(error) || !joined.member().id().equals(member.id())) {
+            report(error.toString(), null);
+            return false;
+          }
+          joined.refresh();
+        }
+        cluster.host().clock().sleep(cluster.pause(i));
+      }
+      report("the group is rebalancing", null);
+      return false;
+    } catch (ClientException.TimedOut e) {
+      report(e.getMessage(), e);
+      throw e;
+    } catch (ClientException.Refused e) {
+      report(e.getMessage(), e);
+      if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+          || e.code() == ErrorCode.UNKNOWN_TOPIC_ID) {
+        // Another topic may have the name by now.
+        cluster.metadata().refresh();
+        return false;
+      }
+      throw e;
+    } catch (InterruptedException e) {
+      throw new ClientException.Interrupted("committing offsets");
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void report(@Nullable String reason, @Nullable Throwable cause) {
+    cluster.observation().metrics().add(Metric.COMMIT_FAILURES, 1);
+    cluster
+        .observation()
+        .events()
+        .report(
+            ClientEvent.Kind.COMMIT_FAILED,
+            "group '" + offsets.groupId() + "'",
+            "offsets were not committed, so their records may be handled again: " + reason,
+            cause);
+  }
+
+  /// Whether the coordinator is one epoch ahead of the member, which is about to hear of it.
+  private static boolean isAhead(ErrorCode error) {
+    return switch (error) {
+      case STALE_MEMBER_EPOCH, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS -> true;
+      default -> false;
+    };
+  }
+
+  /// Commits an offset with a transaction.
+  ///
+  /// @throws ClientException.Aborted if the group does not take it now
+  void commit(TransactionalProducer transaction, TopicPartition partition, Done done) {
+    Membership joined = membership.get();
+    Member member = joined == null ? Member.NONE : joined.member();
+    try {
+      transaction.commitRead(offsets.groupId(), member, Map.of(partition, done));
+    } catch (ClientException.Refused e) {
+      if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+        cluster.metadata().refresh();
+        throw new ClientException.Aborted(partition + " is not there", e);
+      }
+      throw e;
+    }
+  }
+}

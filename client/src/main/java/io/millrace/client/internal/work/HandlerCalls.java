@@ -1,0 +1,201 @@
+package io.millrace.client.internal.work;
+
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.MetricValues;
+import io.millrace.client.internal.observe.Observation;
+import io.millrace.client.observe.ClientEvent.Kind;
+import io.millrace.client.observe.Metric;
+import io.millrace.client.observe.Tracer;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.client.work.Retry;
+import io.millrace.protocol.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Calls the handlers of one subscription, and decides what follows from a failure. Every call is
+/// counted and traced, and every failure reported.
+public final class HandlerCalls {
+  private static final ThreadLocal<Running> RUNNING = new ThreadLocal<>();
+
+  private record Running(HandlerCalls calls, int attempt) {}
+
+  /// A program's code.
+  interface Body {
+    void run() throws Exception;
+  }
+
+  /// Waits between two attempts.
+  interface Backoff {
+    /// Returns false if the partition is given back meanwhile.
+    boolean await(Duration pause);
+  }
+
+  /// What follows from a failure.
+  enum Verdict {
+    RETRY,
+    GIVE_UP,
+    /// The record cannot be read and has nowhere to go, so the subscription fails.
+    STOP
+  }
+
+  private final Observation observation;
+  private final String groupId;
+  private final WorkSettings settings;
+
+  HandlerCalls(Observation observation, String groupId, WorkSettings settings) {
+    this.observation = observation;
+    this.groupId = groupId;
+    this.settings = settings;
+  }
+
+  /// The number of the attempt that runs on this thread, from 1; 0 outside of a handler.
+  public static int attempt() {
+    Running running = RUNNING.get();
+    return running == null ? 0 : running.attempt;
+  }
+
+  /// Whether this thread runs code of this subscription, and so cannot wait for its end.
+  boolean runOnThisThread() {
+    Running running = RUNNING.get();
+    return running != null && running.calls.equals(this);
+  }
+
+  /// Runs the program's code. Returns its exception; null if it has none.
+  @Nullable Throwable run(int attempt, Body body) {
+    Running outer = RUNNING.get();
+    RUNNING.set(new Running(this, attempt));
+    try {
+      body.run();
+      return null;
+    } catch (Throwable e) {
+      return e;
+    } finally {
+      // The client interrupts no handler, so an interrupt is the handler's own affair.
+      Thread.interrupted();
+      RUNNING.set(outer);
+    }
+  }
+
+  /// Calls a handler once. Returns its exception; null if it has none.
+  @Nullable Throwable call(List<StoredRecord<byte[], byte[]>> records, int attempt, Body handler) {
+    Tracer.Span span = observation.trace(tracer -> tracer.handling(groupId, records));
+    long begin = observation.clock().nanos();
+    Throwable failure = run(attempt, handler);
+    MetricValues metrics = observation.metrics();
+    metrics.add(Metric.HANDLER_MICROS, (observation.clock().nanos() - begin) / 1000);
+    if (failure == null) {
+      metrics.add(Metric.RECORDS_HANDLED, records.size());
+    } else {
+      metrics.add(Metric.HANDLER_FAILURES, 1);
+    }
+    span.end(failure);
+    return failure;
+  }
+
+  /// Decides on a failure, and reports it.
+  Verdict judge(List<StoredRecord<byte[], byte[]>> records, int attempt, Throwable failure) {
+    Verdict verdict = verdict(records, attempt, failure);
+    StoredRecord<byte[], byte[]> first = records.getFirst();
+    String what =
+        records.size() == 1
+            ? "offset " + first.offset()
+            : "offsets " + first.offset() + " to " + records.getLast().offset();
+    String next =
+        verdict == Verdict.RETRY
+            ? "It is retried in " + settings.retry().pause(attempt).toMillis() + " ms"
+            : records.size() > 1 ? "They are handled one by one now" : "It is not retried";
+    observation
+        .events()
+        .report(
+            Kind.HANDLER_FAILED,
+            subject(first),
+            "attempt %d at %s failed with %s. %s".formatted(attempt, what, failure, next),
+            failure);
+    return verdict;
+  }
+
+  private Verdict verdict(
+      List<StoredRecord<byte[], byte[]>> records, int attempt, Throwable failure) {
+    if (settings.retry().isOver(attempt) || isFinal(failure)) {
+      return Verdict.GIVE_UP;
+    }
+    // With a number of attempts a format gets them too, since it may depend on a registry.
+    if (settings.retry().attempts() == 0 && isRefusedByFormat(records, failure)) {
+      return settings.canGiveUp() ? Verdict.GIVE_UP : Verdict.STOP;
+    }
+    return Verdict.RETRY;
+  }
+
+  private boolean isFinal(Throwable failure) {
+    try {
+      return settings.isFinal().test(failure);
+    } catch (Throwable e) {
+      observation.events().report(Kind.CALLBACK_FAILED, subject(), "noRetryIf threw " + e, e);
+      return false;
+    }
+  }
+
+  /// A handler may itself read records that are unreadable, which says nothing about its own.
+  private static boolean isRefusedByFormat(
+      List<StoredRecord<byte[], byte[]>> records, Throwable failure) {
+    StoredRecord<byte[], byte[]> first = records.getFirst();
+    return failure instanceof ClientException.Unreadable unreadable
+        && unreadable.partition().equals(new TopicPartition(first.topic(), first.partition()))
+        && unreadable.offset() >= first.offset()
+        && unreadable.offset() <= records.getLast().offset();
+  }
+
+  /// Calls a handler until it succeeds or the record is given up. Returns false if the partition is
+  /// given back before.
+  ///
+  /// @throws ClientException.Unreadable if the subscription has to stop at this record
+  boolean deliver(StoredRecord<byte[], byte[]> record, Handler handler, Backoff backoff) {
+    List<StoredRecord<byte[], byte[]>> one = List.of(record);
+    for (int attempt = 1; ; attempt++) {
+      Throwable failure = call(one, attempt, () -> handler.handle(record));
+      if (failure == null) {
+        return true;
+      }
+      Verdict verdict = judge(one, attempt, failure);
+      if (verdict == Verdict.STOP) {
+        throw (ClientException.Unreadable) failure;
+      } else if (verdict == Verdict.GIVE_UP) {
+        return giveUp(record, attempt, () -> handler.giveUp(record, failure), backoff);
+      } else if (!backoff.await(settings.retry().pause(attempt))) {
+        return false;
+      }
+    }
+  }
+
+  /// Puts a record aside, as often as it takes. Returns false if the partition is given back
+  /// before.
+  boolean giveUp(
+      StoredRecord<byte[], byte[]> record, int attempts, Body putAside, Backoff backoff) {
+    for (int failures = 1; ; failures++) {
+      Throwable failure = run(attempts, putAside);
+      if (failure == null) {
+        return true;
+      }
+      observation
+          .events()
+          .report(
+              Kind.DEAD_LETTER_FAILED,
+              subject(record),
+              "offset %d cannot be written to the dead-letter topic, and waits until it can: %s"
+                  .formatted(record.offset(), failure.getMessage()),
+              failure);
+      if (!backoff.await(Retry.FOREVER.pause(failures))) {
+        return false;
+      }
+    }
+  }
+
+  String subject() {
+    return "group '" + groupId + "'";
+  }
+
+  private String subject(StoredRecord<?, ?> record) {
+    return subject() + ", " + record.topic() + "-" + record.partition();
+  }
+}

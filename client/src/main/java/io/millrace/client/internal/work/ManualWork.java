@@ -1,0 +1,91 @@
+package io.millrace.client.internal.work;
+
+import io.millrace.client.fetch.Chunk;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.client.work.Checkpoint;
+import io.millrace.host.Deadline;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/// Work on a partition whose records count as done only when the program commits a [Checkpoint].
+final class ManualWork implements PartitionTask {
+  private final Held held;
+  private final PartitionTask work;
+
+  /// The highest offset that the program has asked to commit; at first the start of the work.
+  private final AtomicLong wanted;
+
+  /// The offset after the last record that the handler has got.
+  private volatile long handedOutTo;
+
+  /// Whether another member may have the partition. Checkpoints are void from then on.
+  private volatile boolean isReleased;
+
+  /// @param maker makes the work that hands out the records, in their order
+  ManualWork(
+      Held held, long start, CheckpointHandler handler, Function<Handler, PartitionTask> maker) {
+    this.held = held;
+    this.wanted = new AtomicLong(start);
+    this.work =
+        maker.apply(
+            new Handler() {
+              @Override
+              public void handle(StoredRecord<byte[], byte[]> record) throws Exception {
+                long next = record.offset() + 1;
+                handedOutTo = next;
+                handler.handle(record, () -> commit(next));
+              }
+
+              @Override
+              public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason)
+                  throws Exception {
+                handler.giveUp(record, reason);
+              }
+            });
+  }
+
+  private boolean commit(long offset) {
+    wanted.accumulateAndGet(offset, Math::max);
+    return held.commitWhile(() -> !isReleased, wanted::get);
+  }
+
+  @Override
+  public void take(Chunk chunk) {
+    work.take(chunk);
+  }
+
+  /// Once all records are committed, so are the transaction markers and gaps behind them.
+  @Override
+  public long doneTo() {
+    long passed = work.doneTo(); // first: all records below it were handed out
+    return wanted.get() >= handedOutTo ? wanted.accumulateAndGet(passed, Math::max) : wanted.get();
+  }
+
+  @Override
+  public void stop() {
+    work.stop();
+  }
+
+  @Override
+  public void setPaused(boolean isPaused) {
+    work.setPaused(isPaused);
+  }
+
+  @Override
+  public boolean finish(Deadline deadline) {
+    return work.finish(deadline);
+  }
+
+  /// Until now, a handler and `onRevoked` could commit.
+  @Override
+  public long release() {
+    isReleased = true;
+    return doneTo();
+  }
+
+  @Override
+  public void abandon() {
+    isReleased = true;
+    work.abandon();
+  }
+}

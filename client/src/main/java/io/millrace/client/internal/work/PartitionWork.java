@@ -1,0 +1,440 @@
+package io.millrace.client.internal.work;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.fetch.Chunk;
+import io.millrace.client.fetch.ChunkReader;
+import io.millrace.client.internal.work.Progress.Entry;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.client.work.Retry;
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Mailbox;
+import io.millrace.protocol.TopicPartition;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Hands out the records of one partition. Records that have to wait for each other form a lane; a
+/// lane has one task as long as it has records. Records of other lanes pass by, up to a limit.
+final class PartitionWork implements PartitionTask {
+  /// How many records may wait in lanes, for each handler that may run.
+  private static final int WAITING_PER_HANDLER = 20;
+
+  private static final int MIN_WAITING = 1000;
+
+  /// The operations of the group that the partition uses.
+  interface Group {
+    /// Stores how far the partition is done. Returns false if it is no longer ours.
+    boolean commit(long offset);
+
+    void failed(ClientException reason);
+  }
+
+  private final Host host;
+  private final TopicPartition partition;
+  private final WorkSettings settings;
+  private final Slots slots;
+  private final HandlerCalls calls;
+  private final Handler handler;
+  private final Group group;
+  private final int mostWaiting;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  /// Closed when the partition is given back.
+  private final Mailbox<Chunk> chunks = new Mailbox<>();
+
+  @GuardedBy("lock")
+  private final Progress progress;
+
+  @GuardedBy("lock")
+  private final Map<ByteBuffer, ArrayDeque<Item>> lanes = new HashMap<>();
+
+  @GuardedBy("lock")
+  private int waiting;
+
+  /// The last offset that was begun. Before the first one, that before it.
+  @GuardedBy("lock")
+  private long highestBegun;
+
+  /// What begins after this is not begun any more.
+  @GuardedBy("lock")
+  private long last = Long.MAX_VALUE;
+
+  /// How many records have to end before the partition is given back.
+  @GuardedBy("lock")
+  private int toFinish;
+
+  @GuardedBy("lock")
+  private boolean isStopping;
+
+  @GuardedBy("lock")
+  private boolean isPaused;
+
+  /// The first record that its format has refused. No later one is begun.
+  @GuardedBy("lock")
+  private ClientException.@Nullable Unreadable unreadable;
+
+  private record Item(StoredRecord<byte[], byte[]> record, Entry entry) {}
+
+  PartitionWork(
+      Host host,
+      TopicPartition partition,
+      long start,
+      WorkSettings settings,
+      Slots slots,
+      HandlerCalls calls,
+      Handler handler,
+      Group group) {
+    this.host = host;
+    this.partition = partition;
+    this.settings = settings;
+    this.slots = slots;
+    this.calls = calls;
+    this.handler = handler;
+    this.group = group;
+    this.mostWaiting = Math.max(MIN_WAITING, WAITING_PER_HANDLER * settings.concurrency());
+    this.progress = new Progress(start);
+    this.highestBegun = start - 1;
+    host.tasks().start("work on " + partition, this::distribute);
+  }
+
+  @Override
+  public void take(Chunk chunk) {
+    chunks.put(chunk);
+  }
+
+  @Override
+  public long doneTo() {
+    lock.lock();
+    try {
+      return progress.doneTo();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The body of the task that puts records into lanes.
+  private void distribute() throws InterruptedException {
+    for (Chunk chunk = chunks.take(); chunk != null; chunk = chunks.take()) {
+      if (settings.commitsFirst() && !(awaitResumed() && commitFirst(chunk.next()))) {
+        return;
+      }
+      try (ChunkReader records = chunk.records()) {
+        for (var record = records.next(); record != null; record = records.next()) {
+          if (!add(record)) {
+            return;
+          }
+        }
+      } catch (ClientException e) {
+        if (awaitHandled()) {
+          group.failed(e);
+        }
+        return;
+      }
+      passed(chunk);
+    }
+  }
+
+  /// Waits until the records in the lanes are done. A program that hears of damage moves its group
+  /// past it, and would skip them otherwise. Returns false if the partition is given back first.
+  private boolean awaitHandled() throws InterruptedException {
+    lock.lock();
+    try {
+      while (!progress.isAllDone() && !isStopping) {
+        changed.await();
+      }
+      return !isStopping;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Commits records before they are handled, as often as it takes. Returns false if the partition
+  /// is being given back.
+  private boolean commitFirst(long offset) {
+    for (int failures = 1; ; failures++) {
+      try {
+        if (group.commit(offset)) {
+          return true;
+        }
+      } catch (ClientException.TimedOut e) {
+        // The partition is still ours.
+      } catch (ClientException e) {
+        group.failed(e);
+        return false;
+      }
+      if (!sleep(Retry.FOREVER.pause(failures))) {
+        return false;
+      }
+    }
+  }
+
+  private void passed(Chunk chunk) {
+    lock.lock();
+    try {
+      progress.skipTo(chunk.next());
+    } finally {
+      lock.unlock();
+    }
+    chunk.release();
+  }
+
+  /// Returns false if the partition is being given back, or has come to an unreadable record.
+  private boolean add(StoredRecord<byte[], byte[]> record) throws InterruptedException {
+    ByteBuffer key = lane(record);
+    ArrayDeque<Item> lane;
+    lock.lock();
+    try {
+      while (waiting >= mostWaiting && !isStopping) {
+        changed.await();
+      }
+      if (isStopping || unreadable != null) {
+        return false;
+      }
+      Item item = new Item(record, progress.begin(record.offset()));
+      waiting++;
+      lane = key == null ? null : lanes.get(key);
+      if (lane != null) {
+        lane.addLast(item);
+        return true;
+      }
+      lane = new ArrayDeque<>();
+      lane.addLast(item);
+      if (key != null) {
+        lanes.put(key, lane);
+      }
+    } finally {
+      lock.unlock();
+    }
+    slots.take();
+    ArrayDeque<Item> started = lane;
+    host.tasks().start("handler", () -> work(key, started));
+    return true;
+  }
+
+  /// Which records wait for this one; null if none do.
+  private @Nullable ByteBuffer lane(StoredRecord<byte[], byte[]> record) {
+    byte[] key = record.key();
+    return switch (settings.order()) {
+      case NONE -> null;
+      case PARTITION -> ByteBuffer.allocate(0);
+      case KEY -> key == null ? null : ByteBuffer.wrap(key);
+    };
+  }
+
+  /// The body of the task of a lane.
+  private void work(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
+    try {
+      for (Item item = next(key, lane); item != null; item = next(key, lane)) {
+        if (end(item, handle(item), lane)) {
+          slots.giveWay();
+        }
+      }
+    } finally {
+      slots.release();
+    }
+  }
+
+  /// Returns whether the record is done.
+  private boolean handle(Item item) {
+    try {
+      return calls.deliver(item.record, handler, this::sleepWithoutSlot);
+    } catch (ClientException.Unreadable e) {
+      lock.lock();
+      try {
+        unreadable = unreadable == null || e.offset() < unreadable.offset() ? e : unreadable;
+      } finally {
+        lock.unlock();
+      }
+      return false;
+    }
+  }
+
+  /// Returns whether the lane has more records.
+  private boolean end(Item item, boolean isDone, ArrayDeque<Item> lane) {
+    ClientException failure;
+    boolean hasMore;
+    lock.lock();
+    try {
+      if (isDone) {
+        toFinish--;
+        progress.end(item.entry);
+      } else {
+        leave(item);
+        // What follows a record that is given back is for the next owner too, unless it is
+        // committed already.
+        while (!settings.commitsFirst() && !lane.isEmpty()) {
+          leave(lane.removeFirst());
+        }
+      }
+      if (isStopping || progress.isAllDone()) {
+        changed.signalAll();
+      }
+      // A program that hears of the record moves its group past it, so all before must be done.
+      failure = unreadable != null && progress.doneTo() >= unreadable.offset() ? unreadable : null;
+      hasMore = !lane.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+    if (failure != null) {
+      group.failed(failure);
+    }
+    return hasMore;
+  }
+
+  @GuardedBy("lock")
+  private void leave(Item item) {
+    progress.leave(item.entry);
+    if (item.entry.offset <= last) {
+      toFinish--;
+      changed.signalAll();
+    }
+  }
+
+  /// The next record of a lane; null at its end. Waits while the partition is paused.
+  private @Nullable Item next(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
+    while (true) {
+      lock.lock();
+      try {
+        if (!isPaused || isStopping || lane.isEmpty()) {
+          return take(key, lane);
+        }
+      } finally {
+        lock.unlock();
+      }
+      boolean unused = sleepWithoutSlot(Duration.ZERO);
+    }
+  }
+
+  @GuardedBy("lock")
+  private @Nullable Item take(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
+    Item item = lane.pollFirst();
+    while (item != null && !mayBegin(item.entry.offset)) {
+      leave(item);
+      item = lane.pollFirst();
+    }
+    if (item == null) {
+      if (key != null) {
+        lanes.remove(key);
+      }
+      return null;
+    }
+    highestBegun = Math.max(highestBegun, item.entry.offset);
+    if (waiting-- == mostWaiting) {
+      changed.signalAll();
+    }
+    return item;
+  }
+
+  @GuardedBy("lock")
+  private boolean mayBegin(long offset) {
+    return offset <= last && !isPaused && (unreadable == null || offset < unreadable.offset());
+  }
+
+  /// Like [#sleep], without the slot, which others can use meanwhile.
+  private boolean sleepWithoutSlot(Duration pause) {
+    slots.release();
+    boolean goesOn = sleep(pause);
+    slots.takeUninterruptibly();
+    return goesOn;
+  }
+
+  private boolean awaitResumed() {
+    return sleep(Duration.ZERO);
+  }
+
+  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
+  /// is given back.
+  private boolean sleep(Duration pause) {
+    Deadline deadline = host.clock().deadlineIn(pause);
+    lock.lock();
+    try {
+      while (!isStopping && (isPaused || !host.clock().isPast(deadline))) {
+        host.clock().await(lock, changed, isPaused ? Deadline.NEVER : deadline);
+      }
+      return !isStopping;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void setPaused(boolean value) {
+    lock.lock();
+    try {
+      // Lanes that have left records behind must not be overtaken.
+      isPaused = value || (isPaused && isStopping);
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Begins only the records that come before one that was begun. So nothing that is done has to be
+  /// done again by the next owner.
+  @Override
+  public void stop() {
+    lock.lock();
+    try {
+      isStopping = true;
+      chunks.close();
+      last = highestBegun;
+      toFinish = progress.openUpTo(last);
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public boolean finish(Deadline deadline) {
+    lock.lock();
+    try {
+      while (toFinish > 0 && !host.clock().isPast(deadline)) {
+        host.clock().await(lock, changed, deadline);
+      }
+      if (toFinish > 0) {
+        last = -1;
+      }
+      return toFinish <= 0;
+    } catch (InterruptedException e) {
+      throw new ClientException.Interrupted("finishing the work on " + partition);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns where the next owner has to begin.
+  @Override
+  public long release() {
+    lock.lock();
+    try {
+      return settings.commitsFirst() ? highestBegun + 1 : progress.doneTo();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void abandon() {
+    lock.lock();
+    try {
+      isStopping = true;
+      chunks.close();
+      last = -1;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package io.millrace.client.internal.work;
+
+import io.millrace.protocol.TopicPartition;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The partitions that a program has paused. They stay so when they go and come back. Guarded by
+/// the lock of [GroupWork].
+final class Pauses {
+  private boolean areAllPaused;
+
+  /// The partitions that differ from the rest.
+  private final Set<TopicPartition> exceptions = new HashSet<>();
+
+  /// @param partitions null for all, also those that are assigned later
+  void set(@Nullable Collection<TopicPartition> partitions, boolean isPaused) {
+    if (partitions == null) {
+      areAllPaused = isPaused;
+      exceptions.clear();
+    } else if (isPaused == areAllPaused) {
+      partitions.forEach(exceptions::remove);
+    } else {
+      exceptions.addAll(partitions);
+    }
+  }
+
+  boolean has(TopicPartition partition) {
+    return areAllPaused != exceptions.contains(partition);
+  }
+}

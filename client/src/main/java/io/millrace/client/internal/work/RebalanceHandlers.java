@@ -1,0 +1,10 @@
+package io.millrace.client.internal.work;
+
+import io.millrace.client.work.PartitionsHandler;
+
+/// What a program is told of the partitions of its member.
+public record RebalanceHandlers(
+    PartitionsHandler assigned, PartitionsHandler revoked, PartitionsHandler lost) {
+  public static final RebalanceHandlers NONE =
+      new RebalanceHandlers(PartitionsHandler.NONE, PartitionsHandler.NONE, PartitionsHandler.NONE);
+}

@@ -1,0 +1,76 @@
+package io.millrace.client.internal.work;
+
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Events;
+import io.millrace.client.observe.ClientEvent.Kind;
+import io.millrace.client.work.PartitionsHandler;
+import io.millrace.protocol.TopicPartition;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/// Tells the program and the log of partitions that come and go, one change after the other. Each
+/// method throws [ClientException.Closed] if the program's handler throws.
+final class Rebalances {
+  private final RebalanceHandlers handlers;
+  private final HandlerCalls calls;
+  private final Events events;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  Rebalances(RebalanceHandlers handlers, HandlerCalls calls, Events events) {
+    this.handlers = handlers;
+    this.calls = calls;
+    this.events = events;
+  }
+
+  /// Takes partitions and announces them, so that their revocation is not announced first.
+  List<Held> assign(Supplier<List<Held>> hold) {
+    lock.lock();
+    try {
+      List<Held> given = hold.get();
+      tell(Kind.PARTITIONS_ASSIGNED, "assigned ", "onAssigned", handlers.assigned(), given);
+      return given;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void revoked(List<Held> taken) {
+    tell(Kind.PARTITIONS_REVOKED, "revoked ", "onRevoked", handlers.revoked(), taken);
+  }
+
+  void lost(List<Held> taken) {
+    String text =
+        "this member is out of the group, and others may handle again what it has not committed of ";
+    tell(Kind.PARTITIONS_LOST, text, "onLost", handlers.lost(), taken);
+  }
+
+  private void tell(
+      Kind kind, String text, String name, PartitionsHandler handler, List<Held> changed) {
+    if (changed.isEmpty()) {
+      return;
+    }
+    Set<TopicPartition> partitions = new TreeSet<>();
+    changed.forEach(each -> partitions.add(each.partition));
+    events.report(kind, calls.subject(), text + describe(partitions), null);
+    Throwable failure;
+    lock.lock();
+    try {
+      failure = calls.run(0, () -> handler.handle(Collections.unmodifiableSet(partitions)));
+    } finally {
+      lock.unlock();
+    }
+    if (failure != null) {
+      throw new ClientException.Closed(name + " threw " + failure, failure);
+    }
+  }
+
+  private static String describe(Set<TopicPartition> partitions) {
+    return partitions.size() <= 10
+        ? partitions.toString()
+        : partitions.size() + " partitions, such as " + partitions.iterator().next();
+  }
+}

@@ -1,0 +1,491 @@
+package io.millrace.client.internal.work;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.fetch.Chunk;
+import io.millrace.client.fetch.ChunkReader;
+import io.millrace.client.fetch.PartitionFeed;
+import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.produce.ProduceSettings;
+import io.millrace.client.internal.produce.TransactionalProducer;
+import io.millrace.client.observe.Metric;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.client.work.Retry;
+import io.millrace.host.Deadline;
+import io.millrace.host.Mailbox;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Works on a partition in transactions, one record after the other. The records that handlers send
+/// are committed atomically with the offsets of the handled records (KIP-447).
+final class TransactionWork implements PartitionTask {
+  /// How long a transaction stays open for more records.
+  private static final Duration LONGEST = Duration.ofMillis(200);
+
+  /// The operations of the group that the partition uses.
+  interface Group {
+    TopicPartition partition();
+
+    /// The next offset to be handled, as the group knows it; -1 if it knows none.
+    long committed();
+
+    /// Commits an offset with a transaction.
+    ///
+    /// @throws ClientException.Aborted if the group does not take it now
+    void commit(TransactionalProducer transaction, long offset);
+
+    void failed(ClientException reason);
+  }
+
+  private final Cluster cluster;
+  private final ProduceSettings produce;
+  private final String transactionalId;
+  private final TopicPartition partition;
+  private final Retry retry;
+  private final HandlerCalls calls;
+  private final Trouble trouble;
+  private final TransactionHandler handler;
+  private final Group group;
+  private final TransactionLimit limit;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  /// Closed when the partition is given back.
+  private final Mailbox<Chunk> chunks = new Mailbox<>();
+
+  @GuardedBy("lock")
+  private boolean isStopping;
+
+  /// Whether others may have the partition already.
+  @GuardedBy("lock")
+  private boolean isAbandoned;
+
+  @GuardedBy("lock")
+  private boolean hasEnded;
+
+  @GuardedBy("lock")
+  private boolean isPaused;
+
+  private volatile long position;
+
+  /// Whether the position has to be committed although no record has come.
+  private volatile boolean mustRenew;
+
+  /// The failures of the record that has failed last.
+  private @Nullable Failure blamed;
+
+  /// @param verdict null when it was carried out
+  private record Failure(
+      long offset,
+      int attempts,
+      Throwable reason,
+      HandlerCalls.@Nullable Verdict verdict,
+      boolean isPutAside) {}
+
+  /// What is worked on, by the only task. It outlives a producer that cannot go on.
+  private List<StoredRecord<byte[], byte[]>> records = List.of();
+
+  /// How many of these are done.
+  private int done;
+
+  /// The offset after the last of them.
+  private long next;
+
+  /// The damage that follows the records. It is reported when they are committed.
+  private @Nullable ClientException damage;
+
+  /// How often the cluster has refused a transaction since it last took an offset.
+  private int refusals;
+
+  /// What the group had as done when the transactional id became ours.
+  private long committed = -1;
+
+  TransactionWork(
+      Cluster cluster,
+      ProduceSettings produce,
+      String transactionalId,
+      long start,
+      Retry retry,
+      HandlerCalls calls,
+      TransactionHandler handler,
+      Group group) {
+    this.cluster = cluster;
+    this.produce = produce;
+    this.transactionalId = transactionalId;
+    this.partition = group.partition();
+    this.calls = calls;
+    this.next = start;
+    this.position = start;
+    this.trouble =
+        cluster.observation().trouble("the transactions of " + calls.subject() + ", " + partition);
+    this.retry = retry;
+    this.handler = handler;
+    this.group = group;
+    this.limit = new TransactionLimit(cluster.host().clock());
+    cluster.host().tasks().start("transactions of " + partition, this::run);
+  }
+
+  @Override
+  public void take(Chunk chunk) {
+    chunks.put(chunk);
+  }
+
+  /// The body of the task. A producer that was fenced, because a handler took longer than a
+  /// transaction may, or that has lost the cluster, makes room for another as long as the partition
+  /// is ours.
+  private void run() throws InterruptedException {
+    int failures = 0;
+    try {
+      while (!isStopping()) {
+        try (TransactionalProducer producer =
+            new TransactionalProducer(cluster, produce, transactionalId, limit.now())) {
+          producer.begin();
+          committed = group.committed();
+
+          skipCommitted();
+          failures = 0;
+          work(producer);
+        } catch (ClientException.Fenced | ClientException.TimedOut | ClientException.Aborted e) {
+          trouble.retry(e);
+          if (!limit.lengthen()) {
+            pause(retry.pause(++failures));
+          }
+        } catch (ClientException.Refused e) {
+          if (e.code() != ErrorCode.INVALID_TRANSACTION_TIMEOUT || !limit.shorten()) {
+            throw e;
+          }
+        }
+      }
+    } catch (ClientException e) {
+      group.failed(e);
+    } finally {
+      lock.lock();
+      try {
+        hasEnded = true;
+        changed.signalAll();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
+  /// is given back.
+  @CanIgnoreReturnValue
+  private boolean pause(Duration wait) {
+    Deadline end = cluster.host().clock().deadlineIn(wait);
+    lock.lock();
+    try {
+      while (!isStopping && (isPaused || !cluster.host().clock().isPast(end))) {
+        cluster.host().clock().await(lock, changed, isPaused ? Deadline.NEVER : end);
+      }
+      return !isStopping;
+    } catch (InterruptedException e) {
+      throw new ClientException.Interrupted("working on " + partition);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The last producer may have committed without hearing of it, and the last owner of the
+  /// partition after this one had asked where to begin.
+  private void skipCommitted() {
+    while (done < records.size() && records.get(done).offset() < committed) {
+      done++;
+    }
+  }
+
+  private void work(TransactionalProducer producer) throws InterruptedException {
+    workOnRecords(producer);
+    reportDamage();
+    commitIdle(producer, false);
+    // What has come during a commit shares the next one.
+    for (var all = chunks.takeAll(); !all.isEmpty() && !isStopping(); all = chunks.takeAll()) {
+      records = new ArrayList<>();
+      done = 0;
+      all.forEach(this::read);
+      skipCommitted();
+      workOnRecords(producer);
+      reportDamage();
+      commitIdle(producer, records.isEmpty() && all.stream().anyMatch(Chunk::isGap));
+    }
+  }
+
+  /// Commits the position without any record.
+  ///
+  /// @param followsGap whether records were deleted, which the group counts as lag until then
+  private void commitIdle(TransactionalProducer producer, boolean followsGap) {
+    boolean isDue = (mustRenew && next >= committed) || (followsGap && next > committed);
+    if (isDue && done == records.size() && !isStopping()) {
+      producer.begin();
+      mustRenew = !commit(producer, done) && mustRenew;
+    }
+  }
+
+  @Override
+  public void renewCommit(PartitionFeed feed) {
+    mustRenew = true;
+    chunks.put(Chunk.gap(feed, 0, 0));
+  }
+
+  /// Adds the records of a chunk, up to the first damage.
+  private void read(Chunk chunk) {
+    if (damage == null) {
+      long before = next;
+      next = Math.max(next, chunk.next());
+      try (ChunkReader reader = chunk.records()) {
+        for (var record = reader.next(); record != null; record = reader.next()) {
+          records.add(record);
+        }
+      } catch (ClientException.Unreadable e) {
+        damage = e;
+        next = e.offset();
+      } catch (ClientException e) {
+        damage = e;
+        next = records.isEmpty() ? before : Math.max(before, records.getLast().offset() + 1);
+      }
+    }
+    // The records are copies.
+    chunk.release();
+  }
+
+  private void reportDamage() {
+    if (damage != null && done == records.size()) {
+      throw damage;
+    }
+  }
+
+  private boolean isStopping() {
+    lock.lock();
+    try {
+      return isStopping;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void workOnRecords(TransactionalProducer producer) {
+    // Less than all after a failure, so that the others do not have to be repeated with it.
+    int most = records.size();
+    while (done < records.size() && pause(Duration.ZERO)) {
+      if (awaitsVerdict(done)) {
+        most = carryOutVerdict(producer) ? records.size() : done + 1;
+        continue;
+      }
+      producer.begin();
+      int[] handled = {done};
+      Throwable failure = handle(producer, handled, most);
+      boolean isOfHandler = failure != null;
+      int count = handled[0] - done;
+      if (failure != null) {
+        producer.abort();
+      } else {
+        try {
+          if (commit(producer, handled[0])) {
+            done = handled[0];
+            most = records.size();
+          }
+          continue;
+        } catch (ClientException.Aborted e) {
+          // A record that was sent could not be stored. Looks for whose it is.
+          failure = e;
+          count /= 2;
+        }
+      }
+      if (limit.isTooShort()) {
+        // No record is to blame for that.
+        throw new ClientException.Aborted("the transaction took too long", failure);
+      }
+      if (producer.wasForgotten()) {
+        // After a long silence. No record is to blame for that.
+        trouble.retry(failure);
+        pause(cluster.pause(refusals++));
+        continue;
+      }
+      most = done + Math.max(1, count);
+      if (isOfHandler || count == 0) {
+        blame(records.get(done + count), failure);
+      }
+    }
+  }
+
+  private int attempt(StoredRecord<byte[], byte[]> record) {
+    return blamed != null && blamed.offset == record.offset() ? blamed.attempts + 1 : 1;
+  }
+
+  /// The verdict is carried out when the records before this one are committed.
+  private void blame(StoredRecord<byte[], byte[]> record, Throwable reason) {
+    int attempt = attempt(record);
+    blamed =
+        new Failure(
+            record.offset(), attempt, reason, calls.judge(List.of(record), attempt, reason), false);
+  }
+
+  private boolean awaitsVerdict(int index) {
+    return blamed != null && blamed.verdict != null && blamed.offset == records.get(index).offset();
+  }
+
+  /// Returns whether the record is done.
+  private boolean carryOutVerdict(TransactionalProducer producer) {
+    Failure failure = Objects.requireNonNull(blamed);
+    if (failure.verdict == HandlerCalls.Verdict.STOP) {
+      throw (ClientException.Unreadable) failure.reason;
+    }
+    if (failure.verdict == HandlerCalls.Verdict.RETRY) {
+      blamed = new Failure(failure.offset, failure.attempts, failure.reason, null, false);
+      pause(retry.pause(failure.attempts));
+      return false;
+    }
+    StoredRecord<byte[], byte[]> record = records.get(done);
+    if (!failure.isPutAside
+        && !calls.giveUp(
+            record, failure.attempts, () -> handler.giveUp(record, failure.reason), this::pause)) {
+      return false;
+    }
+    blamed = new Failure(failure.offset, failure.attempts, failure.reason, failure.verdict, true);
+    producer.begin();
+    if (!commit(producer, done + 1)) {
+      return false;
+    }
+    done++;
+    return true;
+  }
+
+  /// Handles records up to the one with number `most`. Returns the exception of a handler; null if
+  /// there is none.
+  ///
+  /// @param handled counts up with every record
+  private @Nullable Throwable handle(TransactionalProducer producer, int[] handled, int most) {
+    Deadline enough = cluster.host().clock().deadlineIn(LONGEST);
+    limit.begin();
+    try {
+      do {
+        StoredRecord<byte[], byte[]> record = records.get(handled[0]);
+        Throwable failure =
+            calls.call(List.of(record), attempt(record), () -> handler.handle(record, producer));
+        if (failure != null) {
+          return failure;
+        }
+        handled[0]++;
+      } while (handled[0] < most
+          && !awaitsVerdict(handled[0])
+          && !cluster.host().clock().isPast(enough)
+          && isRunning());
+      return null;
+    } finally {
+      limit.end();
+    }
+  }
+
+  private boolean isRunning() {
+    lock.lock();
+    try {
+      return !isStopping && !isPaused;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Commits with what is done of the records. Returns false if the group does not take it now.
+  private boolean commit(TransactionalProducer producer, int count) {
+    if (isAbandoned()) {
+      producer.abort();
+      return false;
+    }
+    long offset = count == records.size() ? next : records.get(count).offset();
+    try {
+      group.commit(producer, offset);
+      refusals = 0;
+    } catch (ClientException.Aborted e) {
+      // The group has moved on, perhaps without this member.
+      producer.abort();
+      trouble.retry(e);
+      pause(cluster.pause(refusals++));
+      return false;
+    }
+    producer.commit();
+    position = offset;
+    trouble.end();
+    cluster.observation().metrics().add(Metric.COMMITS, 1);
+    return true;
+  }
+
+  private boolean isAbandoned() {
+    lock.lock();
+    try {
+      return isAbandoned;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public long position() {
+    return position;
+  }
+
+  @Override
+  public void setPaused(boolean value) {
+    lock.lock();
+    try {
+      isPaused = value;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public long doneTo() {
+    return -1;
+  }
+
+  @Override
+  public void stop() {
+    lock.lock();
+    try {
+      isStopping = true;
+      chunks.close();
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public boolean finish(Deadline deadline) {
+    lock.lock();
+    try {
+      while (!hasEnded && !cluster.host().clock().isPast(deadline)) {
+        cluster.host().clock().await(lock, changed, deadline);
+      }
+      return hasEnded;
+    } catch (InterruptedException e) {
+      throw new ClientException.Interrupted("finishing the work on " + partition);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void abandon() {
+    lock.lock();
+    try {
+      isAbandoned = true;
+      isStopping = true;
+      chunks.close();
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,8 +1,0 @@
-package io.millrace.client.work;
-
-/// What a program is told of the partitions of its member.
-public record RebalanceHandlers(
-    PartitionsHandler assigned, PartitionsHandler revoked, PartitionsHandler lost) {
-  public static final RebalanceHandlers NONE =
-      new RebalanceHandlers(PartitionsHandler.NONE, PartitionsHandler.NONE, PartitionsHandler.NONE);
-}

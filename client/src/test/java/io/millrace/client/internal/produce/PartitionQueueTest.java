@@ -1,0 +1,209 @@
+package io.millrace.client.internal.produce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.StoppedClock;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.produce.Acks;
+import io.millrace.client.record.Receipt;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.Compression;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class PartitionQueueTest {
+  private static final Outgoing RECORD = new Outgoing(0, null, new byte[1], List.of(), 0);
+
+  private final StoppedClock clock = new StoppedClock();
+  private final PartitionQueue queue = queue(1);
+
+  private PartitionQueue queue(int batchBytes) {
+    return queue(batchBytes, new KnownIdentity());
+  }
+
+  private PartitionQueue queue(int batchBytes, Identity identity) {
+    return new PartitionQueue(
+        new TopicPartition("steps", 0),
+        new Uuid(1, 1),
+        new ProduceSettings(Acks.ALL, Compression.NONE, batchBytes, 1 << 20, Duration.ofMinutes(2)),
+        identity,
+        new BufferMemory(clock, 1 << 20),
+        new Announcements(),
+        clock);
+  }
+
+  /// Sends records in batches of one. Returns how many were on their way at a time.
+  private List<Integer> send(int records) {
+    queue.moveTo(this);
+    for (int i = 0; i < records; i++) {
+      queue.append(RECORD, new CompletableFuture<>());
+    }
+    List<Integer> atOnce = new ArrayList<>();
+    while (queue.backlog() > 0) {
+      List<Batch> sent = new ArrayList<>();
+      for (var next = queue.take(this); next != null; next = queue.take(this)) {
+        sent.add(next.batch());
+      }
+      atOnce.add(sent.size());
+      sent.forEach(batch -> queue.returned(batch, Outcome.stored(0), false));
+    }
+    return atOnce;
+  }
+
+  /// The partition has forgotten the producer by then, and would take its second batch before the
+  /// first.
+  @Test
+  void theFirstBatchAfterALongSilenceGoesAlone() {
+    assertThat(send(3)).containsExactly(1, 2);
+    clock.sleep(Duration.ofMinutes(59));
+    assertThat(send(3)).containsExactly(3);
+    clock.sleep(Duration.ofDays(1));
+    assertThat(send(3)).containsExactly(1, 2);
+  }
+
+  /// It is found by halving its batch again and again.
+  @Test
+  void aRecordThatIsTooLargeMakesNoSmallBatchesOfTheOthers() {
+    int limit = 10_000;
+    PartitionQueue large = queue(1 << 20);
+    large.moveTo(this);
+    CompletableFuture<Receipt> refused = new CompletableFuture<>();
+    for (int i = 0; i < 256; i++) {
+      large.append(RECORD, new CompletableFuture<>());
+    }
+    large.append(new Outgoing(0, null, new byte[limit], List.of(), 0), refused);
+    while (large.backlog() > 0) {
+      var next = Objects.requireNonNull(large.take(this));
+      boolean isTooLarge = next.batch().bytes(next.producer()).remaining() > limit;
+      ErrorCode code = isTooLarge ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.NONE;
+      large.returned(next.batch(), new Outcome(code, 0, null, List.of()), false);
+      large.resume();
+    }
+    assertThat(refused).isCompletedExceptionally();
+    for (int i = 0; i < 100; i++) {
+      large.append(RECORD, new CompletableFuture<>());
+    }
+    assertThat(Objects.requireNonNull(large.take(this)).batch().count()).isEqualTo(100);
+  }
+
+  /// By its name it would get into the next topic.
+  @Test
+  void whatIsOnItsWayToADeletedTopicIsNotSentAgain() {
+    queue.moveTo(this);
+    List<CompletableFuture<Receipt>> receipts =
+        List.of(new CompletableFuture<>(), new CompletableFuture<>());
+    queue.append(RECORD, receipts.getFirst());
+    Batch sent = Objects.requireNonNull(queue.take(this)).batch();
+    queue.close(new ClientException.Aborted("the topic was deleted", null));
+    queue.append(RECORD, receipts.getLast());
+    assertThat(queue.returned(sent, Outcome.lost("the connection was cut"), false))
+        .isEqualTo(PartitionQueue.Next.NOTHING);
+    assertThat(receipts).allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  /// Has two batches sent at the same time, after one that was stored.
+  private List<Batch> sendTwo(PartitionQueue to) {
+    to.moveTo(this);
+    for (int i = 0; i < 3; i++) {
+      to.append(RECORD, new CompletableFuture<>());
+    }
+    to.returned(next(to).batch(), Outcome.stored(0), false);
+    return List.of(next(to).batch(), next(to).batch());
+  }
+
+  private PartitionQueue.Shipment next(PartitionQueue of) {
+    return Objects.requireNonNull(of.take(this));
+  }
+
+  private static Outcome refused(ErrorCode code) {
+    return new Outcome(code, -1, null, List.of());
+  }
+
+  @Test
+  void aTransactionSurvivesABatchThatFollowsARepeatedOne() {
+    PartitionQueue inTransaction =
+        queue(
+            1,
+            new KnownIdentity() {
+              @Override
+              public String transactionalId() {
+                return "billing";
+              }
+            });
+    List<Batch> sent = sendTwo(inTransaction);
+    inTransaction.returned(sent.getFirst(), refused(ErrorCode.NOT_ENOUGH_REPLICAS), false);
+    inTransaction.returned(sent.getLast(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
+    inTransaction.resume();
+    assertThat(List.of(next(inTransaction).batch(), next(inTransaction).batch())).isEqualTo(sent);
+  }
+
+  /// Another partition has used up the epochs of the id.
+  @Test
+  void aBatchThatMayBeStoredKeepsItsProducerId() {
+    long[] id = {7};
+    PartitionQueue renamed =
+        queue(
+            1,
+            new KnownIdentity() {
+              @Override
+              public ProducerId current() {
+                return new ProducerId(id[0], (short) 0);
+              }
+            });
+    sendTwo(renamed).forEach(batch -> renamed.returned(batch, Outcome.lost("cut off"), false));
+    id[0] = 8;
+    renamed.resume();
+    PartitionQueue.Shipment again = next(renamed);
+    assertThat(again.producer().id()).isEqualTo(7);
+    assertThat(again.batch().sequence).isEqualTo(1);
+  }
+
+  /// Sends two batches whose answers are lost, and then sends them again.
+  private List<Batch> repeatTwo() {
+    sendTwo(queue).forEach(batch -> queue.returned(batch, Outcome.lost("cut off"), false));
+    queue.resume();
+    return List.of(next(queue).batch(), next(queue).batch());
+  }
+
+  /// After a restart, Apache Kafka knows only the last batch of a producer. To send the one before
+  /// it under a new epoch would store it twice.
+  @Test
+  void aRepeatedBatchThatIsOutOfOrderMayBeStored() {
+    List<Batch> sent = repeatTwo();
+    queue.returned(sent.getFirst(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
+    queue.returned(sent.getLast(), Outcome.stored(2), false);
+    assertThat(sent.getFirst().receipt(0).exceptionNow())
+        .isInstanceOfSatisfying(
+            ClientException.TimedOut.class, e -> assertThat(e.mayHaveHappened()).isTrue());
+    assertThat(sent.getLast().receipt(0).resultNow().offset()).isEqualTo(2);
+    assertThat(queue.backlog()).isZero();
+  }
+
+  @Test
+  void aBatchThatIsOutOfOrderAtItsFirstAttemptIsSentAgain() {
+    List<Batch> sent = sendTwo(queue);
+    sent.forEach(
+        batch -> queue.returned(batch, refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false));
+    assertThat(sent).noneMatch(batch -> batch.receipt(0).isDone());
+    assertThat(queue.backlog()).isPositive();
+  }
+
+  @Test
+  void aBatchAfterOneThatWasRefusedCannotBeStoredAndIsSentAgain() {
+    List<Batch> sent = sendTwo(queue);
+    queue.returned(sent.getFirst(), refused(ErrorCode.NOT_ENOUGH_REPLICAS), false);
+    queue.returned(sent.getLast(), Outcome.lost("cut off"), false);
+    queue.resume();
+    assertThat(List.of(next(queue).batch(), next(queue).batch())).isEqualTo(sent);
+    queue.returned(sent.getFirst(), refused(ErrorCode.INVALID_RECORD), false);
+    queue.returned(sent.getLast(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
+    assertThat(sent.getFirst().receipt(0)).isCompletedExceptionally();
+    assertThat(sent.getLast().receipt(0)).isNotDone();
+  }
+}
