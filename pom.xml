@@ -17,33 +17,33 @@
   </licenses>
 
   <modules>
-    <module>bom</module>
-    <module>build</module>
-    <module>generator</module>
-    <module>host</module>
-    <module>simulator</module>
-    <module>protocol</module>
-    <module>security</module>
-    <module>connection</module>
-    <module>client</module>
-    <module>storage</module>
-    <module>metadata</module>
-    <module>quorum</module>
-    <module>replication</module>
-    <module>coordinator</module>
-    <module>http</module>
-    <module>checker</module>
-    <module>broker</module>
+    <module>lib/bom</module>
+    <module>build/rules</module>
+    <module>build/generator</module>
+    <module>lib/host</module>
+    <module>lab/simulator</module>
+    <module>lib/protocol</module>
+    <module>lib/security</module>
+    <module>lib/connection</module>
+    <module>lib/client</module>
+    <module>server/storage</module>
+    <module>server/metadata</module>
+    <module>server/quorum</module>
+    <module>server/replication</module>
+    <module>server/coordinator</module>
+    <module>server/http</module>
+    <module>lab/checker</module>
+    <module>server/broker</module>
     <module>test</module>
     <module>test/spring</module>
-    <module>nodes</module>
+    <module>server/nodes</module>
     <module>cli</module>
-    <module>archive</module>
-    <module>peer</module>
-    <module>peer/old</module>
-    <module>bench</module>
-    <module>interop</module>
-    <module>chaos</module>
+    <module>build/archive</module>
+    <module>lab/peer</module>
+    <module>lab/peer/old</module>
+    <module>lab/bench</module>
+    <module>lab/interop</module>
+    <module>lab/chaos</module>
   </modules>
 
   <properties>
@@ -453,10 +453,10 @@
               <arguments>
                 <argument>-proc:none</argument>
                 <argument>-sourcepath</argument>
-                <argument>${project.basedir}/build</argument>
+                <argument>${project.basedir}/build/rules</argument>
                 <argument>-d</argument>
                 <argument>${project.build.directory}/rules</argument>
-                <argument>${project.basedir}/build/Rules.java</argument>
+                <argument>${project.basedir}/build/rules/Rules.java</argument>
               </arguments>
             </configuration>
           </execution>
@@ -480,7 +480,7 @@
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                 <argument>-cp</argument>
                 <argument>target/google-java-format.jar</argument>
-                <argument>build/Format.java</argument>
+                <argument>build/rules/Format.java</argument>
                 <argument>${format}</argument>
               </arguments>
             </configuration>

@@ -196,7 +196,7 @@
               <executable>${java.executable}</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${maven.multiModuleProjectDirectory}/build/NewerClasses.java</argument>
+                <argument>${maven.multiModuleProjectDirectory}/build/rules/NewerClasses.java</argument>
                 <argument>${distribution}/lib/picocli-${picocli.version}.jar</argument>
               </arguments>
             </configuration>

@@ -1,0 +1,113 @@
+package io.millrace.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.bench.Tool;
+import io.millrace.bench.peer.Repository;
+import io.millrace.nodes.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// The console of a broker in a real browser, and what it refuses.
+@Timeout(180)
+final class ConsoleTest {
+  private static final int PORT = FreePorts.next();
+
+  @RegisterExtension
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with("http.listeners", "http://127.0.0.1:" + PORT);
+
+  /// `lab/interop/console/use.js` does what a user would; npm installs what it needs.
+  @Test
+  void peopleDoTheirWorkInTheBrowser() throws Exception {
+    Map<String, Object> client = Map.of("bootstrap.servers", BROKER.bootstrap());
+    try (Admin admin = Admin.create(client);
+        var producer =
+            new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+      admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+      for (int i = 1; i <= 500; i++) {
+        var _ = producer.send(new ProducerRecord<>("orders", "order-" + i + ".", "of " + i));
+      }
+      producer.flush();
+      admin
+          .alterConsumerGroupOffsets(
+              "packers", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
+          .all()
+          .get();
+    }
+    Path interop = Repository.find().root().resolve("lab/interop");
+    Path folder = Files.createDirectories(interop.resolve("target/console"));
+    for (String file : List.of("package.json", "package-lock.json", "use.js")) {
+      Files.copy(
+          interop.resolve("console").resolve(file),
+          folder.resolve(file),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+    Tool.run(
+            List.of(
+                "npm",
+                "ci",
+                "--prefix",
+                folder.toString(),
+                "--ignore-scripts",
+                "--no-audit",
+                "--no-fund"))
+        .orFail();
+    Tool.run(List.of("node", folder.resolve("use.js").toString(), "http://127.0.0.1:" + PORT))
+        .orFail();
+  }
+
+  /// Another site in the same browser can address the console, but cannot send the header that a
+  /// change needs. A site that uses DNS rebinding sends its own host name.
+  @Test
+  void otherSitesAreRefused() throws Exception {
+    String create = "POST /api/create-topic?topic=stolen HTTP/1.0\r\n";
+    assertThat(ask(create + "Host: 127.0.0.1:" + PORT + "\r\n\r\n")).startsWith("HTTP/1.1 403");
+    assertThat(ask(create + "Host: evil.example\r\nX-Millrace-Console: 1\r\n\r\n"))
+        .startsWith("HTTP/1.1 403");
+    assertThat(ask("GET /api/topics HTTP/1.0\r\nHost: evil.example\r\n\r\n"))
+        .startsWith("HTTP/1.1 403");
+    assertThat(ask("GET /api/topics HTTP/1.0\r\nSec-Fetch-Site: cross-site\r\n\r\n"))
+        .startsWith("HTTP/1.1 403");
+    assertThat(ask("GET /api/topics HTTP/1.0\r\nHost: localhost:" + PORT + "\r\n\r\n"))
+        .startsWith("HTTP/1.1 200")
+        .doesNotContain("stolen");
+  }
+
+  @Test
+  void mistakesAreExplained() throws Exception {
+    assertThat(ask("GET /api/records?topic=missing HTTP/1.0\r\n\r\n"))
+        .contains("{\"error\":\"", "missing");
+    assertThat(ask("GET /api/records HTTP/1.0\r\n\r\n")).contains("topic is missing");
+    String record = "{\"value\":}";
+    assertThat(
+            ask(
+                "POST /api/send?topic=x HTTP/1.0\r\nX-Millrace-Console: 1\r\nContent-Length: %d\r\n\r\n%s"
+                    .formatted(record.length(), record)))
+        .contains("{\"error\":\"");
+  }
+
+  private static String ask(String request) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORT)) {
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}
