@@ -13,6 +13,7 @@ import io.millrace.protocol.message.ApiVersionsResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -48,14 +49,14 @@ final class ReferencePagesTest {
 
         # Settings
 
-        These are all settings that have an effect. They have Kafka's names, except those marked *own*.
+        These are all settings that have an effect. Those that Kafka has too have the same names.
         [configuration.md](configuration.md) says how to set them, and lists the settings of Kafka that are
         accepted [without effect](configuration.md#settings-without-effect).
 
         ## Broker
 
-        A broker reads these from `server.properties` and `--set`. Those marked *per broker* or *cluster-wide*
-        can also [change while it runs](configuration.md#changes-while-a-broker-runs).
+        A broker reads these from `server.properties` and `--set`. Those marked *per broker* or
+        *cluster-wide* can also [change while it runs](configuration.md#changes-while-a-broker-runs).
         """);
     table(page, BrokerConfigs.table(), "broker");
     page.append(
@@ -95,7 +96,7 @@ final class ReferencePagesTest {
             "| `%s`%s | %s | %s | %s |\n"
                 .formatted(
                     setting.name(),
-                    marks(setting, columns[4]),
+                    updateMode(columns[4]),
                     defaultOf(setting),
                     values(setting, columns[3]),
                     description(setting)));
@@ -103,14 +104,12 @@ final class ReferencePagesTest {
     }
   }
 
-  private static String marks(ConfigDefinition setting, String traits) {
-    String mode =
-        traits.contains("local-only")
-            ? ""
-            : traits.contains("per-broker")
-                ? " *per broker*"
-                : traits.contains("cluster-wide") ? " *cluster-wide*" : "";
-    return (setting.isOwn() ? " *own*" : "") + mode;
+  private static String updateMode(String traits) {
+    return traits.contains("local-only")
+        ? ""
+        : traits.contains("per-broker")
+            ? " *per broker*"
+            : traits.contains("cluster-wide") ? " *cluster-wide*" : "";
   }
 
   private static String defaultOf(ConfigDefinition setting) {
@@ -157,7 +156,9 @@ final class ReferencePagesTest {
               ApiVersionsRequest.builder().build());
     }
     List<Short> ids =
-        served.apiKeys().stream().map(ApiVersionsResponse.ApiVersion::apiKey).toList();
+        new ArrayList<>(
+            List.of(ApiKey.GET_TELEMETRY_SUBSCRIPTIONS.id(), ApiKey.PUSH_TELEMETRY.id()));
+    served.apiKeys().forEach(api -> ids.add(api.apiKey()));
     StringBuilder page =
         new StringBuilder(
             """
@@ -167,6 +168,7 @@ final class ReferencePagesTest {
 
         A broker serves these APIs of the Kafka protocol, in the same versions as Kafka 4.4. Like Kafka, it
         announces Produce from version 0 for old versions of librdkafka, but does not serve versions 0 to 2.
+            The two telemetry APIs are announced only while a client metrics subscription exists.
         """);
     apis(page, api -> ids.contains(api.id()) && api.id() < FIRST_OWN_API);
     page.append(

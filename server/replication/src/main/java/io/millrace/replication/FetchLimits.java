@@ -5,8 +5,8 @@ package io.millrace.replication;
 /// @param minBytes the record bytes that trigger a response before the wait time is up
 /// @param maxBytes the maximum record bytes across all partitions, unless the first batch alone is
 ///   larger
-/// @param onlyNews whether unchanged partitions are omitted from the response, as in an incremental
-///   fetch
+/// @param onlyChanged whether unchanged partitions are omitted from the response, as in an
+///   incremental fetch
 /// @param takesEmptyBatch whether a consumer gets the last batch of a log if it is empty and no
 ///   record follows. This shows the consumer that it has reached the end
 public record FetchLimits(
@@ -15,7 +15,7 @@ public record FetchLimits(
     int maxBytes,
     boolean onlyChanged,
     boolean takesEmptyBatch) {
-  public FetchLimits(IsolationLevel isolation, int minBytes, int maxBytes, boolean onlyNews) {
-    this(isolation, minBytes, maxBytes, onlyNews, true);
+  public FetchLimits(IsolationLevel isolation, int minBytes, int maxBytes, boolean onlyChanged) {
+    this(isolation, minBytes, maxBytes, onlyChanged, true);
   }
 }

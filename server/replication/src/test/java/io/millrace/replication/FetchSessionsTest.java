@@ -2,13 +2,17 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -160,5 +164,46 @@ final class FetchSessionsTest {
     assertThat(small.create(false, FetchReader.replica(1, 1), positions.keySet()).id()).isNotZero();
     logs.simulation.runFor(FetchSessions.MIN_IDLE);
     assertThat(small.create(false, FetchReader.CONSUMER, positions.keySet()).id()).isNotZero();
+  }
+
+  /// A read may wait for a disk, and sessions are closed under the lock of all sessions.
+  @Test
+  void aReadBlocksNoUpdateAndNoClose() {
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost host = simulation.host("broker");
+      FetchPosition start = new FetchPosition(0, 1_000, -1, -1, -1);
+      FetchLimits limits = new FetchLimits(IsolationLevel.READ_UNCOMMITTED, 1, 1_000, false);
+      Semaphore isReading = new Semaphore(0);
+      Semaphore disk = new Semaphore(0);
+      FetchSession session =
+          new FetchSession(
+              1,
+              false,
+              FetchReader.CONSUMER,
+              host.clock(),
+              _ -> {
+                isReading.release();
+                disk.acquireUninterruptibly();
+                return Optional.empty();
+              },
+              _ -> ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      simulation.run(
+          host,
+          "client",
+          () -> {
+            session.update(Map.of(PartitionKey.byName("topic", 0), start), List.of());
+            Tasks.Task fetch =
+                host.tasks().start("fetch", () -> assertThat(session.poll(limits)).isPresent());
+            isReading.acquire();
+
+            session.update(Map.of(PartitionKey.byName("other", 0), start), List.of());
+            session.close();
+            assertThat(session.size()).isOne();
+
+            disk.release();
+            fetch.join();
+            assertThat(session.size()).isZero();
+          });
+    }
   }
 }

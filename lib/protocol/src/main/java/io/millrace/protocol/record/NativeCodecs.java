@@ -36,7 +36,7 @@ public final class NativeCodecs {
 
   /// Which codecs can be used.
   ///
-  /// @param complaint why a codec cannot be used; null if all can
+  /// @param error why a codec cannot be used; null if all can
   private record Loaded(boolean zstd, boolean snappy, @Nullable String error) {}
 
   private NativeCodecs() {}

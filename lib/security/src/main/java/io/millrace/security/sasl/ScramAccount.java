@@ -5,7 +5,7 @@ import java.util.Optional;
 /// An account that a client can authenticate as with SCRAM.
 ///
 /// @param user the authenticated user name
-/// @param endMs when the authentication expires, in milliseconds since the Unix epoch; empty if
+/// @param expiryMs when the authentication expires, in milliseconds since the Unix epoch; empty if
 ///   never
 public record ScramAccount(String user, ScramCredential credential, Optional<Long> expiryMs) {
   /// Finds accounts.

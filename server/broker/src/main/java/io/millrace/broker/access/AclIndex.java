@@ -37,7 +37,7 @@ public final class AclIndex {
   /// The result of an ACL lookup.
   ///
   /// @param deciding the ACL that decided; empty if none matches
-  /// @param hasRules whether the resource has any ACLs
+  /// @param hasAcls whether the resource has any ACLs
   public record Found(Optional<Acl> deciding, boolean hasAcls) {
     public boolean isAllowed() {
       return deciding.filter(rule -> rule.permission() != DENY).isPresent();

@@ -8,7 +8,7 @@ import java.util.Optional;
 ///
 /// @param tls how connections are encrypted, if at all
 /// @param names `ssl.principal.mapping.rules`: maps a certificate to a user name
-/// @param logins how clients authenticate by SASL, if they must
+/// @param sasl how clients authenticate by SASL, if they must
 /// @param stores the settings that the stores in `tls` were built from
 public record ListenerSecurity(
     Protocol protocol,

@@ -2,7 +2,6 @@ package io.millrace.broker.net;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.broker.login.ListenerAuthenticator;
-import io.millrace.broker.quota.ConnectionRate;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.Notices;
 import io.millrace.host.Host;
@@ -41,7 +40,7 @@ public final class SocketServer {
 
   private final Host host;
   private final ConnectionLimits limits;
-  private final ConnectionThrottle welcome;
+  private final ConnectionThrottle throttle;
   private final RequestFailures failures = new RequestFailures();
   private final ClientConnection.Shared shared;
 
@@ -67,12 +66,15 @@ public final class SocketServer {
   /// Decides how long a new connection to a listener must wait.
   @FunctionalInterface
   public interface ConnectionThrottle {
+    /// Means "close the connection". It is longer than any real wait.
+    Duration REFUSED = Duration.ofDays(365);
+
     Duration pauseFor(String listener, String address);
   }
 
   public SocketServer(
-      Host host, ConnectionLimits limits, RequestMemory memory, ConnectionThrottle welcome) {
-    this.welcome = welcome;
+      Host host, ConnectionLimits limits, RequestMemory memory, ConnectionThrottle throttle) {
+    this.throttle = throttle;
     this.host = host;
     this.limits = limits;
     this.stop = new StopSignal(host.clock());
@@ -249,8 +251,8 @@ public final class SocketServer {
             entrance.logins().open(),
             shared,
             limits.maxRequestBytes(name));
-    Duration pause = welcome.pauseFor(name, socket.remote().host());
-    if (pause.equals(ConnectionRate.REFUSED)) {
+    Duration pause = throttle.pauseFor(name, socket.remote().host());
+    if (pause.equals(ConnectionThrottle.REFUSED)) {
       connection.close();
     } else if (!pause.isZero()) {
       connection.pauseFor(pause);

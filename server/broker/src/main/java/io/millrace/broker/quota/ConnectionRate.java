@@ -1,5 +1,6 @@
 package io.millrace.broker.quota;
 
+import io.millrace.broker.net.SocketServer;
 import io.millrace.broker.request.Notices;
 import io.millrace.host.Clock;
 import java.time.Duration;
@@ -9,8 +10,8 @@ import java.util.function.IntSupplier;
 /// Connections over the rate are accepted, and their first requests are delayed. Those that would
 /// wait longer than clients do are closed.
 public final class ConnectionRate {
-  /// A sentinel that means "close the connection". It is longer than any real wait.
-  public static final Duration REFUSED = Duration.ofDays(365);
+  /// The result of [#charge] if the connection is to be closed.
+  public static final Duration REFUSED = SocketServer.ConnectionThrottle.REFUSED;
 
   private static final Duration BURST = Duration.ofSeconds(1);
   private static final Duration MAX_WAIT = Duration.ofSeconds(25);

@@ -11,7 +11,7 @@ import java.time.Duration;
 /// @param listener the name of the listener that the connection arrived on
 /// @param address the address of the sender
 /// @param connection its connection
-/// @param login its authentication state
+/// @param authentication its authentication state
 public record Caller(
     String listener,
     Net.Endpoint address,

@@ -6,7 +6,7 @@ import java.util.OptionalDouble;
 ///
 /// @param committed the offset of the next record that the group reads
 /// @param end the offset after the last readable record
-/// @param stable the last stable offset, which an open transaction holds back
+/// @param lastStableOffset the last stable offset, which an open transaction holds back
 /// @param seconds the age of the next record; empty if it is not known
 /// @param recordsPerBatch 0 if it is not known
 public record PartitionLag(

@@ -44,7 +44,7 @@ public record RegisterBroker(
 
   /// The epoch under which a broker is registered, -1 if it is not.
   ///
-  /// @param wentBack its log directories that are older than the state the cluster last saw
+  /// @param rolledBack its log directories that are older than the state the cluster last saw
   public record Registration(Outcome outcome, long brokerEpoch, Set<Uuid> rolledBack) {
     public Registration(Outcome outcome, long brokerEpoch) {
       this(outcome, brokerEpoch, Set.of());
