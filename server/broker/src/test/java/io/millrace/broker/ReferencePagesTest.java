@@ -168,7 +168,7 @@ final class ReferencePagesTest {
 
         A broker serves these APIs of the Kafka protocol, in the same versions as Kafka 4.4. Like Kafka, it
         announces Produce from version 0 for old versions of librdkafka, but does not serve versions 0 to 2.
-            The two telemetry APIs are announced only while a client metrics subscription exists.
+        The two telemetry APIs are announced only while a client metrics subscription exists.
         """);
     apis(page, api -> ids.contains(api.id()) && api.id() < FIRST_OWN_API);
     page.append(
