@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Compares the Java API with that of the last release, which `released-api.txt` lists in the form
-/// of [JavaApi#describe]. Generated messages are left out, because they follow Kafka's schemas.
+/// of [JavaApi#describe]. Generated messages are left out, because they follow Kafka's schemas, and
+/// so is the interface of their `records` fields.
 final class ReleasedApiTest {
   private static final List<Class<?>> ROOTS =
       List.of(

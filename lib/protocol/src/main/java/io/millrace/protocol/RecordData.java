@@ -16,9 +16,7 @@ public interface RecordData extends Closeable {
   int sizeInBytes();
 
   /// Passes the batches to a sink, in order. They can be sent again until they are closed.
-  default void sendTo(Sink sink) throws IOException {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot be sent");
-  }
+  void sendTo(Sink sink) throws IOException;
 
   /// Where records are sent, usually a socket.
   interface Sink {

@@ -16,6 +16,11 @@ final class MessageRecordsTest {
   private RecordData records() {
     return new RecordData() {
       @Override
+      public void sendTo(Sink sink) {
+        throw new UnsupportedOperationException("these records have no bytes");
+      }
+
+      @Override
       public int sizeInBytes() {
         return 0;
       }

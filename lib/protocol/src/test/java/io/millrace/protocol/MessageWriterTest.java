@@ -16,6 +16,11 @@ class MessageWriterTest {
   /// Records that are not in memory.
   private record FileRange(int sizeInBytes) implements RecordData {
     @Override
+    public void sendTo(Sink sink) {
+      throw new UnsupportedOperationException("these records have no bytes");
+    }
+
+    @Override
     public void close() {}
   }
 

@@ -95,6 +95,8 @@ public enum Scenario {
     return Optional.empty();
   }
 
+  /// Parses the names of scenarios.
+  ///
   /// @param names separated by commas, or `all`, or `none`
   public static List<Scenario> parse(String names) {
     if (names.equals("all")) {

@@ -69,6 +69,11 @@ final class ResponseQueueTest {
 
   /// Records that count how often they are closed.
   private static final class Records implements RecordData {
+    @Override
+    public void sendTo(Sink sink) {
+      throw new UnsupportedOperationException("these records have no bytes");
+    }
+
     final AtomicInteger closed = new AtomicInteger();
 
     @Override
@@ -184,6 +189,11 @@ final class ResponseQueueTest {
         new Awaited(
             fetched(
                 new RecordData() {
+                  @Override
+                  public void sendTo(Sink sink) {
+                    throw new UnsupportedOperationException("these records have no bytes");
+                  }
+
                   @Override
                   public int sizeInBytes() {
                     return 0;

@@ -23,6 +23,8 @@ public record CheckpointedLog(
     List<SegmentState> segments,
     LeaderEpochs epochs) {
 
+  /// The offsets of a log at a checkpoint.
+  ///
   /// @param start the log start offset
   /// @param end the offset after the last record that is on stable storage
   /// @param highWatermark the offset below which records were committed, as far as this replica

@@ -137,6 +137,8 @@ public final class JournalFrame {
     }
   }
 
+  /// The bytes of one segment in a frame.
+  ///
   /// @param log the name of the log's directory
   /// @param isVoid whether the entry only invalidates earlier entries for segments below
   ///   `baseOffset`

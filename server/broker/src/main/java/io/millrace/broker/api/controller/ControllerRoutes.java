@@ -33,6 +33,8 @@ public record ControllerRoutes(
     SettingRoutes settings,
     ClusterRoutes cluster,
     AccessRoutes access) {
+  /// Creates the routes of all subjects.
+  ///
   /// @param quorum the response to DescribeQuorum while this node is the active controller
   public static ControllerRoutes of(
       LocalController local,

@@ -12,6 +12,8 @@ import java.util.List;
 public final class RecordRoutes {
   private RecordRoutes() {}
 
+  /// Returns all routes.
+  ///
   /// @param maxFetchBytes the maximum size of a fetch response
   public static List<Route<?>> all(
       PartitionLocator locator,

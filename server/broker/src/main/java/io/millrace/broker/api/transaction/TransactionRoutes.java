@@ -15,6 +15,8 @@ import java.util.List;
 public final class TransactionRoutes {
   private TransactionRoutes() {}
 
+  /// Returns all routes.
+  ///
   /// @param topics creates `__consumer_offsets` when a transaction first needs it
   public static List<Route<?>> all(
       Transactions transactions,
