@@ -97,7 +97,7 @@ public final class SimulatedDisk implements Disk {
     mayYield();
     takeDescriptor(path);
     Inode found = find(path);
-    if (found != null && (mode == OpenMode.CREATE_NEW || mode == OpenMode.CREATE_PRIVATE)) {
+    if (found != null && mode != OpenMode.EXISTING && mode != OpenMode.CREATE_IF_MISSING) {
       throw new FileAlreadyExistsException(path.toString());
     }
     FileInode file = found == null && mode != OpenMode.EXISTING ? create(path) : file(path, found);

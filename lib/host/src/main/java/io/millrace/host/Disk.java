@@ -17,6 +17,9 @@ import java.util.Optional;
 /// space. A failed fsync throws a different exception, whatever the cause. Operations that need a
 /// file descriptor throw a [ShortageException] if none is available.
 public interface Disk {
+  /// The alignment that [OpenMode#CREATE_DIRECT] requires.
+  int DIRECT_BLOCK_BYTES = 4096;
+
   /// Opens a file for reading and writing.
   ///
   /// Throws `NoSuchFileException` (for [OpenMode#EXISTING]), `FileAlreadyExistsException` (for
@@ -74,7 +77,12 @@ public interface Disk {
     CREATE_IF_MISSING,
 
     /// As [#CREATE_NEW], for secrets: only the user of this process may read or write the file.
-    CREATE_PRIVATE
+    CREATE_PRIVATE,
+
+    /// Like [#CREATE_NEW], bypassing the page cache where the file system supports it. The
+    /// position, length and memory address of every write must be multiples of
+    /// [#DIRECT_BLOCK_BYTES].
+    CREATE_DIRECT
   }
 
   /// An open file. Positions are byte positions from the start. Safe for use by several tasks at

@@ -22,7 +22,11 @@ public interface RecordData extends Closeable {
   interface Sink {
     void send(ByteBuffer bytes) throws IOException;
 
+    /// Sends a range of a file without copying it.
     void send(Disk.File file, long position, long count) throws IOException;
+
+    /// Reads a range of a file, and sends it together with the bytes around it.
+    void copy(Disk.File file, long position, long count) throws IOException;
   }
 
   /// Releases whatever holds the bytes, such as an open file. Closing again does nothing.

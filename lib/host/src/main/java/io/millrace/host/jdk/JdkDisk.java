@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.millrace.host.Disk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -43,7 +44,30 @@ final class JdkDisk implements Disk {
       case CREATE_NEW -> open(path, READ, WRITE, CREATE_NEW);
       case CREATE_IF_MISSING -> open(path, READ, WRITE, CREATE);
       case CREATE_PRIVATE -> createPrivate(path);
+      case CREATE_DIRECT -> createDirect(path);
     };
+  }
+
+  /// Some file systems accept the flag and reject the writes, so one block is written as a probe.
+  private File createDirect(Path path) throws IOException {
+    File cached = open(path, READ, WRITE, CREATE_NEW);
+    File direct = null;
+    try {
+      direct = open(path, READ, WRITE, UncachedFile.direct());
+      direct.write(
+          ByteBuffer.allocateDirect(2 * DIRECT_BLOCK_BYTES)
+              .alignedSlice(DIRECT_BLOCK_BYTES)
+              .slice(0, DIRECT_BLOCK_BYTES),
+          0);
+      direct.truncate(0);
+    } catch (IOException | UnsupportedOperationException e) {
+      if (direct != null) {
+        direct.close();
+      }
+      return cached;
+    }
+    cached.close();
+    return direct;
   }
 
   private File createPrivate(Path path) throws IOException {

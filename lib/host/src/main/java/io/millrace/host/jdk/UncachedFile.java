@@ -70,7 +70,7 @@ final class UncachedFile implements Disk.File {
     }
   }
 
-  private static OpenOption direct() {
+  static OpenOption direct() {
     try {
       for (Object option : Class.forName(OPTIONS).getEnumConstants()) {
         if (option.toString().equals("DIRECT")) {

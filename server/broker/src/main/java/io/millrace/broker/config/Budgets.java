@@ -20,10 +20,14 @@ public record Budgets(
     long segmentBytes,
     int partitions,
     Descriptors descriptors,
-    long connectionBytes) {
+    long connectionBytes,
+    long writeBufferBytes) {
 
   /// The heap that a partition replica with a few segments takes, its metadata included.
   static final int PARTITION_BYTES = 5 << 10;
+
+  /// More would not make the writes to segments cheaper.
+  private static final long MAX_WRITE_BUFFER_BYTES = 128 << 20;
 
   /// The heap that an idle connection takes.
   public static final int CONNECTION_BYTES = 8 << 10;
@@ -65,7 +69,8 @@ public record Budgets(
             .find(BrokerKeys.MAX_PARTITIONS_PER_BROKER)
             .orElse((int) (heap * 3 / 10 / PARTITION_BYTES)),
         descriptors,
-        heap / 8);
+        heap / 8,
+        Math.min(machine.bufferBytes() / 4, MAX_WRITE_BUFFER_BYTES));
   }
 
   /// The maximum number of client connections without TLS that the heap and the descriptors allow.

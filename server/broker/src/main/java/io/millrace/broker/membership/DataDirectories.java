@@ -35,7 +35,7 @@ public final class DataDirectories {
             .withProducerCheckInterval(storage.producerIdCheckInterval())
             .withJournalBytes(storage.journalBytes())
             .withReserveBytes(storage.reserveBytes())
-            .withBudgets(resources.producers(), resources.segments(), resources.openFiles())
+            .withBudgets(resources.ofStorage())
             .withStallTimeout(config.settings().get(BrokerKeys.DISK_STALL_TIMEOUT_MS));
     return LogDirectories.open(host, storage.metadataDirectory(), storage.directories(), options);
   }

@@ -2,6 +2,8 @@ package io.millrace.broker.membership;
 
 import io.millrace.broker.config.Budgets;
 import io.millrace.storage.file.OpenFiles;
+import io.millrace.storage.file.WriteBuffers;
+import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.segment.SegmentBudget;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,10 +16,14 @@ public final class NodeResources {
   private final ProducerBudget producers;
   private final SegmentBudget segments;
 
+  private final WriteBuffers writeBuffers;
+
   public NodeResources(Budgets budgets) {
     this.openFiles = new OpenFiles(() -> budgets.descriptors().openFiles(connections.get()));
     this.producers = new ProducerBudget(budgets.producerBytes());
     this.segments = new SegmentBudget(budgets.segmentBytes());
+
+    this.writeBuffers = new WriteBuffers(budgets.writeBufferBytes());
   }
 
   public OpenFiles openFiles() {
@@ -38,5 +44,10 @@ public final class NodeResources {
     if (connections.getAndSet(count) < count) {
       openFiles.trim();
     }
+  }
+
+  /// The resources that the log directories share.
+  public LogDirectoryOptions.Budgets ofStorage() {
+    return new LogDirectoryOptions.Budgets(producers, segments, openFiles, writeBuffers);
   }
 }

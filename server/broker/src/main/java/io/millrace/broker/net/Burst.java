@@ -70,7 +70,7 @@ final class Burst {
       flushes.run();
       return sendHeld();
     }
-    if (mayFlush && countHeld(_ -> true) == held.size()) {
+    if (mayFlush && countHeld(Reply.Answer::awaitsOtherNodes) == held.size()) {
       // The writing task gets the replies first: if the disk hangs, it can still notify the client
       // of a new leader.
       boolean goOn = sendHeld();

@@ -67,6 +67,7 @@ public final class ClientConnection {
   record Shared(
       RequestMemory memory,
       ReadBuffers readBuffers,
+      SendBuffers sendBuffers,
       LargeRequests large,
       RequestFailures failures,
       Notices notices) {}
@@ -94,7 +95,7 @@ public final class ClientConnection {
             shared.memory(),
             tasks == TaskKind.DEDICATED ? shared.readBuffers() : null,
             maxRequestBytes);
-    this.responses = new ResponseQueue(socket, host, tasks, this::close);
+    this.responses = new ResponseQueue(socket, host, tasks, shared.sendBuffers(), this::close);
     this.burst = new Burst(frames, responses, tasks);
     Caller caller = new Caller(listener, socket.remote(), watch(), login);
     this.dispatcher =

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
@@ -30,6 +31,8 @@ final class ResponseQueue {
   private static final Logger LOG = LoggerFactory.getLogger(ResponseQueue.class);
 
   static final int MAX_OWED = 256;
+
+  private static final int MAX_PER_WRITE = 16;
 
   /// The heap that finished responses may take while they wait for an unfinished one. The reading
   /// task waits once they exceed it.
@@ -62,12 +65,13 @@ final class ResponseQueue {
   private long owedBytes;
 
   /// `onFailure` closes the connection when its responses cannot be sent.
-  ResponseQueue(Net.Connection socket, Host host, TaskKind tasks, Runnable onFailure) {
+  ResponseQueue(
+      Net.Connection socket, Host host, TaskKind tasks, SendBuffers buffers, Runnable onFailure) {
     this.socket = socket;
     this.host = host;
     this.tasks = tasks;
     this.onFailure = onFailure;
-    this.writer = new ResponseWriter(socket, host.clock());
+    this.writer = new ResponseWriter(socket, host.clock(), buffers);
   }
 
   /// Sends a finished response in request order. Returns false if the connection is closed.
@@ -206,16 +210,9 @@ final class ResponseQueue {
   private void writeAll() throws InterruptedException {
     try {
       for (Owed next = first(); next != null; next = first()) {
-        long heapBytes = 0;
-        switch (next) {
-          case Awaited awaited -> writer.write(awaited.slot, awaited.answer.await());
-          case Finished finished -> {
-            writer.write(finished.take());
-            heapBytes = finished.encoded.heapBytes();
-          }
-        }
-        removeFirst(heapBytes);
+        writeFrom(next);
       }
+
     } catch (IOException e) {
       LOG.debug("Cannot send responses to {}: {}", socket.remote(), e.toString());
       onFailure.run();
@@ -239,10 +236,53 @@ final class ResponseQueue {
     }
   }
 
-  private void removeFirst(long heapBytes) {
+  /// Waits for the first response, and sends it together with those after it that are ready.
+  private void writeFrom(Owed first) throws IOException, InterruptedException {
+    List<ResponseWriter.Encoded> ready = new ArrayList<>();
+    int count = 0;
+    long heapBytes = 0;
+    try {
+      for (Owed next = first; next != null; next = readyAt(count)) {
+        switch (next) {
+          case Awaited awaited ->
+              ready.add(ResponseWriter.encode(awaited.slot, awaited.answer.await()));
+          case Finished finished -> {
+            ready.add(finished.take());
+            heapBytes += finished.encoded.heapBytes();
+          }
+        }
+        count++;
+      }
+      writer.writeAll(ready);
+    } finally {
+      ready.forEach(ResponseWriter.Encoded::close);
+    }
+    remove(count, heapBytes);
+  }
+
+  /// Returns the reply at an index of the queue if it needs no waiting; else null.
+  private @Nullable Owed readyAt(int index) {
+    Owed found = null;
     lock.lock();
     try {
-      owed.poll();
+      if (index < Math.min(owed.size(), MAX_PER_WRITE) && !abandoned) {
+        Iterator<Owed> all = owed.iterator();
+        for (int i = 0; i <= index; i++) {
+          found = all.next();
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    return found instanceof Awaited awaited && !awaited.answer.isReady() ? null : found;
+  }
+
+  private void remove(int count, long heapBytes) {
+    lock.lock();
+    try {
+      for (int i = 0; i < count; i++) {
+        owed.poll();
+      }
       owedBytes -= heapBytes;
       changed.signalAll();
     } finally {

@@ -8,6 +8,7 @@ import io.millrace.protocol.MessageWriter;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ResponseHeader;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,8 +19,6 @@ import java.util.List;
 ///
 /// Used by one task at a time, except for [#isStalled] and [#restNanos].
 final class ResponseWriter {
-  private static final ByteBuffer[] NO_BUFFERS = {};
-
   /// The size of the pieces written to the socket. Each piece that the client reads counts as
   /// progress. The size also bounds the off-heap memory into which the JDK copies each piece.
   private static final int PIECE_BYTES = 128 * 1024;
@@ -27,11 +26,13 @@ final class ResponseWriter {
   private final Net.Connection socket;
   private final MessageWriter writer = new MessageWriter().cutLongText();
   private final Progress progress;
+  private final SendBuffers buffers;
 
   /// Whether the current response has records that come from a file.
   private volatile boolean hasRecords;
 
-  ResponseWriter(Net.Connection socket, Clock clock) {
+  ResponseWriter(Net.Connection socket, Clock clock, SendBuffers buffers) {
+    this.buffers = buffers;
     this.socket = socket;
     this.progress = new Progress(clock);
   }
@@ -129,8 +130,8 @@ final class ResponseWriter {
   private void send(List<MessageWriter.Chunk> chunks) throws IOException {
     hasRecords = false;
     progress.begin();
+    Pieces pieces = new Pieces(buffers.take());
     try {
-      Pieces pieces = new Pieces();
       for (MessageWriter.Chunk chunk : chunks) {
         switch (chunk) {
           case MessageWriter.Chunk.Bytes(ByteBuffer bytes) -> pieces.send(bytes.duplicate());
@@ -139,26 +140,49 @@ final class ResponseWriter {
       }
       pieces.flush();
     } finally {
+      buffers.release(pieces.joined);
       progress.end();
     }
   }
 
-  /// Writes to the socket in pieces of at most [#PIECE_BYTES]. Small buffers share a write.
+  /// Joins bytes into writes of the size of its buffer.
   private final class Pieces implements RecordData.Sink {
-    private final List<ByteBuffer> gathered = new ArrayList<>();
-    private int gatheredBytes;
+    private final ByteBuffer joined;
+
+    Pieces(ByteBuffer joined) {
+      this.joined = joined;
+    }
 
     @Override
     public void send(ByteBuffer bytes) throws IOException {
       while (bytes.hasRemaining()) {
-        int count = Math.min(bytes.remaining(), PIECE_BYTES - gatheredBytes);
-        gathered.add(bytes.slice(bytes.position(), count));
+        int count = Math.min(bytes.remaining(), space());
+        joined
+            .put(joined.position(), bytes, bytes.position(), count)
+            .position(joined.position() + count);
         bytes.position(bytes.position() + count);
-        gatheredBytes += count;
-        if (gatheredBytes == PIECE_BYTES) {
-          flush();
-        }
       }
+    }
+
+    @Override
+    public void copy(Disk.File file, long position, long count) throws IOException {
+      hasRecords = true;
+      for (long done = 0; done < count; ) {
+        int size = (int) Math.min(count - done, space());
+        file.read(joined.limit(joined.position() + size), position + done);
+        if (joined.hasRemaining()) {
+          throw new EOFException(file + " ends before byte " + (position + done + size));
+        }
+        joined.limit(joined.capacity());
+        done += size;
+      }
+    }
+
+    private int space() throws IOException {
+      if (!joined.hasRemaining()) {
+        flush();
+      }
+      return joined.remaining();
     }
 
     @Override
@@ -173,10 +197,9 @@ final class ResponseWriter {
     }
 
     void flush() throws IOException {
-      if (!gathered.isEmpty()) {
-        socket.write(gathered.toArray(NO_BUFFERS));
-        gathered.clear();
-        gatheredBytes = 0;
+      if (joined.position() > 0) {
+        socket.write(joined.flip());
+        joined.clear();
         progress.begin();
       }
     }

@@ -83,7 +83,12 @@ public final class SocketServer {
     LargeRequests large = new LargeRequests(host.clock(), Runtime.getRuntime().maxMemory());
     this.shared =
         new ClientConnection.Shared(
-            memory, new ReadBuffers(), large, failures, new Notices(host.clock()));
+            memory,
+            new ReadBuffers(),
+            new SendBuffers(),
+            large,
+            failures,
+            new Notices(host.clock()));
   }
 
   /// Sets how many connections the node has descriptors and memory for, whatever the settings

@@ -51,6 +51,11 @@ public sealed interface Reply {
     }
 
     @Override
+    public boolean isReady() {
+      return answer.isReady();
+    }
+
+    @Override
     public boolean awaitsOtherNodes() {
       return answer.awaitsOtherNodes();
     }
@@ -70,6 +75,12 @@ public sealed interface Reply {
     /// Waits if the response is about to come. Returns whether [#await] will return at once. Called
     /// by a reading task that has no other request, and then sends the response itself.
     default boolean awaitBriefly() throws InterruptedException {
+      return false;
+    }
+
+    /// Whether [#await] will return at once, so that the response can share a write with the one
+    /// before it.
+    default boolean isReady() {
       return false;
     }
 

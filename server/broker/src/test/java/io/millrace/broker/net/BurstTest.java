@@ -210,6 +210,7 @@ final class BurstTest {
         new ClientConnection.Shared(
             new RequestMemory(1 << 20),
             new ReadBuffers(),
+            new SendBuffers(),
             new LargeRequests(host.clock(), 1 << 30),
             new RequestFailures(),
             new Notices(host.clock()));

@@ -31,7 +31,7 @@ final class ResponseQueueTest {
   private final Host host = new JdkHost((_, _) -> {});
   private final Client client = new Client();
   private final ResponseQueue queue =
-      new ResponseQueue(client, host, TaskKind.VIRTUAL, client::close);
+      new ResponseQueue(client, host, TaskKind.VIRTUAL, new SendBuffers(), client::close);
 
   /// Takes responses until it is gone.
   private static final class Client implements Net.Connection {

@@ -144,6 +144,7 @@ final class Housekeeping {
       }
     }
     home.deletions().runDue();
+    home.flusher().retryStalled();
     // Kafka's checkpoints in a directory without an identity would make it look like Kafka's.
     preparation.finish();
     if (clock.isPast(checkpointDue)) {
@@ -155,6 +156,7 @@ final class Housekeeping {
     }
     if (clock.isPast(journalDue) && home.flusher().eraseJournal()) {
       journalDue = clock.deadlineIn(JOURNAL_INTERVAL);
+      home.budgets().writeBuffers().trimIfIdle();
     }
     if (clock.isPast(idleFilesDue)) {
       idleFilesDue = clock.deadlineIn(IDLE_FILE_INTERVAL);

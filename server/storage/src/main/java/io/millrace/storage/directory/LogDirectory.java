@@ -111,17 +111,19 @@ public final class LogDirectory implements Closeable {
     DirectoryFailure failure = new DirectoryFailure(path, host.tasks());
     DurableNames names = new DurableNames(disk, path);
     this.checkpoints = new Checkpoints(disk, path, failure, checkpoint, this::addOpenLogs);
+    DirectoryHealth health =
+        new DirectoryHealth(
+            path,
+            failure,
+            new DiskReserve(disk, path, options.space().reserveBytes()),
+            new DamageReports(host.clock()));
     this.home =
         new LogHome(
             host,
-            new DirectoryHealth(
-                path,
-                failure,
-                new DiskReserve(disk, path, options.space().reserveBytes()),
-                new DamageReports(host.clock())),
+            health,
             names,
             new Deletions(host),
-            new Flusher(host, names, failure, journal(options)),
+            new Flusher(host, names, health, journal(options), options.budgets().writeBuffers()),
             checkpoints,
             options.budgets(),
             new TruncatedRecords(host, path));
@@ -190,7 +192,7 @@ public final class LogDirectory implements Closeable {
   }
 
   private Optional<Journal> journal(LogDirectoryOptions options) {
-    int fileBytes = options.space().journalBytes() / Journal.FILES;
+    int fileBytes = options.space().journalBytesOn(disk, path) / Journal.FILES;
     return fileBytes == 0
         ? Optional.empty()
         : Optional.of(new Journal(disk, path, fileBytes, checkpoints::generation));

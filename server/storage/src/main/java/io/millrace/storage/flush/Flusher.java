@@ -8,41 +8,61 @@ import io.millrace.host.Tasks;
 import io.millrace.storage.file.DurableNames;
 import io.millrace.storage.file.Helpers;
 import io.millrace.storage.file.PartitionMetadata;
+import io.millrace.storage.file.WriteBuffers;
 import io.millrace.storage.health.DirectoryFailure;
+import io.millrace.storage.health.DirectoryHealth;
 import io.millrace.storage.health.DirectoryWork;
-import io.millrace.storage.log.DeferredFlushes;
+import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.WriteBehind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Group commit for a log directory. One task flushes the logs with unflushed data, in rounds:
-/// everything appended during one round becomes durable in the next. So the flush rate adapts to
-/// the speed of the disk, and no append waits for an idle disk. Each log ensures that it is queued
-/// only once. A writer that finds the flusher idle may run a round itself ([DeferredFlushes]).
+/// Group commit for a log directory, and the center of the path that a record takes to the disk:
 ///
-/// The small flushes of a round go to the [Journal] together. For the others the segments are
-/// forced in parallel, because a file system serves all waiting forces with one commit of its own
-/// journal. While the disk has no space for the journal, small flushes force their segments too.
+/// 1. An append is validated and gets its offsets. A small one is copied to the memory of its
+///    segment ([WriteBehind]), from where followers and consumers read it. A large one is written
+///    to the file.
+/// 2. The log is queued here, once. A round flushes all queued logs, so everything appended during
+///    one round becomes durable in the next. A writer that finds the flusher idle runs the round.
+/// 3. The small flushes of a round go to the [Journal] with one write and one force. For the others
+///    the segments are forced in parallel, so their bytes are written only once.
+/// 4. The log's flush point advances, and with it the high watermark and the acknowledgements.
+/// 5. Within a second the bytes in memory are written to the segment, in one run per partition.
+/// 6. When a journal file is full, or after a minute, its segments are forced and it is released
+///    for reuse ([JournalRecycling]).
+///
+/// The invariants:
+///
+/// - Every byte below a flush point is forced in its segment, or is in a live journal file together
+///   with all bytes since the segment was last forced.
+/// - Memory is freed only after its bytes are in the file. Whatever forces, seals or truncates a
+///   segment writes them first.
+/// - A truncation invalidates the log's journal entries, durably, before new bytes take their
+///   place.
+/// - A full disk delays steps 3, 5 and 6, and loses nothing. A failed force is never retried.
 public final class Flusher {
   private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
 
   /// The maximum number of tasks that help to force the segments of a round. More gain nothing.
   private static final int MAX_HELPERS = 7;
 
-  /// The maximum number of tasks that force segments whose data is already in the journal.
-  private static final int MAX_SETTLING = 2;
-
   private final Disk disk;
   private final Clock clock;
   private final DurableNames names;
   private final DirectoryFailure failure;
+  private final DiskReserve reserve;
   private final Optional<Journal> journal;
+  private final @Nullable JournalRecycling recycling;
+  private final @Nullable WriteBehind writeBehind;
   private final FlushQueue queue = new FlushQueue();
 
   private final JournalThreshold threshold = new JournalThreshold();
@@ -52,16 +72,26 @@ public final class Flusher {
   /// Written by the task that has the turn.
   private volatile DirectoryWork work = DirectoryWork.NONE;
 
-  /// Forces the segments that must be durable before the journal switches to its other file.
-  private Helpers.@Nullable Work settling;
+  /// The logs whose flush failed because the disk is full.
+  private final Queue<FlushedLog> stalled = new ConcurrentLinkedQueue<>();
 
-  /// @param journal empty if all flushes force the segments
+  /// Starts the flusher. Without a journal, all flushes force the segments.
   public Flusher(
-      Host host, DurableNames names, DirectoryFailure failure, Optional<Journal> journal) {
+      Host host,
+      DurableNames names,
+      DirectoryHealth health,
+      Optional<Journal> journal,
+      WriteBuffers buffers) {
     this.disk = host.disk();
     this.clock = host.clock();
     this.names = names;
-    this.failure = failure;
+    this.failure = health.failure();
+    this.reserve = health.reserve();
+    this.recycling =
+        journal
+            .map(each -> new JournalRecycling(each, host.tasks(), health, this::flush))
+            .orElse(null);
+    this.writeBehind = journal.isPresent() ? new WriteBehind(host, buffers, health) : null;
     this.journal = journal;
     this.helpers = new Helpers(host.tasks(), "log-flusher-", failure::happen);
     this.task = host.tasks().startDedicated("log-flusher", this::run);
@@ -113,30 +143,42 @@ public final class Flusher {
       }
     }
     List<Flush> small = new ArrayList<>(logs.size());
-    List<Helpers.Job> others = new ArrayList<>();
-    int room = journal.map(Journal::maxBytes).orElse(0);
+    List<Flush> large = new ArrayList<>();
+    int maxBytes =
+        Math.min(journal.map(Journal::maxBytes).orElse(0), threshold.bytesIn(roundBytes));
     for (Flush flush : flushes) {
-      if (flush.unflushed().isSmall(Math.min(room, threshold.bytesIn(roundBytes)))) {
-        small.add(flush);
-        room -= flush.unflushed().sizeInBytes();
-      } else {
-        others.add(() -> force(flush));
-      }
+      (flush.unflushed().isSmall(maxBytes) ? small : large).add(flush);
     }
-    if (!small.isEmpty() && tryEnsureJournalSpace()) {
-      Helpers.Work forcing = helpers.begin(others, MAX_HELPERS);
-      List<Helpers.Job> left = journal(small);
+    if (small.isEmpty() || recycling == null) {
+      forceAll(flushes);
+    } else if (large.isEmpty()) {
+      forceAll(journal(small, recycling));
+    } else {
+      Helpers.Work forcing = helpers.begin(jobs(large), MAX_HELPERS);
+      List<Flush> left = journal(small, recycling);
       forcing.finish();
       forceAll(left);
-    } else {
-      small.forEach(flush -> others.add(() -> force(flush)));
-      forceAll(others);
     }
   }
 
-  private void forceAll(List<Helpers.Job> jobs) {
-    if (!jobs.isEmpty()) {
-      helpers.begin(jobs, Math.min(jobs.size() - 1, MAX_HELPERS)).finish();
+  private List<Helpers.Job> jobs(List<Flush> flushes) {
+    List<Helpers.Job> jobs = new ArrayList<>(flushes.size());
+    for (Flush flush : flushes) {
+      jobs.add(
+          () -> {
+            try {
+              force(flush);
+            } catch (DiskFullException e) {
+              stalled.add(flush.log());
+            }
+          });
+    }
+    return jobs;
+  }
+
+  private void forceAll(List<Flush> flushes) {
+    if (!flushes.isEmpty()) {
+      helpers.begin(jobs(flushes), Math.min(flushes.size() - 1, MAX_HELPERS)).finish();
     }
   }
 
@@ -149,81 +191,77 @@ public final class Flusher {
     }
   }
 
-  /// Returns whether the journal has space. If its current file is full, switches to the other one,
-  /// unless segments with data in that file are not forced yet.
-  private boolean tryEnsureJournalSpace() {
-    if (journal.isEmpty() || journal.get().hasSpace()) {
-      return journal.isPresent();
-    }
-    if (settling != null && !settling.isDone()) {
-      return false;
-    }
-    settle(journal.get().turn());
-    return true;
+  /// The writer for appends that stay in memory; null without a journal.
+  @Nullable WriteBehind writeBehind() {
+    return writeBehind;
   }
 
-  private void settle(List<FlushedLog> logs) {
-    queue.checkTurnTaken();
-    if (settling != null && !settling.isDone()) {
-      throw new IllegalStateException(
-          "the journal overwrites a file whose segments are not forced");
+  /// Retries what a full disk has interrupted. Called every second.
+  public void retryStalled() {
+    for (int count = stalled.size(); count > 0; count--) {
+      queue.put(stalled.remove());
     }
-    List<Helpers.Job> jobs = new ArrayList<>();
-    logs.forEach(log -> jobs.add(() -> flush(log)));
-    settling = helpers.begin(jobs, MAX_SETTLING);
+    if (recycling != null) {
+      recycling.retryStalled();
+    }
   }
 
-  /// Erases the older half of the journal. Without this, records that retention or compaction has
-  /// deleted would stay in the journal of a quiet node. Returns false if the caller must retry.
+  /// See [JournalRecycling#tryErase].
   public boolean eraseJournal() throws IOException {
-    if (journal.isEmpty() || !journal.get().isUsed()) {
-      return true;
-    }
-    if (!queue.tryTakeTurn()) {
-      return false;
-    }
-    try {
-      if (settling != null && !settling.isDone()) {
-        return false;
-      }
-      // After a failed force, the journal holds the only durable copy.
-      failure.throwIfHappened();
-      settle(journal.get().eraseAndTurn());
-      return true;
-    } finally {
-      queue.endTurn();
-    }
+    return recycling == null || recycling.tryErase();
   }
 
-  /// Writes flushes to the journal. Returns force jobs for those that it did not accept.
-  private List<Helpers.Job> journal(List<Flush> flushes) {
-    List<Flush> written = List.of();
-    long begin = clock.nanos();
+  /// Writes flushes to the journal, in as many frames as they need. Returns those that it has not
+  /// taken.
+  private List<Flush> journal(List<Flush> flushes, JournalRecycling space) {
+    List<Flush> left = flushes;
     try {
-      written = journal.orElseThrow().write(flushes);
-      long nanos = clock.nanos() - begin;
-      work = work.plus(DirectoryWork.journaled(nanos));
-      int bytes = 0;
-      for (Flush flush : written) {
-        bytes += flush.unflushed().sizeInBytes();
-        flush.log().endFlush(flush.unflushed(), false);
+      while (!left.isEmpty() && space.tryEnsureSpace()) {
+        List<Flush> written = writeFrame(left);
+        if (written.isEmpty()) {
+          break;
+        }
+        left = without(left, written);
       }
-      threshold.note(bytes, nanos);
     } catch (DiskFullException e) {
       LOG.debug("no space for the journal", e);
     } catch (IOException e) {
       failure.happen(e);
       return List.of();
     }
-    List<Helpers.Job> left = new ArrayList<>();
-    if (written.size() < flushes.size()) {
-      for (Flush flush : flushes) {
-        if (!written.contains(flush)) {
-          left.add(() -> force(flush));
-        }
+    return left;
+  }
+
+  private List<Flush> writeFrame(List<Flush> flushes) throws IOException {
+    long begin = clock.nanos();
+    List<Flush> written = journal.orElseThrow().write(flushes);
+    long nanos = clock.nanos() - begin;
+    work = work.plus(DirectoryWork.journaled(nanos));
+    int bytes = 0;
+    for (Flush flush : written) {
+      bytes += flush.unflushed().sizeInBytes();
+      flush.log().endFlush(flush.unflushed(), false);
+    }
+    threshold.note(bytes, nanos);
+    return written;
+  }
+
+  /// `some` are elements of `all`, in the same order.
+  @SuppressWarnings("ReferenceEquality")
+  private static List<Flush> without(List<Flush> all, List<Flush> some) {
+    if (some.size() == all.size()) {
+      return List.of();
+    }
+    List<Flush> rest = new ArrayList<>();
+    int next = 0;
+    for (Flush flush : all) {
+      if (next < some.size() && some.get(next) == flush) {
+        next++;
+      } else {
+        rest.add(flush);
       }
     }
-    return left;
+    return rest;
   }
 
   /// Forces the segments of a log, on the calling task.
@@ -239,12 +277,21 @@ public final class Flusher {
   private boolean force(Flush flush) throws IOException {
     Unflushed unflushed = flush.unflushed();
     try {
+      unflushed.end().segment().file().drain();
+    } catch (DiskFullException e) {
+      var _ = reserve.refuse(e);
+      throw e;
+    }
+    // After a failure the tail may have been dropped instead of written.
+    failure.throwIfHappened();
+    try {
       force(unflushed);
     } catch (IOException e) {
       if (flush.log().abandonFlush(unflushed)) {
         return false;
       }
-      throw e;
+      // A force that has failed must not be retried, even if the reason is a full disk.
+      throw e instanceof DiskFullException ? failure.happen(e) : e;
     }
     flush.log().endFlush(unflushed, true);
     return true;
@@ -287,6 +334,12 @@ public final class Flusher {
     queue.finish();
     task.joinOnClose();
     helpers.stop();
+    if (recycling != null) {
+      recycling.stop();
+    }
+    if (writeBehind != null) {
+      writeBehind.stop();
+    }
   }
 
   /// Deletes the journal. Call after all logs are closed and their segments forced.

@@ -16,36 +16,44 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes small appends to many logs durable with one write and one force. The data is also in the
-/// segments, which are forced later. After a crash, [JournalReplay] rewrites it to the segments.
+/// Makes small appends to many logs durable with one write and one force. After a crash,
+/// [JournalReplay] writes them to their segments. [Flusher] describes the whole path of a record.
 ///
-/// Two files are written alternately, each from its beginning. Since their bytes are overwritten, a
-/// force has no file system metadata to write. Before a file is reused, the segments that have data
-/// in it must be forced: see [#turn].
+/// Two files are written in turn, each from its beginning, with direct IO where the file system has
+/// it. They grow with the load and are then overwritten in place, so a force has no file system
+/// metadata to write. [JournalRecycling] decides when a file may be reused.
 public final class Journal {
   public static final String FILE = "millrace-journal-";
   public static final int FILES = 2;
 
-  /// The step by which a file grows on its first pass.
+  /// The step by which a file grows, and the size to which an idle one shrinks.
   private static final int GROWTH = 1 << 20;
 
-  /// The part of a file reserved for [#forget]. It has space for hundreds of logs, so that logs can
-  /// be truncated and deleted when the disk is full.
-  private static final int MAX_SPARE_BYTES = 64 << 10;
+  /// The size up to which a file grows even if the disk has little space.
+  private static final int MIN_FILE_BYTES = 8 << 20;
 
-  private static final ByteBuffer ZEROS = ByteBuffer.allocate(64 << 10).asReadOnlyBuffer();
+  /// The part of a file reserved for [#forget]. It has space for dozens of logs, so that logs can
+  /// be truncated and deleted when the disk is full.
+  private static final int MAX_SPARE_BYTES = 256 << 10;
+
+  /// A smaller file is not padded to blocks, which would fill it with a few frames.
+  private static final int MIN_ALIGNED_FILE_BYTES = 64 << 10;
+
+  private static final ByteBuffer ZEROS =
+      JournalFrame.aligned(256 << 10, Disk.DIRECT_BLOCK_BYTES).asReadOnlyBuffer();
 
   /// The maximum size of one write.
-  private static final int MAX_FRAME_BYTES = 512 << 10;
+  private static final int MAX_FRAME_BYTES = 2 << 20;
 
   private final Disk disk;
   private final Path directory;
+  private final int blockBytes;
   private final int fileBytes;
   private final int frameBytes;
   private final int spareBytes;
   private final LongSupplier checkpointGeneration;
 
-  /// Held while the journal is written and forced. May be taken under the lock of a log.
+  /// Held while the current file is written and forced. May be taken under the lock of a log.
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -60,7 +68,7 @@ public final class Journal {
   @GuardedBy("lock")
   private long sequence;
 
-  /// One of the two files.
+  /// One of the two files. The current one is used under the lock, the other by [JournalRecycling].
   private static final class Half {
     private final Disk.File file;
     private long size;
@@ -68,6 +76,9 @@ public final class Journal {
 
     /// The position up to which the file may hold records, from this pass or an earlier one.
     private long used;
+
+    /// Whether a replay would read the file.
+    private boolean isLive;
 
     /// The logs whose segments have to be forced before the file is reused.
     private final Set<FlushedLog> logs = new LinkedHashSet<>();
@@ -82,31 +93,19 @@ public final class Journal {
     void append(ByteBuffer bytes) throws IOException {
       long end = position + bytes.remaining();
       used = Math.max(used, end);
+      isLive = true;
       file.write(bytes, position);
       file.force();
-      if (position == 0) {
-        directories.clear(); // the old content is no longer readable
-      }
       position = end;
     }
 
-    /// Erases the first frame first. If it survived a crash and a later frame did not, invalidated
-    /// entries would be replayed.
-    void erase() throws IOException {
-      for (long from = 0; from < used; ) {
-        long to = from == 0 ? Math.min(used, ZEROS.capacity() / 16) : used;
-        while (from < to) {
-          int count = (int) Math.min(ZEROS.capacity(), to - from);
-          file.write(ZEROS.slice(0, count), from);
-          from += count;
-        }
-        file.force();
+    void zero(long from, long to) throws IOException {
+      for (long next = from; next < to; next += ZEROS.capacity()) {
+        file.write(ZEROS.slice(0, (int) Math.min(ZEROS.capacity(), to - next)), next);
       }
-      used = 0;
-      directories.clear();
     }
 
-    /// Ensures space for `bytes` more, growing the file by a large step if necessary.
+    /// Ensures space for `bytes` more, and grows by a large step if there is none.
     void makeRoom(int bytes, int fileBytes) throws IOException {
       long end = position + bytes;
       if (end > size) {
@@ -116,47 +115,64 @@ public final class Journal {
 
     private void grow(long newSize) throws IOException {
       while (size < newSize) {
-        int count = (int) Math.min(ZEROS.capacity(), newSize - size);
-        file.write(ZEROS.slice(0, count), size);
-        size += count;
+        long next = Math.min(newSize, size + ZEROS.capacity());
+        zero(size, next);
+        size = next;
       }
     }
   }
 
-  /// @param fileBytes the size of each file
-  /// @param checkpointGeneration the generation of the last checkpoint of the log directory
+  /// Creates a journal whose files have at most `fileBytes` each. They are created by the first
+  /// write.
   public Journal(Disk disk, Path directory, int fileBytes, LongSupplier checkpointGeneration) {
     this.disk = disk;
     this.directory = directory;
-    this.fileBytes = fileBytes;
-    this.frameBytes = Math.min(MAX_FRAME_BYTES, fileBytes / 4);
-    this.spareBytes = Math.min(MAX_SPARE_BYTES, fileBytes / 16);
+    this.blockBytes = fileBytes < MIN_ALIGNED_FILE_BYTES ? 1 : Disk.DIRECT_BLOCK_BYTES;
+    this.fileBytes = wholeBlocks(fileBytes);
+    this.frameBytes = wholeBlocks(Math.min(MAX_FRAME_BYTES, fileBytes / 4));
+    this.spareBytes = wholeBlocks(Math.min(MAX_SPARE_BYTES, fileBytes / 16));
     this.checkpointGeneration = checkpointGeneration;
   }
 
-  /// The maximum number of log bytes in one write. The names of the logs take part of this space.
+  private int wholeBlocks(int bytes) {
+    return bytes - bytes % blockBytes;
+  }
+
+  /// The maximum size of a frame.
   int maxBytes() {
     return frameBytes;
   }
 
-  /// Whether the current file has space for another frame. If not, call [#turn] first.
-  public boolean hasSpace() {
+  /// Whether the current file has space for another frame. If not, [#turn] has to come first.
+  ///
+  /// @param mayGrow whether the disk has space for the file to reach its full size
+  public boolean hasSpace(boolean mayGrow) {
     lock.lock();
     try {
-      return halves.isEmpty() || halves.get(current).position + frameBytes <= fileBytes;
+      if (halves.isEmpty()) {
+        return true;
+      }
+      Half half = halves.get(current);
+      long limit = mayGrow ? fileBytes : Math.min(fileBytes, Math.max(half.size, MIN_FILE_BYTES));
+      return half.position + frameBytes <= limit;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Switches to the other file. Returns the logs whose segments must be forced before the current
-  /// file is reused, that is, before the next call.
-  public List<FlushedLog> turn() {
+  /// Continues in the other file. Returns the logs whose segments have to be forced before
+  /// [#releaseOther].
+  public List<FlushedLog> turn() throws IOException {
     lock.lock();
     try {
       Half full = halves.get(current);
-      if (!halves.get((current + 1) % FILES).logs.isEmpty()) {
-        throw broken("the file to be overwritten has logs that were never handed out to be forced");
+      if (other().isLive) {
+        throw broken("the file to be overwritten has records that may not be in their segments");
+      }
+      if (full.used > full.position) {
+        // Under constant load nothing else would overwrite the end of the last pass.
+        full.zero(full.position, full.used);
+        full.used = full.position;
       }
       List<FlushedLog> logs = List.copyOf(full.logs);
       full.logs.clear();
@@ -168,29 +184,62 @@ public final class Journal {
     }
   }
 
-  /// Whether the files hold any records.
-  boolean isUsed() {
+  private Half other() {
     lock.lock();
     try {
-      return halves.stream().anyMatch(half -> half.used > 0);
+      return halves.get((current + 1) % FILES);
     } finally {
       lock.unlock();
     }
   }
 
-  /// Like [#turn], but also overwrites the other file with zeros.
-  List<FlushedLog> eraseAndTurn() throws IOException {
+  /// Invalidates the other file, durably, by erasing its first frame. All its records must have
+  /// been forced in their segments. A replay then skips it.
+  public void releaseOther() throws IOException {
+    Half half = other();
+    half.zero(0, Math.min(half.used, Disk.DIRECT_BLOCK_BYTES));
+    half.file.force();
     lock.lock();
     try {
-      // The older file first: after a turn that is the current one, until its first frame.
-      if (halves.get(current).position == 0) {
-        halves.get(current).erase();
-      }
-      halves.get((current + 1) % FILES).erase();
-      return turn();
+      half.isLive = false;
+      half.directories.clear();
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Whether the files hold any records, or are larger than an idle directory needs.
+  boolean isUsed() {
+    lock.lock();
+    try {
+      return halves.stream().anyMatch(half -> half.used > 0 || half.size > GROWTH + spareBytes);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Overwrites the other file with zeros, after [#releaseOther]. Shrinks it to the size that the
+  /// current file has needed.
+  void eraseOther() throws IOException {
+    Half half;
+    long needed;
+    lock.lock();
+    try {
+      half = other();
+      needed = halves.get(current).position + GROWTH + spareBytes;
+      if (half.isLive) {
+        throw broken("the file to be erased has records that may not be in their segments");
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (half.size > needed) {
+      half.file.truncate(needed);
+      half.size = needed;
+    }
+    half.zero(0, Math.min(half.used, half.size));
+    half.file.force();
+    half.used = 0;
   }
 
   /// Makes the tails of logs durable. Returns the flushes that were written: the others did not
@@ -264,7 +313,11 @@ public final class Journal {
     if (known == null) {
       try {
         for (int i = 0; i < FILES; i++) {
-          halves.add(new Half(disk.open(directory.resolve(FILE + i), Disk.OpenMode.CREATE_NEW)));
+          halves.add(
+              new Half(
+                  disk.open(
+                      directory.resolve(FILE + i),
+                      blockBytes == 1 ? Disk.OpenMode.CREATE_NEW : Disk.OpenMode.CREATE_DIRECT)));
           halves.get(i).grow(spareBytes);
         }
       } catch (DiskFullException e) {
@@ -272,7 +325,7 @@ public final class Journal {
         throw e;
       }
       disk.forceDirectory(directory);
-      known = new JournalFrame(frameBytes);
+      known = new JournalFrame(frameBytes, blockBytes);
       frame = known;
     }
     known.clear();

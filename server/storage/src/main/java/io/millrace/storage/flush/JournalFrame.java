@@ -18,17 +18,38 @@ import org.jspecify.annotations.Nullable;
 /// position in its file, the number of bytes, and the bytes. With [#FORGOTTEN] for the number,
 /// there are no bytes, and the entry invalidates all earlier entries for the log's segments below
 /// the base offset.
+///
+/// A frame is padded to whole blocks by an entry with an empty name, which belongs to no log.
 public final class JournalFrame {
   static final int HEADER_BYTES = 4 + 4 + 4 + 8 + 8;
   private static final int MAGIC = 0x4d524a4c;
   private static final int CHECKED_FROM = 8;
   private static final int FORGOTTEN = -1;
 
-  private final ByteBuffer buffer;
+  private static final int ENTRY_BYTES = 2 + 8 + 4 + 4;
+  private static final int INITIAL_BYTES = 64 << 10;
+  private static final byte[] PADDING = new byte[Disk.DIRECT_BLOCK_BYTES];
+  private static final ByteBuffer NO_NAME = ByteBuffer.allocate(0);
 
-  /// A frame of at most `capacity` bytes.
-  JournalFrame(int capacity) {
-    this.buffer = ByteBuffer.allocateDirect(capacity);
+  private final int capacity;
+  private final int blockBytes;
+  private ByteBuffer buffer;
+
+  /// A frame of at most `capacity` bytes, which is a multiple of `blockBytes`.
+  JournalFrame(int capacity, int blockBytes) {
+    this.capacity = capacity;
+    this.blockBytes = blockBytes;
+    this.buffer = aligned(Math.min(capacity, INITIAL_BYTES), blockBytes);
+  }
+
+  /// Allocates memory that direct IO accepts.
+  static ByteBuffer aligned(int size, int blockBytes) {
+    return ByteBuffer.allocateDirect(size + 2 * blockBytes).alignedSlice(blockBytes).slice(0, size);
+  }
+
+  public static ByteBuffer nameOf(Path directory) {
+    return ByteBuffer.wrap(
+        String.valueOf(directory.getFileName()).getBytes(StandardCharsets.UTF_8));
   }
 
   void clear() {
@@ -40,19 +61,12 @@ public final class JournalFrame {
   boolean put(Unflushed end) {
     int start = buffer.position();
     int size = end.sizeInBytes();
-    byte[] name = name(end.directory());
-    if (end.term().isOver()
-        || end.end().segment().isReplaced()
-        || entryBytes(name) + size > buffer.remaining()) {
+    Segment segment = end.end().segment();
+    if (end.term().isOver() || segment.isReplaced() || !tryReserve(end.name().remaining() + size)) {
       return false;
     }
-    Segment segment = end.end().segment();
     int position = end.begin().position();
-    putEntry(name, segment.baseOffset(), position, size);
-    if (end.tail().remaining() == size) {
-      buffer.put(end.tail().duplicate());
-      return true;
-    }
+    putEntry(end.name(), segment.baseOffset(), position, size);
     if (read(segment, position, size)) {
       return true;
     }
@@ -60,17 +74,23 @@ public final class JournalFrame {
     return false;
   }
 
+  /// Makes space for an entry with `bytes` of name and data, and for the padding entry.
+  private boolean tryReserve(int bytes) {
+    int needed = buffer.position() + ENTRY_BYTES + bytes + ENTRY_BYTES;
+    if (needed > capacity) {
+      return false;
+    }
+    if (needed > buffer.capacity()) {
+      int size = Math.min(capacity, 2 * Integer.highestOneBit(needed));
+      buffer = aligned(size, blockBytes).put(buffer.flip());
+    }
+    return true;
+  }
+
   private boolean read(Segment segment, int position, int size) {
-    int end = buffer.position() + size;
-    buffer.limit(end);
+    buffer.limit(buffer.position() + size);
     try {
-      Disk.File file = segment.file().acquire();
-      try {
-        file.read(buffer, position);
-      } finally {
-        segment.file().release();
-      }
-      return buffer.position() == end;
+      return segment.file().readFully(buffer, position);
     } catch (IOException e) {
       return false; // forcing the segment hits the same error, and handles it
     } finally {
@@ -80,24 +100,21 @@ public final class JournalFrame {
 
   /// Adds an entry that invalidates earlier entries for the log's segments below `end`.
   void putForgotten(Path directory, long end) {
-    putEntry(name(directory), end, 0, FORGOTTEN);
+    putEntry(nameOf(directory), end, 0, FORGOTTEN);
   }
 
-  private void putEntry(byte[] name, long baseOffset, int position, int size) {
-    buffer.putShort((short) name.length).put(name);
+  private void putEntry(ByteBuffer name, long baseOffset, int position, int size) {
+    buffer.putShort((short) name.remaining()).put(name.array());
     buffer.putLong(baseOffset).putInt(position).putInt(size);
-  }
-
-  private static int entryBytes(byte[] name) {
-    return 2 + name.length + 8 + 4 + 4;
-  }
-
-  private static byte[] name(Path directory) {
-    return String.valueOf(directory.getFileName()).getBytes(StandardCharsets.UTF_8);
   }
 
   /// The whole frame, to be written.
   ByteBuffer finish(long sequence, long checkpointGeneration) {
+    if (buffer.position() % blockBytes != 0) {
+      int padding = Math.floorMod(-(buffer.position() + ENTRY_BYTES), blockBytes);
+      putEntry(NO_NAME, 0, 0, padding);
+      buffer.put(PADDING, 0, padding);
+    }
     int end = buffer.position();
     buffer
         .putInt(0, MAGIC)

@@ -7,7 +7,7 @@ import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
-import io.millrace.storage.segment.TailCopy;
+import io.millrace.storage.segment.WriteBehind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks how far a log is on stable storage, and whether it is queued for a flush. Part of
 /// [LogState].
@@ -23,7 +24,7 @@ public final class LogFlush {
   private final Flusher flusher;
   private final FlushedLog log;
   private final Path path;
-  private final TailCopy tail = new TailCopy();
+  private final ByteBuffer name;
 
   /// The point up to which the log is durable. Read without the lock.
   private volatile FlushPoint point;
@@ -60,6 +61,7 @@ public final class LogFlush {
     this.flusher = flusher;
     this.log = log;
     this.path = path;
+    this.name = JournalFrame.nameOf(path);
     this.isDirectoryNew = isDirectoryNew;
     this.point = FlushPoint.atEndOf(active);
     this.forced = point;
@@ -74,13 +76,10 @@ public final class LogFlush {
     return truncations;
   }
 
-  /// Notes batches that were written to the active segment.
-  public void noteWritten(LogConfig config, ByteBuffer batches) {
-    if (config.flushing().durability() == Durability.FSYNC) {
-      tail.add(batches);
-    } else {
-      tail.clear(); // the next flush is far away
-    }
+  /// Returns the writer for appends that may stay in memory; null if they may not. Without the
+  /// journal, an acknowledged record has to be in the page cache to survive the end of the process.
+  public @Nullable WriteBehind writeBehind(LogConfig config) {
+    return config.flushing().durability() == Durability.FSYNC ? flusher.writeBehind() : null;
   }
 
   /// Queues the log if its configuration requires a flush now.
@@ -141,14 +140,7 @@ public final class LogFlush {
     }
     return Optional.of(
         new Unflushed(
-            path,
-            isDirectoryNew,
-            hasNewFiles,
-            unflushed.reversed(),
-            point,
-            end,
-            tail.take(),
-            term));
+            path, isDirectoryNew, hasNewFiles, unflushed.reversed(), point, end, name, term));
   }
 
   /// Ends a successful flush: moves the flush point. Returns whether it has advanced.
@@ -230,7 +222,6 @@ public final class LogFlush {
   /// Notes that the log was truncated, and that its segments are durable up to the end of `active`.
   public void noteTruncated(Segment active) {
     truncations++;
-    tail.clear();
     term.end();
     term = new FlushTerm();
     point = FlushPoint.atEndOf(active);

@@ -2,7 +2,6 @@ package io.millrace.storage.flush;
 
 import io.millrace.storage.checkpoint.FlushPoint;
 import io.millrace.storage.segment.Segment;
-import io.millrace.storage.segment.TailCopy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.List;
 ///   sealed
 /// @param begin the point up to which the log was durable
 /// @param end the end of the log at that moment, which is in the last segment
-/// @param tail the last bytes before `end`, as far as [TailCopy] has them
+/// @param name the name of the directory, as the journal stores it
 /// @param term the term in which the flush began
 public record Unflushed(
     Path directory,
@@ -25,7 +24,7 @@ public record Unflushed(
     List<Segment> segments,
     FlushPoint begin,
     FlushPoint end,
-    ByteBuffer tail,
+    ByteBuffer name,
     FlushTerm term) {
 
   /// Whether the data is only bytes at the end of one segment, and no more than `mostBytes`.

@@ -52,6 +52,8 @@ public final class DiskReserve {
   /// As of the last check.
   private volatile Disk.Space space = new Disk.Space(0, 0);
 
+  private volatile long spareBytes;
+
   /// Whether a shortage was logged, and its end has not been logged yet.
   @GuardedBy("lock")
   private boolean isReported;
@@ -181,6 +183,7 @@ public final class DiskReserve {
     // Hysteresis: require a little more than the reserve, or the state would flap.
     long wanted = isReported ? reserve + reserve / 8 : reserve;
     long left = now.usableBytes() - reserve;
+    spareBytes = left;
     // Other nodes and programs may write to the same disk, so the remaining space is granted in
     // parts.
     allowance.set(Math.max(left / 4, Math.max(reserve / 16, MIN_ALLOWANCE)));
@@ -240,5 +243,11 @@ public final class DiskReserve {
 
   private static String megabytes(long bytes) {
     return bytes / MEGABYTE + " MB";
+  }
+
+  /// Whether `bytes` beyond the reserve were free at the last check, and no write has failed
+  /// lately.
+  public boolean hasAmpleSpace(long bytes) {
+    return state == DirectoryState.HEALTHY && spareBytes >= bytes;
   }
 }

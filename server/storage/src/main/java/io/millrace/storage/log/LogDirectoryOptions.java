@@ -1,10 +1,14 @@
 package io.millrace.storage.log;
 
+import io.millrace.host.Disk;
 import io.millrace.storage.file.OpenFiles;
+import io.millrace.storage.file.WriteBuffers;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.segment.SegmentBudget;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -33,7 +37,27 @@ public record LogDirectoryOptions(
   /// @param journalBytes `log.journal.bytes`: the size of the [Journal], 0 for none
   /// @param reserveBytes `disk.reserve.bytes`: the size of the [DiskReserve]; empty for a share of
   ///   the disk
-  public record Space(int journalBytes, Optional<Long> reserveBytes) {}
+  public record Space(int journalBytes, Optional<Long> reserveBytes) {
+    /// The value of `journalBytes` for a share of the disk.
+    public static final int BY_DISK = -1;
+
+    private static final int MIN_JOURNAL_BYTES = 16 << 20;
+
+    /// Half of this is replayed after a crash at worst, which takes about two seconds.
+    private static final int MAX_JOURNAL_BYTES = 512 << 20;
+
+    /// Returns the maximum size of the journal of a directory.
+    public int journalBytesOn(Disk disk, Path directory) {
+      try {
+        return journalBytes != BY_DISK
+            ? journalBytes
+            : Math.clamp(
+                disk.space(directory).totalBytes() / 64, MIN_JOURNAL_BYTES, MAX_JOURNAL_BYTES);
+      } catch (IOException e) {
+        return MIN_JOURNAL_BYTES; // if the disk has failed, the first write detects it
+      }
+    }
+  }
 
   /// The limits on a directory's resources and waiting times.
   ///
@@ -45,7 +69,11 @@ public record LogDirectoryOptions(
       int producersPerPartition, Optional<Budgets> budgets, Duration stallTimeout) {}
 
   /// The budgets that all directories of a node share.
-  public record Budgets(ProducerBudget producers, SegmentBudget segments, OpenFiles openFiles) {}
+  public record Budgets(
+      ProducerBudget producers,
+      SegmentBudget segments,
+      OpenFiles openFiles,
+      WriteBuffers writeBuffers) {}
 
   /// The defaults for a node.
   public static LogDirectoryOptions of(int nodeId, Optional<String> clusterId) {
@@ -127,11 +155,12 @@ public record LogDirectoryOptions(
   /// Sets the budgets that all directories of the node share.
   public LogDirectoryOptions withBudgets(
       ProducerBudget producers, SegmentBudget segments, OpenFiles openFiles) {
+    return withBudgets(new Budgets(producers, segments, openFiles, new WriteBuffers(16 << 20)));
+  }
+
+  public LogDirectoryOptions withBudgets(Budgets budgets) {
     return withLimits(
-        new Limits(
-            limits.producersPerPartition(),
-            Optional.of(new Budgets(producers, segments, openFiles)),
-            limits.stallTimeout()));
+        new Limits(limits.producersPerPartition(), Optional.of(budgets), limits.stallTimeout()));
   }
 
   /// Returns these options, with default budgets if they have none.

@@ -223,9 +223,9 @@ public final class LogState implements LogView {
       roll(isGapSmall ? endOffset : BatchHeader.baseOffset(batches, begin), nowMs);
     }
     Segment active = segments.active();
-    active.write(batches, host.clock().nanos());
+    active.write(batches, host.clock().nanos(), flush.writeBehind(config));
     // The remaining steps need no disk space, so the append cannot fail for lack of it.
-    flush.noteWritten(config, batches);
+
     for (int at = begin; at < end; at += (int) BatchHeader.sizeInBytes(batches, at)) {
       add(active, batches, at, nowMs);
     }

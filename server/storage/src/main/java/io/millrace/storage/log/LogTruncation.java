@@ -67,6 +67,7 @@ final class LogTruncation {
       throws LogDirectoryFailedException, LogDirectoryFullException, DamagedBatchException {
     LogTruncation truncation = new LogTruncation(home, path, state);
     try {
+      state.segments().active().file().drain();
       truncation.mark(cut.staysCompacted());
       if (cut.isReset() || cut.offset() <= state.segments().first().baseOffset()) {
         truncation.resetTo(cut.offset());

@@ -92,7 +92,7 @@ final class TrialDisk implements Disk {
     try {
       TrialFile found = file(key(path));
       if (found != null) {
-        if (mode == OpenMode.CREATE_NEW) {
+        if (mode != OpenMode.EXISTING && mode != OpenMode.CREATE_IF_MISSING) {
           throw new FileAlreadyExistsException(path.toString());
         }
         return found;

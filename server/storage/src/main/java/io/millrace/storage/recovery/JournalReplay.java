@@ -143,7 +143,7 @@ public final class JournalReplay {
 
   private void write(JournalFrame.Stored frame) throws IOException {
     for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
-      if (!isInvalidated(entry, frame.sequence())) {
+      if (!entry.log().isEmpty() && !isInvalidated(entry, frame.sequence())) {
         write(entry);
       }
     }

@@ -18,6 +18,9 @@ public final class LogSlice implements RecordData, Closeable {
   /// The number of bytes read to examine the first batches.
   private static final int HEADS_BYTES = 4096;
 
+  /// Less is copied, so that it shares a write to the socket with other partitions.
+  private static final int MIN_SENDFILE_BYTES = 16 << 10;
+
   private static final LogSlice NONE = new LogSlice(null, null, List.of(), 0, false, false);
 
   /// Consecutive batches in the file.
@@ -105,8 +108,17 @@ public final class LogSlice implements RecordData, Closeable {
 
   @Override
   public void sendTo(Sink sink) throws IOException {
+    SegmentFile held = owner.get();
+    int bufferedFrom = held == null ? 0 : held.bufferedFrom();
     for (Range range : ranges) {
-      sink.send(file(), range.position(), range.sizeInBytes());
+      int inFile = (int) Math.clamp((long) bufferedFrom - range.position(), 0, range.sizeInBytes());
+      int sent = inFile < MIN_SENDFILE_BYTES ? 0 : inFile;
+      if (sent > 0) {
+        sink.send(file(), range.position(), sent);
+      }
+      if (sent < range.sizeInBytes()) {
+        sink.copy(file(), range.position() + (long) sent, range.sizeInBytes() - (long) sent);
+      }
     }
   }
 

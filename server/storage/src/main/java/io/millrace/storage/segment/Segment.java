@@ -259,12 +259,26 @@ public final class Segment {
   /// become part of the segment by [#add], one after the other. If there is no space for all of
   /// them, the file is truncated back to the end of the segment.
   public void write(ByteBuffer batches, long nowNanos) throws IOException {
+    write(batches, nowNanos, null);
+  }
+
+  /// Like [#write(ByteBuffer, long)], but leaves small appends in memory for `writer`, if there is
+  /// one.
+  public void write(ByteBuffer batches, long nowNanos, @Nullable WriteBehind writer)
+      throws IOException {
     int position = batches.position();
     recentWrites.note(sizeInBytes(), nowNanos);
     isAgeUnknown = false;
     if (isCompacted(batches)) {
       compactedEnd = sizeInBytes() + batches.remaining();
     }
+    if (writer != null
+        && !isTooLong
+        && writer.takes(batches.remaining())
+        && file.buffer(batches, sizeInBytes(), writer)) {
+      return;
+    }
+    file.drain();
     Disk.File open = file.acquire();
     try {
       cutBack(open);
@@ -309,7 +323,7 @@ public final class Segment {
   /// The position from which all batches are recently written and have all their records, so that
   /// readers need not check them.
   public int recentFrom(long nowNanos) {
-    return Math.max(recentWrites.from(nowNanos), compactedEnd);
+    return Math.max(Math.min(recentWrites.from(nowNanos), file.bufferedFrom()), compactedEnd);
   }
 
   /// Adds the next batch that was written to the file. Indexes it if `indexIntervalBytes` have
@@ -339,6 +353,7 @@ public final class Segment {
   /// Completes the time index and writes the indexes to their files. Nothing is appended after
   /// that.
   public void seal() throws IOException {
+    file.drain();
     if (isTooLong) {
       truncateFile(sizeInBytes());
       isTooLong = false;

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
 import io.millrace.storage.file.LogNames;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// The `.log` file of a segment. It is opened when it is first needed, shared by its users, and
 /// closed when it has not been used for a while, so that thousands of idle partitions hold no file
 /// handles. An acquired file stays usable until it is released, even if it is renamed or deleted
-/// meanwhile.
+/// meanwhile. Its last bytes may still be in memory ([BufferedTail]).
 public final class SegmentFile {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentFile.class);
 
@@ -26,7 +27,7 @@ public final class SegmentFile {
   private String suffix = LogNames.LOG;
 
   @GuardedBy("lock")
-  private Disk.@Nullable File file;
+  private @Nullable TailedFile file;
 
   @GuardedBy("lock")
   private int users;
@@ -37,6 +38,9 @@ public final class SegmentFile {
   /// Whether the file is closed as soon as it has no users.
   @GuardedBy("lock")
   private boolean isRetired;
+
+  /// Null until the first buffered append.
+  private volatile @Nullable BufferedTail tail;
 
   SegmentFile(Disk disk, Path directory, long baseOffset) {
     this.disk = disk;
@@ -67,20 +71,83 @@ public final class SegmentFile {
   void create() throws IOException {
     lock.lock();
     try {
-      file = disk.open(path(), Disk.OpenMode.CREATE_NEW);
+      file = open(Disk.OpenMode.CREATE_NEW);
       usedSinceSweep = true;
     } finally {
       lock.unlock();
     }
   }
 
+  private TailedFile open(Disk.OpenMode mode) throws IOException {
+    return new TailedFile(disk.open(path(), mode), () -> tail);
+  }
+
+  /// Keeps bytes in memory that belong at `position`, the end of the segment. Returns false if
+  /// there is no memory for them. Called under the lock of the log.
+  boolean buffer(ByteBuffer bytes, int position, WriteBehind writer) throws IOException {
+    BufferedTail buffered = tail;
+    if (buffered == null) {
+      buffered = new BufferedTail(new Holder(), writer.buffers());
+      tail = buffered;
+    }
+    int pending = buffered.append(bytes, position);
+    if (pending > 0) {
+      writer.noteAppended(buffered, pending);
+    }
+    return pending > 0;
+  }
+
+  private final class Holder implements BufferedTail.Target {
+    @Override
+    public Disk.File hold() throws IOException {
+      return acquireTailed().file();
+    }
+
+    @Override
+    public void release() {
+      SegmentFile.this.release();
+    }
+  }
+
+  /// The position from which bytes are in memory only; `Integer.MAX_VALUE` if none are.
+  public int bufferedFrom() {
+    BufferedTail buffered = tail;
+    return buffered == null ? BufferedTail.EMPTY : buffered.start();
+  }
+
+  /// Fills `target` with the bytes at `position`. Returns false if the segment ends before that.
+  public boolean readFully(ByteBuffer target, int position) throws IOException {
+    BufferedTail buffered = tail;
+    if (buffered == null || buffered.read(target, position) < 0) {
+      Disk.File open = acquire();
+      try {
+        open.read(target, position);
+      } finally {
+        release();
+      }
+    }
+    return !target.hasRemaining();
+  }
+
+  /// Writes the bytes that are in memory to the file. They stay in memory if the disk is full.
+  public void drain() throws IOException {
+    BufferedTail buffered = tail;
+    if (buffered != null) {
+      buffered.drain(null);
+    }
+  }
+
   /// The open file, until [#release].
   public Disk.File acquire() throws IOException {
+    return acquireTailed();
+  }
+
+  private TailedFile acquireTailed() throws IOException {
     lock.lock();
     try {
-      Disk.File open = file;
+      TailedFile open = file;
       if (open == null) {
-        open = disk.open(path(), Disk.OpenMode.EXISTING);
+        open = open(Disk.OpenMode.EXISTING);
         file = open;
       }
       users++;
@@ -127,6 +194,15 @@ public final class SegmentFile {
 
   /// Closes the file once it has no more users.
   public void retire() {
+    BufferedTail buffered = tail;
+    if (buffered != null) {
+      try {
+        buffered.drain(null); // for the readers that are left
+      } catch (IOException e) {
+        LOG.debug("the end of {} was not written", path(), e);
+      }
+      buffered.discard();
+    }
     lock.lock();
     try {
       isRetired = true;

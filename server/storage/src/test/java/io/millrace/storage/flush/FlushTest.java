@@ -13,7 +13,6 @@ import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.recovery.RecoveryCase;
-import io.millrace.storage.segment.TailCopy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -139,10 +138,10 @@ final class FlushTest {
         });
   }
 
-  /// The sizes make rounds that the [TailCopy] has whole, in part, and not at all.
+  /// Rounds of one append and of several, in different sizes.
   @Test
   void roundsOfSmallAndLargeAppendsOutliveALossOfPower() {
-    int large = TailCopy.MAX_BYTES;
+    int large = 2048;
     int[][] rounds = {{1}, {5, 6}, {large, 7}, {7, large}, {8, large, 8}, {900, 900, 900, 9}, {10}};
     long[] end = {0};
     simulation.run(
@@ -181,6 +180,7 @@ final class FlushTest {
           while (log.logEndOffset() < 50) {
             Fixture.append(log, Fixture.batch(1, 500, 1));
           }
+          log.view().segments().active().file().drain();
         });
     host.kill();
     host.restart();

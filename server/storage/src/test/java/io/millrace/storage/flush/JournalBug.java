@@ -19,7 +19,11 @@ import java.util.function.LongConsumer;
 /// method: a call without a result, or an assignment to a field.
 enum JournalBug {
   ACKNOWLEDGES_BEFORE_THE_FORCE("flush.Journal$Half", "append", "force"),
-  RECYCLES_BEFORE_SEGMENTS_ARE_FORCED("flush.Flusher", "settle", "forEach"),
+  RECYCLES_BEFORE_SEGMENTS_ARE_FORCED("flush.JournalRecycling", "settleLog", "force"),
+  FREES_MEMORY_BEFORE_IT_IS_WRITTEN("segment.BufferedTail", "drain", "write"),
+  FORCES_A_SEGMENT_WITHOUT_ITS_TAIL("flush.Flusher", "force", "drain"),
+  MOVES_THE_BORDER_WITHOUT_THE_BYTES("segment.BufferedTail", "append", "start"),
+  TRUNCATES_WITH_BYTES_IN_MEMORY("log.LogTruncation", "run", "drain"),
   REPLAYS_IN_THE_WRONG_ORDER("recovery.JournalReplay", "run", "sort"),
   REPLAYS_OVER_NEWER_BYTES("flush.Journal", "forgetSegments", "putForgotten"),
   /// Replay ends at the first frame whose number does not follow.

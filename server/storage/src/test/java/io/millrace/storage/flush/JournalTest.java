@@ -1,6 +1,7 @@
 package io.millrace.storage.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.protocol.TopicPartition;
@@ -13,6 +14,7 @@ import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.WriteBuffers;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
@@ -29,6 +31,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -45,7 +48,7 @@ final class JournalTest {
   private static final int CRASHES = 8;
 
   private static final LogConfig CONFIG =
-      ConfigBuilder.from(Fixture.CONFIG).segmentBytes(20_000).indexIntervalBytes(500).build();
+      ConfigBuilder.from(Fixture.CONFIG).segmentBytes(40_000).indexIntervalBytes(500).build();
 
   /// The records that a log may hold, one per batch, as timestamps by offset. Those below `flushed`
   /// must be present.
@@ -93,7 +96,9 @@ final class JournalTest {
   /// A bug may also fail a run in other ways, such as by a damaged batch. Those do not count.
   private static boolean losesRecords(LongConsumer run, long seed) {
     Throwable failure = catchThrowable(() -> run.accept(seed));
-    return failure != null && Throwables.getStackTrace(failure).contains("flushed up to");
+    return failure != null
+        && Stream.of("flushed up to", "still in memory")
+            .anyMatch(Throwables.getStackTrace(failure)::contains);
   }
 
   /// A run with little time between the crashes.
@@ -139,14 +144,16 @@ final class JournalTest {
     LogDirectoryOptions options =
         Fixture.OPTIONS
             .withCheckpointInterval(Duration.ofSeconds(2))
-            .withJournalBytes(random.nextInt(3) == 0 ? 16 << 20 : 40_000);
+            .withJournalBytes(List.of(40_000, 256 << 10, 16 << 20).get(random.nextInt(3)));
+    // With few chunks, tails are written all the time, and some appends find no memory.
+    int chunks = List.of(4, 8, 1000).get(random.nextInt(3));
     for (int i = 0; i < LOGS; i++) {
       replace(i);
     }
     try (Simulation simulation = new Simulation(seed)) {
       SimulatedHost host = simulation.host("node");
       for (int i = 0; i < CRASHES; i++) {
-        host.tasks().start("node", () -> serve(host, options, random.split()));
+        host.tasks().start("node", () -> serve(host, withMemory(options, chunks), random.split()));
         simulation.runFor(Duration.ofMillis(random.nextInt(1, mostMsBetweenCrashes)));
         if (random.nextInt(4) > 0) {
           host.crash();
@@ -164,6 +171,14 @@ final class JournalTest {
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed " + seed, e);
     }
+  }
+
+  private static LogDirectoryOptions withMemory(LogDirectoryOptions options, int chunks) {
+    LogDirectoryOptions.Budgets usual = options.withBudgets().budgets();
+    WriteBuffers buffers = new WriteBuffers((long) chunks * WriteBuffers.CHUNK_BYTES);
+    return options.withBudgets(
+        new LogDirectoryOptions.Budgets(
+            usual.producers(), usual.segments(), usual.openFiles(), buffers));
   }
 
   /// Opens the logs and checks what they hold.
@@ -222,6 +237,7 @@ final class JournalTest {
       switch (random.nextInt(60)) {
         case 0, 1 -> truncate(log, index, random);
         case 2 -> log = replace(directory, index);
+        case 3, 4 -> checkReads(log, index);
         default -> {
           long timestamp = nextTimestamp++;
           histories.get(index).records.put(log.logEndOffset(), timestamp);
@@ -229,7 +245,8 @@ final class JournalTest {
           boolean isDeferred = random.nextBoolean();
           Fixture.append(
               log,
-              Fixture.batch(1, random.nextInt(1, 700), timestamp),
+              Fixture.batch(
+                  1, random.nextInt(1, random.nextInt(20) == 0 ? 18_000 : 700), timestamp),
               isDeferred ? flushes : null);
           flushes.run();
         }
@@ -238,6 +255,14 @@ final class JournalTest {
         host.clock().sleep(Duration.ofNanos(random.nextInt(3_000_000)));
       }
     }
+  }
+
+  /// A reader gets every record, wherever the border between file and memory is.
+  private void checkReads(PartitionLog log, int index) {
+    History history = histories.get(index);
+    assertThatCode(() -> assertThat(records(log)).isEqualTo(history.records))
+        .as("log %d with %s", index, history)
+        .doesNotThrowAnyException();
   }
 
   private PartitionLog watched(PartitionLog log, int index) {

@@ -11,6 +11,7 @@ import io.millrace.storage.flush.Flush;
 import io.millrace.storage.flush.FlushTerm;
 import io.millrace.storage.flush.FlushedLog;
 import io.millrace.storage.flush.Journal;
+import io.millrace.storage.flush.JournalFrame;
 import io.millrace.storage.flush.Unflushed;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentState;
@@ -87,7 +88,7 @@ final class JournalReplayTest {
         List.of(segment),
         begin,
         FlushPoint.atEndOf(segment),
-        ByteBuffer.allocate(0),
+        JournalFrame.nameOf(Path.of(LOGS.get(log))),
         term);
   }
 
@@ -211,7 +212,8 @@ final class JournalReplayTest {
     int forced = 0;
     int lastTurn = 0;
     for (int i = 0; i < 400; i++) {
-      if (!journal.hasSpace()) {
+      if (!journal.hasSpace(true)) {
+        journal.releaseOther();
         journal.turn();
         turns++;
         forced = lastTurn; // before the file left at that turn is overwritten

@@ -57,6 +57,10 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
   private static final short FIRST_VERSION_WITH_IDS = 13;
 
+  /// For how long the reading task of a connection waits for a flush, instead of waking the writing
+  /// task.
+  private static final Duration BRIEF_WAIT = Duration.ofMillis(50);
+
   private final PartitionLocator partitions;
   private final Clock clock;
   private final ProduceVerification verification;
@@ -106,15 +110,22 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       return new Reply.Now(appends.response());
     }
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
-    return new Reply.Later(new Acknowledgement(appends, isAll, deadline));
+    return new Reply.Later(new Acknowledgement(appends, isAll, deadline, clock));
   }
 
   /// The response that waits for the commit of the appends.
-  private record Acknowledgement(Appends appends, boolean isAll, Deadline deadline)
+  private record Acknowledgement(Appends appends, boolean isAll, Deadline deadline, Clock clock)
       implements Reply.Answer {
-    /// Does not wait: producers send their next requests before they have this response.
+    /// Waits for the flush, but not for followers: meanwhile the producer's next requests should
+    /// reach them too.
     @Override
-    public boolean awaitBriefly() {
+    public boolean awaitBriefly() throws InterruptedException {
+      return isReady()
+          || (!appends.haveFollowers() && appends.awaitCommitted(clock.deadlineIn(BRIEF_WAIT)));
+    }
+
+    @Override
+    public boolean isReady() {
       return appends.areDone(isAll);
     }
 
@@ -357,6 +368,21 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       for (List<Append> appends : byTopic) {
         for (Append append : appends) {
           if (!append.isDone(isAll)) {
+            return false;
+          }
+        }
+      }
+      return true;
+    }
+
+    /// Returns whether all appends were committed before the deadline.
+    boolean awaitCommitted(Deadline deadline) throws InterruptedException {
+      for (List<Append> appends : byTopic) {
+        for (Append append : appends) {
+          if (append.partition != null
+              && append.result != null
+              && append.partition.awaitCommitted(append.result.lastOffset() + 1, deadline)
+                  != ErrorCode.NONE) {
             return false;
           }
         }

@@ -1,0 +1,110 @@
+package io.millrace.storage.file;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// The memory outside the heap in which appended bytes wait to be written to their segments. All
+/// log directories of a node share it. Chunks are allocated as the load needs them, up to a limit.
+public final class WriteBuffers {
+  public static final int CHUNK_BYTES = 16 << 10;
+
+  private static final int CHUNKS_PER_SLAB = 16;
+
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// The most recently used chunk is reused first, because it is likely to be in a CPU cache.
+  @GuardedBy("lock")
+  private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
+
+  @GuardedBy("lock")
+  private int allocated;
+
+  @GuardedBy("lock")
+  private boolean wasUsed;
+
+  // Written under the lock.
+  private volatile int maxChunks;
+  private volatile int taken;
+
+  public WriteBuffers(long maxBytes) {
+    this.maxChunks = (int) Math.min(Integer.MAX_VALUE, maxBytes / CHUNK_BYTES);
+  }
+
+  public long maxBytes() {
+    return (long) maxChunks * CHUNK_BYTES;
+  }
+
+  public long usedBytes() {
+    return (long) taken * CHUNK_BYTES;
+  }
+
+  /// Whether three quarters are in use, so that bytes should be written before they are due.
+  public boolean isScarce() {
+    return taken > maxChunks - maxChunks / 4;
+  }
+
+  /// Adds `count` chunks to `chunks`. Returns false, and adds none, if the limit does not allow it.
+  public boolean take(int count, List<ByteBuffer> chunks) {
+    lock.lock();
+    try {
+      wasUsed = true;
+      if (count > maxChunks - taken || (free.size() < count && !allocate(count))) {
+        return false;
+      }
+      for (int i = 0; i < count; i++) {
+        chunks.add(free.pop());
+      }
+      taken = allocated - free.size();
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private boolean allocate(int needed) {
+    int count = Math.min(Math.max(needed, CHUNKS_PER_SLAB), maxChunks - allocated);
+    ByteBuffer slab;
+    try {
+      slab = ByteBuffer.allocateDirect(count * CHUNK_BYTES);
+    } catch (OutOfMemoryError e) {
+      // Each failed attempt takes a full collection and half a second.
+      maxChunks = allocated;
+      return false;
+    }
+    for (int i = 0; i < count; i++) {
+      free.add(slab.slice(i * CHUNK_BYTES, CHUNK_BYTES));
+    }
+    allocated += count;
+    return true;
+  }
+
+  /// Takes chunks back, and clears the list.
+  public void release(List<ByteBuffer> chunks) {
+    lock.lock();
+    try {
+      chunks.forEach(free::push);
+      chunks.clear();
+      taken = allocated - free.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Leaves all memory to the garbage collector if none was used since the last call.
+  public void trimIfIdle() {
+    lock.lock();
+    try {
+      if (!wasUsed && taken == 0) {
+        free.clear();
+        allocated = 0;
+      }
+      wasUsed = false;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

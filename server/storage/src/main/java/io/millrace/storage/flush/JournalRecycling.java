@@ -1,0 +1,160 @@
+package io.millrace.storage.flush;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.DiskFullException;
+import io.millrace.host.Tasks;
+import io.millrace.storage.file.Helpers;
+import io.millrace.storage.health.DirectoryHealth;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the files of a [Journal] reusable. After a turn, helper tasks force the segments that have
+/// records in the file that was left. Only then is that file released, and may be overwritten.
+final class JournalRecycling {
+  /// The maximum number of tasks that force segments whose data is already in the journal.
+  private static final int MAX_HELPERS = 3;
+
+  /// Forces all data of a log in its segments.
+  interface Forcing {
+    void force(FlushedLog log) throws IOException;
+  }
+
+  private final Journal journal;
+  private final DirectoryHealth health;
+  private final Forcing forcing;
+  private final Helpers helpers;
+
+  /// Held for a turn, and while the other file is erased.
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private Helpers.@Nullable Work settling;
+
+  /// Whether a full file has caused a turn since the last call of [#tryErase].
+  @GuardedBy("lock")
+  private boolean hasFilled;
+
+  /// The logs that could not be forced, because the disk is full.
+  private final Queue<FlushedLog> stalled = new ConcurrentLinkedQueue<>();
+
+  private volatile boolean isOtherReleased = true;
+
+  JournalRecycling(Journal journal, Tasks tasks, DirectoryHealth health, Forcing forcing) {
+    this.journal = journal;
+    this.health = health;
+    this.forcing = forcing;
+    this.helpers = new Helpers(tasks, "log-settler-", health.failure()::happen);
+  }
+
+  /// Returns whether the journal has space for a frame, after a turn if necessary. If the other
+  /// file is still needed, this helps to force its segments, which slows producers down.
+  boolean tryEnsureSpace() throws IOException {
+    if (journal.hasSpace(health.reserve().hasAmpleSpace(0))) {
+      return true;
+    }
+    lock.lock();
+    try {
+      if (settling != null && !settling.isDone()) {
+        settling.finish();
+      }
+      if (!isOtherReleased) {
+        return false;
+      }
+      hasFilled = true;
+      turn();
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void turn() throws IOException {
+    List<FlushedLog> logs = journal.turn();
+    isOtherReleased = false;
+    settle(logs);
+  }
+
+  @GuardedBy("lock")
+  private void settle(List<FlushedLog> logs) {
+    // One job more than logs, so that there is a last job even without any.
+    AtomicInteger left = new AtomicInteger(logs.size() + 1);
+    List<Helpers.Job> jobs = new ArrayList<>(List.of(() -> releaseIfLast(left)));
+    for (FlushedLog log : logs) {
+      jobs.add(() -> settleLog(log, left));
+    }
+    settling = helpers.begin(jobs, MAX_HELPERS);
+  }
+
+  private void settleLog(FlushedLog log, AtomicInteger left) throws IOException {
+    try {
+      forcing.force(log);
+    } catch (DiskFullException e) {
+      stalled.add(log);
+      return;
+    }
+    releaseIfLast(left);
+  }
+
+  /// A failed force never counts, and leaves the journal as the only durable copy.
+  private void releaseIfLast(AtomicInteger left) throws IOException {
+    if (left.decrementAndGet() == 0) {
+      health.failure().throwIfHappened();
+      try {
+        journal.releaseOther();
+        isOtherReleased = true;
+      } catch (DiskFullException e) {
+        // A copy-on-write file system needs space even to overwrite. This is retried.
+        var _ = health.reserve().refuse(e);
+      }
+    }
+  }
+
+  /// Resumes what a full disk has interrupted.
+  void retryStalled() {
+    if (isOtherReleased || health.failure().hasHappened() || !lock.tryLock()) {
+      return;
+    }
+    try {
+      if (!isOtherReleased && settling != null && settling.isDone()) {
+        List<FlushedLog> logs = List.copyOf(stalled);
+        stalled.clear();
+        settle(logs);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Erases the other file and turns to it, unless the load overwrites the files anyway. Otherwise
+  /// deleted records would stay in the journal of a quiet node. Returns false if it has to be
+  /// retried.
+  boolean tryErase() throws IOException {
+    lock.lock();
+    try {
+      if (hasFilled || !journal.isUsed()) {
+        hasFilled = false;
+        return true;
+      }
+      if (!isOtherReleased) {
+        return false;
+      }
+      health.failure().throwIfHappened();
+      journal.eraseOther();
+      turn();
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void stop() throws IOException {
+    helpers.stop();
+  }
+}

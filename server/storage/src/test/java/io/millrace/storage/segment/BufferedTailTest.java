@@ -1,0 +1,130 @@
+package io.millrace.storage.segment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
+import io.millrace.storage.file.WriteBuffers;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// A file with its tail against an array. Appends and reads also happen in the middle of a drain,
+/// and writes fail half-way.
+final class BufferedTailTest {
+  private static final int CHUNKS = 6;
+
+  private final WriteBuffers buffers = new WriteBuffers(CHUNKS * WriteBuffers.CHUNK_BYTES);
+  private final byte[] expected = new byte[4 << 20];
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final MemoryFile file = new MemoryFile();
+  private int size;
+  private int holds;
+
+  private final BufferedTail tail =
+      new BufferedTail(
+          new BufferedTail.Target() {
+            @Override
+            public Disk.File hold() {
+              holds++;
+              return file;
+            }
+
+            @Override
+            public void release() {
+              holds--;
+            }
+          },
+          buffers);
+
+  private final class MemoryFile implements Disk.File {
+    private final ByteBuffer bytes = ByteBuffer.allocate(expected.length);
+    private int end;
+    private boolean isBusy = true;
+
+    @Override
+    public int read(ByteBuffer target, long position) {
+      int count = (int) Math.min(target.remaining(), end - position);
+      if (count <= 0) {
+        return -1;
+      }
+      target.put(bytes.slice((int) position, count));
+      return count;
+    }
+
+    @Override
+    public void write(ByteBuffer source, long position) throws IOException {
+      boolean isFull = isBusy && random.nextInt(10) == 0;
+      int count = isFull ? source.remaining() / 2 : source.remaining();
+      bytes.put((int) position, source, source.position(), count);
+      end = Math.max(end, (int) position + count);
+      if (isBusy) {
+        append();
+        checkRead();
+      }
+      if (isFull) {
+        throw new DiskFullException("full");
+      }
+    }
+
+    @Override
+    public long size() {
+      return end;
+    }
+
+    @Override
+    public void truncate(long newSize) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void force() {}
+
+    @Override
+    public void close() {}
+  }
+
+  private void append() throws IOException {
+    int count = random.nextInt(1, random.nextBoolean() ? 100 : 33_000);
+    if (size + count <= expected.length
+        && tail.append(ByteBuffer.wrap(expected, size, count), size) > 0) {
+      size += count;
+    }
+  }
+
+  private void checkRead() throws IOException {
+    int position = random.nextInt(Math.max(0, size - 120_000), size + 1);
+    ByteBuffer found = ByteBuffer.allocate(random.nextInt(1, 80_000));
+    int wanted = Math.min(found.capacity(), size - position);
+
+    assertThat(new TailedFile(file, () -> tail).read(found, position))
+        .isEqualTo(wanted == 0 ? -1 : wanted);
+    assertThat(found.flip()).isEqualTo(ByteBuffer.wrap(expected, position, wanted));
+  }
+
+  @Test
+  void readersNeverNoticeTheBorder() throws IOException {
+    random.nextBytes(expected);
+    ByteBuffer staging = ByteBuffer.allocate(40_000);
+    int failedDrains = 0;
+    while (size < expected.length - 40_000) {
+      append();
+      checkRead();
+      try {
+        if (random.nextInt(4) == 0) {
+          tail.drain(random.nextBoolean() ? staging : null);
+        }
+      } catch (DiskFullException e) {
+        failedDrains++;
+      }
+    }
+    file.isBusy = false;
+    tail.drain(null);
+
+    assertThat(failedDrains).isPositive();
+    assertThat(file.bytes.limit(file.end)).isEqualTo(ByteBuffer.wrap(expected, 0, size));
+    assertThat(buffers.usedBytes()).isZero();
+    assertThat(holds).isZero();
+  }
+}
