@@ -6,7 +6,9 @@ import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.flush.JournalFrame;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +32,9 @@ public final class JournalReplay {
   /// The maximum number of segments open at the same time.
   private static final int MAX_OPEN = 256;
 
+  /// The memory for runs.
+  private static final int MAX_RUN_BYTES = 16 << 20;
+
   private final Host host;
   private final Disk disk;
   private final Path directory;
@@ -46,6 +51,14 @@ public final class JournalReplay {
   private final LinkedHashMap<Path, Disk.File> open = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<Path> written = new LinkedHashSet<>();
   private final TreeSet<Path> missing = new TreeSet<>();
+
+  /// Consecutive entries of one segment, which share a write.
+  private record Run(long baseOffset, int position, ByteArrayOutputStream bytes) {}
+
+  /// The open run of each log, by the name of its directory.
+  private final Map<String, Run> runs = new LinkedHashMap<>();
+
+  private long runBytes;
 
   private JournalReplay(Host host, Path directory) {
     this.host = host;
@@ -109,6 +122,7 @@ public final class JournalReplay {
     }
     try {
       forEach(parts, this::write);
+      writeRuns();
     } finally {
       close(0);
     }
@@ -144,8 +158,11 @@ public final class JournalReplay {
   private void write(JournalFrame.Stored frame) throws IOException {
     for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
       if (!entry.log().isEmpty() && !isInvalidated(entry, frame.sequence())) {
-        write(entry);
+        collect(entry);
       }
+    }
+    if (runBytes > MAX_RUN_BYTES) {
+      writeRuns();
     }
   }
 
@@ -154,14 +171,37 @@ public final class JournalReplay {
         .anyMatch(cut -> sequence <= cut.sequence() && entry.baseOffset() < cut.end());
   }
 
-  /// Writes the bytes of an entry to their segment. Nothing happens if the segment was deleted, or
-  /// ends before them: then the log was being truncated.
-  private void write(JournalFrame.Entry entry) throws IOException {
-    Path path =
-        directory.resolve(entry.log()).resolve(LogNames.file(entry.baseOffset(), LogNames.LOG));
+  private void collect(JournalFrame.Entry entry) throws IOException {
+    Run run = runs.get(entry.log());
+    if (run == null
+        || run.baseOffset() != entry.baseOffset()
+        || run.position() + run.bytes().size() != entry.position()) {
+      if (run != null) {
+        write(entry.log(), run);
+      }
+      run = new Run(entry.baseOffset(), entry.position(), new ByteArrayOutputStream());
+      runs.put(entry.log(), run);
+    }
+    ByteBuffer bytes = entry.bytes();
+    run.bytes().write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+    runBytes += bytes.remaining();
+  }
+
+  private void writeRuns() throws IOException {
+    for (Map.Entry<String, Run> run : runs.entrySet()) {
+      write(run.getKey(), run.getValue());
+    }
+    runs.clear();
+    runBytes = 0;
+  }
+
+  /// Writes a run to its segment. Does nothing if the segment was deleted, or ends before the run:
+  /// then the log was being truncated.
+  private void write(String log, Run run) throws IOException {
+    Path path = directory.resolve(log).resolve(LogNames.file(run.baseOffset(), LogNames.LOG));
     Disk.File segment = segment(path);
-    if (segment != null && entry.position() <= segment.size()) {
-      segment.write(entry.bytes(), entry.position());
+    if (segment != null && run.position() <= segment.size()) {
+      segment.write(ByteBuffer.wrap(run.bytes().toByteArray()), run.position());
       written.add(path);
     }
   }
