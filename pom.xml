@@ -37,6 +37,9 @@
     <module>test</module>
     <module>test/spring</module>
     <module>server/nodes</module>
+    <module>server/schema</module>
+    <module>server/ops</module>
+    <module>server/console</module>
     <module>cli</module>
     <module>build/archive</module>
     <module>lab/peer</module>
@@ -193,6 +196,21 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-schema</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-ops</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

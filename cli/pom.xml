@@ -53,7 +53,7 @@
       <artifactId>millrace-storage</artifactId>
     </dependency>
     <dependency>
-      <!-- Reads records from lines of JSON. -->
+      <!-- Parses the responses of OAuth issuers. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
@@ -66,22 +66,23 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- Parses the schemas of a registry, and reads and writes Avro's binary encoding. It and the next
-           come late, so that a start need not open their jars in search of other classes. -->
-      <groupId>org.apache.avro</groupId>
-      <artifactId>avro</artifactId>
-      <exclusions>
-        <exclusion>
-          <!-- With three more jars behind it, it compresses Avro's container files. Records are none. -->
-          <groupId>org.apache.commons</groupId>
-          <artifactId>commons-compress</artifactId>
-        </exclusion>
-      </exclusions>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-console</artifactId>
     </dependency>
     <dependency>
-      <!-- Avro needs it for schemas. Its trees also hold the JSON that is to be encoded. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-ops</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-schema</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-schema</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -92,7 +93,7 @@
 
   <build>
     <resources>
-      <!-- Only this one gets the version. The scripts of the console have ${...} of their own. -->
+      <!-- Only this file gets the version. -->
       <resource>
         <directory>src/main/resources</directory>
         <filtering>true</filtering>

@@ -57,12 +57,15 @@ enum Doors {
       java/nio/channels/(\\w*SocketChannel|DatagramChannel|Selector)\\.open.*
       """);
 
-  /// The JDK implementations of the doors, code that runs outside a node, and the simulator.
+  /// The JDK implementations of the doors, tools that are never simulated, and the simulator.
   private static final List<String> EXEMPT =
       List.of(
           "io.millrace.host.jdk.",
           "io.millrace.generator.",
           "io.millrace.cli.",
+          "io.millrace.console.",
+          "io.millrace.ops.",
+          "io.millrace.schema.",
           "io.millrace.bench.",
           "io.millrace.chaos.",
           "io.millrace.nodes.",

@@ -56,6 +56,11 @@
       <artifactId>millrace-http</artifactId>
     </dependency>
     <dependency>
+      <!-- Writes the audit trail. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -1,5 +1,5 @@
-// Uses the console as people do, in a browser without a window. Argument: the address of the
-// console. The topic `orders` and the group `packers`, which is behind, have to be there.
+// Uses the console in a headless browser, as a user would. Argument: the address of the
+// console. The topic `orders` and the group `packers`, which lags, must exist.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -24,10 +24,10 @@ const browser = await chromium.launch({
   args: ['--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
 });
 const page = await browser.newPage();
-const complaints = [];
+const errors = [];
 const questions = [];
-page.on('pageerror', (error) => complaints.push(error.message));
-page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
+page.on('pageerror', (error) => errors.push(error.message));
+page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
 page.on('dialog', (dialog) => {
   questions.push(dialog.message());
   dialog.accept();
@@ -37,7 +37,7 @@ const fill = (label, text) => page.getByLabel(label, { exact: true }).fill(text)
 const cell = (text) => page.locator('td.data', { hasText: text }).first().waitFor();
 const message = (text) => page.getByRole('status').filter({ hasText: text }).waitFor();
 
-// Somebody makes a topic, and sends a record that looks like a page.
+// Creates a topic, and sends a record that contains HTML.
 await page.goto(address);
 await fill('New topic', 'notes');
 await button('Create');
@@ -101,25 +101,25 @@ await page.getByRole('link', { name: 'orders' }).click();
 // New records appear by themselves.
 await fill('From', 'end');
 await fill('Key, value or header contains', '');
-await page.getByLabel('go on with what comes').check();
+await page.getByLabel('follow').check();
 await button('Read');
 await message('0 found in 0 records');
 await fill('Value', 'just now');
 await button('Send');
 await cell('just now');
 
-// A group is behind, the console says why, and it is moved to the end.
+// A group lags, the console says why, and its offsets are reset to the end.
 await page.getByRole('link', { name: 'Groups' }).click();
 await page.getByRole('link', { name: 'packers' }).click();
-await page.getByText('Members, and who left').click();
+await page.getByText('Members and rebalances').click();
 await page.getByText('It has not rebalanced.').waitFor();
-await message('501 records behind: nobody consumes.');
-await button('Move');
-await message('0 records behind: nothing waits.');
+await message('Lag 501: nobody consumes.');
+await button('Reset');
+await message('Lag 0: it has caught up.');
 await button('Delete this group');
 await page.getByRole('heading', { name: 'Groups' }).waitFor();
 
-// Nodes, users and rules. A broker without an authorizer keeps no rules, and says so.
+// Nodes, users and ACLs. A broker without an authorizer keeps no ACLs, and says so.
 await page.getByRole('link', { name: 'Nodes' }).click();
 await page.getByText('None.').waitFor();
 await page.getByRole('table').first().getByRole('link').click();
@@ -131,11 +131,11 @@ await page.getByRole('link', { name: 'Access' }).click();
 await fill('User', 'alice');
 await fill('Password', 'secret');
 await button('Set password');
-await message('alice can log in.');
+await message('alice can authenticate.');
 await page.getByRole('button', { name: 'Delete user alice' }).click();
 await page.getByRole('button', { name: 'Delete user alice' }).waitFor({ state: 'detached' });
-await fill('Who; * is everybody', 'alice');
-await fill('On', 'topic:orders');
+await fill('Principal; * for all', 'alice');
+await fill('Resource', 'topic:orders');
 await button('Allow');
 await message('access rules');
 
@@ -153,10 +153,10 @@ await page.getByRole('link', { name: 'orders' }).click();
 await cell('order-');
 assert.equal(await page.evaluate(() => document.documentElement.scrollWidth > innerWidth), false);
 
-assert.deepEqual(complaints, []);
+assert.deepEqual(errors, []);
 assert.deepEqual(questions, [
   'Delete the records of notes before end?',
-  'Have packers go on from end?',
+  'Reset the offsets of packers to end?',
   'Delete group packers with its offsets?',
   'Delete user alice?',
   'Delete topic notes with all its records?',

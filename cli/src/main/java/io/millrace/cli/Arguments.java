@@ -1,6 +1,6 @@
 package io.millrace.cli;
 
-import io.millrace.cli.text.Printable;
+import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ final class Arguments {
 
   /// Returns the arguments as they were typed.
   ///
-  /// @throws IllegalArgumentException with a line for people if one of them is not UTF-8
+  /// @throws IllegalArgumentException with a message for the user if one of them is not UTF-8
   static List<String> asTyped(List<String> decoded) {
     for (String each : decoded) {
       if (each.indexOf(REPLACEMENT) >= 0) {
@@ -32,7 +32,7 @@ final class Arguments {
     return decoded;
   }
 
-  /// @param commandLine the words of the process, each with a zero at its end
+  /// @param commandLine the arguments of the process, each terminated by a zero byte
   static List<String> recover(List<String> decoded, byte[] commandLine) {
     String[] words = new String(commandLine, StandardCharsets.ISO_8859_1).split("\0", -1);
     int first = words.length - 1 - decoded.size();

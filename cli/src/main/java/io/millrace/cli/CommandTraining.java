@@ -10,9 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Runs the commands that people type all day, so that the JVM learns for an AOT cache of their own
-/// which classes they need. The one of the server has five times as many, and takes longer to load.
-/// Started by `bin/millrace aot-cache`.
+/// Runs the most common commands to train their own AOT cache. The server's cache has five times as
+/// many classes, and takes longer to load. Started by `bin/millrace aot-cache`.
 final class CommandTraining {
   private CommandTraining() {}
 

@@ -17,7 +17,7 @@ final class DescriptorLimit {
 
   static int read() {
     try {
-      // The management beans say the same, but take 30 ms of the start.
+      // The management beans report the same limit, but add 30 ms to the start.
       String limits = Files.readString(Path.of("/proc/self/limits"));
       String row = limits.substring(limits.indexOf(ROW) + ROW.length()).stripLeading();
       return (int) Math.min(MAX, Long.parseLong(row.substring(0, row.indexOf(' '))));

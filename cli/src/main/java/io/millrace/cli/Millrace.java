@@ -1,10 +1,9 @@
 package io.millrace.cli;
 
-import io.millrace.cli.client.ClientCommands;
 import io.millrace.cli.log.LineLogging;
 import io.millrace.cli.stored.LogVerify;
-import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.StandardOutput;
+import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +15,11 @@ import picocli.CommandLine;
 
 /// The main class of the `millrace` command.
 ///
-/// Exit codes: 0 after a clean stop, 1 for a mistake of the user (one line on standard error says
-/// what and how to mend it), 2 for a bug (with its stack trace). `log verify` has its own.
+/// Exit codes: 0 after a clean stop, 1 for a user error (one line on standard error says what is
+/// wrong and how to fix it), 2 for a bug (with its stack trace). `log verify` has its own.
 public final class Millrace {
   static final int OK = 0;
-  static final int MISTAKE = 1;
+  static final int FAILED = 1;
   static final int BUG = 2;
 
   private static final Set<String> VERSION_OPTIONS = Set.of("--version", "-V");
@@ -40,12 +39,12 @@ public final class Millrace {
       typed = Arguments.asTyped(List.of(args));
     } catch (IllegalArgumentException e) {
       System.err.println("millrace: " + e.getMessage());
-      System.exit(MISTAKE);
+      System.exit(FAILED);
       return;
     }
     int exitCode = run(typed);
-    if (ClientCommands.arePart(List.of(args)) || isAboutMillrace(args)) {
-      // Nothing has to be tidied up, and an orderly exit takes a fifth of a second.
+    if (ClientCommands.isClientCommand(List.of(args)) || isAboutMillrace(args)) {
+      // Nothing needs cleaning up, and an orderly exit takes 200 ms.
       System.out.flush();
       System.err.flush();
       Runtime.getRuntime().halt(exitCode);
@@ -53,8 +52,8 @@ public final class Millrace {
     System.exit(exitCode);
   }
 
-  /// Names the JDK's own selectors. It would look for others in every jar, which takes a tenth of a
-  /// server's start. Where they have another name, as on macOS, it does look.
+  /// Names the JDK's selector provider. Otherwise the JDK searches every jar for one, which takes a
+  /// tenth of a server's start. It still searches where the class has another name, as on macOS.
   private static void nameSelectors() {
     try {
       Class<?> selectors =
@@ -76,8 +75,8 @@ public final class Millrace {
       asked.add("--help");
       return run(asked);
     }
-    // picocli takes some 80 ms to say that there is nothing wrong with a usual command line, even
-    // from the AOT cache: half of a start. It gets the unusual ones: help, versions and mistakes.
+    // picocli needs about 80 ms for a valid command line, even with the AOT cache: half of a start.
+    // So it handles only help, versions and errors.
     Optional<ServerOptions> options = ServerOptions.parse(args);
     if (options.isPresent()) {
       return ServerProcess.run(options.get());
@@ -88,7 +87,7 @@ public final class Millrace {
     }
     Object single = args.size() < 2 ? null : ClientCommands.find(args.get(0), args.get(1));
     if (single != null) {
-      // The model of one command takes a tenth of the time that the model of all takes.
+      // Building the model of one command takes a tenth of the time for all of them.
       CommandLine command = new CommandLine(single);
       command.setCommandName("millrace " + args.get(0) + " " + args.get(1));
       return withHandlers(command, args)
@@ -104,7 +103,7 @@ public final class Millrace {
     } catch (IOException e) {
       if (exitCode == OK && !StandardOutput.isClosedByReader(e)) {
         System.err.println("millrace: not everything could be printed: " + e.getMessage());
-        return mistakeOf(asked(all));
+        return usageExitCode(asked(all));
       }
     }
     return exitCode;
@@ -124,7 +123,7 @@ public final class Millrace {
     return command
         // A key or a group may begin with @.
         .setExpandAtFiles(false)
-        .setParameterExceptionHandler(Millrace::explainMistake)
+        .setParameterExceptionHandler(Millrace::explainUsageError)
         .setExecutionExceptionHandler(
             (e, failed, parsed) -> {
               e.printStackTrace(failed.getErr());
@@ -132,7 +131,7 @@ public final class Millrace {
             });
   }
 
-  private static int explainMistake(CommandLine.ParameterException mistake, String[] args) {
+  private static int explainUsageError(CommandLine.ParameterException mistake, String[] args) {
     CommandLine command = mistake.getCommandLine();
     String text =
         Printable.message(String.valueOf(mistake.getMessage()).lines().findFirst().orElse(""));
@@ -143,7 +142,7 @@ public final class Millrace {
             text.endsWith(".") ? text.substring(0, text.length() - 1) : text,
             command.getCommandSpec().qualifiedName());
     command.getErr().flush();
-    return mistakeOf(command);
+    return usageExitCode(command);
   }
 
   /// The command that was run: `dump` of `millrace log dump`.
@@ -152,7 +151,7 @@ public final class Millrace {
   }
 
   /// The exit code 1 of `log verify` means that something is damaged.
-  private static int mistakeOf(CommandLine command) {
-    return command.getCommand() instanceof LogVerify ? LogVerify.UNKNOWN : MISTAKE;
+  private static int usageExitCode(CommandLine command) {
+    return command.getCommand() instanceof LogVerify ? LogVerify.UNKNOWN : FAILED;
   }
 }

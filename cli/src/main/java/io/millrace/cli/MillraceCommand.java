@@ -1,22 +1,22 @@
 package io.millrace.cli;
 
-import io.millrace.cli.client.AclCommand;
-import io.millrace.cli.client.Completion;
-import io.millrace.cli.client.ConfigCommand;
-import io.millrace.cli.client.Consume;
-import io.millrace.cli.client.Copy;
-import io.millrace.cli.client.Find;
-import io.millrace.cli.client.GroupCommand;
-import io.millrace.cli.client.Produce;
+import io.millrace.cli.access.AclCommand;
+import io.millrace.cli.access.UserCommand;
 import io.millrace.cli.client.ProfileCommand;
-import io.millrace.cli.client.Tail;
-import io.millrace.cli.client.TopicCommand;
-import io.millrace.cli.client.UserCommand;
 import io.millrace.cli.cluster.ClusterCommand;
+import io.millrace.cli.completion.Completion;
+import io.millrace.cli.config.ConfigCommand;
 import io.millrace.cli.console.ConsoleCommand;
+import io.millrace.cli.group.GroupCommand;
+import io.millrace.cli.record.Consume;
+import io.millrace.cli.record.Copy;
+import io.millrace.cli.record.Find;
+import io.millrace.cli.record.Produce;
+import io.millrace.cli.record.Tail;
 import io.millrace.cli.stored.ImportCommand;
 import io.millrace.cli.stored.LogCommand;
 import io.millrace.cli.text.Summary;
+import io.millrace.cli.topic.TopicCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -30,8 +30,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
-/// `millrace` itself: shows what there is. picocli gets its model without annotations, which take
-/// longer to read than the rest of a start.
+/// `millrace` itself: lists the commands. Its picocli model is built without annotations, because
+/// reading them takes longer than the rest of a start.
 final class MillraceCommand implements Callable<Integer> {
   private static final String[] FOOTER = {
     "",
@@ -40,7 +40,7 @@ final class MillraceCommand implements Callable<Integer> {
     "  MILLRACE_DATA       data directory when neither --data nor log.dirs names one",
     "  MILLRACE_JAVA_OPTS  more JVM flags; they come last and win",
     "  MILLRACE_BOOTSTRAP  the cluster that commands work with (default 127.0.0.1:9092)",
-    "  MILLRACE_CONFIG     how those connect: settings for TLS and logins, as --config",
+    "  MILLRACE_CONFIG     their TLS and authentication settings, as --config",
     "  MILLRACE_LOG_LEVEL  error, warn, info (default), debug or trace",
     "  JAVA_HOME           the JDK to try first; 25 or newer is needed"
   };
@@ -77,7 +77,7 @@ final class MillraceCommand implements Callable<Integer> {
         CommandSpec.wrapWithoutInspection(this)
             .name("millrace")
             .versionProvider(new Version())
-            .exitCodeOnInvalidInput(Millrace.MISTAKE)
+            .exitCodeOnInvalidInput(Millrace.FAILED)
             .exitCodeOnExecutionException(Millrace.BUG)
             .addOption(
                 OptionSpec.builder("-h", "--help")
@@ -94,8 +94,8 @@ final class MillraceCommand implements Callable<Integer> {
         .footer(FOOTER);
   }
 
-  /// picocli's view of `millrace`. Only the command with this name has its options and subcommands,
-  /// or all have, if it is null: to look at those of all takes longer than the rest of a start.
+  /// Returns the picocli model. Only the command `used` gets its options and subcommands, or all
+  /// commands if it is null: loading all of them takes longer than the rest of a start.
   static CommandLine commandLine(@Nullable String used) {
     CommandLine all = new CommandLine(new MillraceCommand().spec);
     for (Listed each : COMMANDS) {
@@ -129,11 +129,11 @@ final class MillraceCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     spec.commandLine().usage(spec.commandLine().getErr());
-    return Millrace.MISTAKE;
+    return Millrace.FAILED;
   }
 
-  /// Listed for the help text only: `bin/millrace` starts the benchmarks, which are not part of
-  /// what the server is made of.
+  /// Listed for the help text only: `bin/millrace` starts the benchmarks, which are not part of the
+  /// server's distribution.
   @Command(name = "bench", description = Summary.BENCH)
   static final class Bench implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -157,11 +157,11 @@ final class MillraceCommand implements Callable<Integer> {
     @Override
     public Integer call() {
       throw new CommandLine.ParameterException(
-          spec.commandLine(), "Faults are brought by bin/millrace chaos");
+          spec.commandLine(), "Fault tests are started by bin/millrace chaos");
     }
   }
 
-  /// The version of this build, and of what it speaks and runs on.
+  /// The versions of this build, the Kafka protocol and Java.
   static final class Version implements CommandLine.IVersionProvider {
     @Override
     public String[] getVersion() {

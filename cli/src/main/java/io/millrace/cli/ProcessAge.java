@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// How long this process has been running, from the moment the kernel made it: `bin/millrace`
+/// How long this process has been running, from the moment the kernel created it: `bin/millrace`
 /// becomes the JVM by `exec`, so the script's own time counts.
 final class ProcessAge {
-  /// What `/proc/<pid>/stat` counts in (USER_HZ), a constant of Linux's interface on the
-  /// architectures the JDK runs on.
+  /// The unit of `/proc/<pid>/stat` (USER_HZ), which is constant on all architectures that the JDK
+  /// supports.
   private static final int TICKS_PER_SECOND = 100;
 
-  /// The place of `starttime` among the fields after the command's name, see proc_pid_stat(5).
+  /// The index of `starttime` among the fields after the command's name, see proc_pid_stat(5).
   private static final int START_TIME_FIELD = 19;
 
   private ProcessAge() {}

@@ -37,9 +37,9 @@ final class ProcessMetrics implements MetricSource {
   public void writeTo(Exposition page) throws IOException {
     writeMemory(page);
     writeCollections(page);
-    page.gauge("jvm_threads_current", "Threads of the platform.");
+    page.gauge("jvm_threads_current", "Platform threads.");
     page.sample(ManagementFactory.getThreadMXBean().getThreadCount());
-    page.gauge("process_start_time_seconds", "When the process began, since 1970.");
+    page.gauge("process_start_time_seconds", "Start time of the process since the Unix epoch.");
     page.sample(Labels.NONE, ManagementFactory.getRuntimeMXBean().getStartTime() / 1000.0);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
       writeProcessor(page, system);
@@ -57,7 +57,7 @@ final class ProcessMetrics implements MetricSource {
     page.gauge("jvm_memory_committed_bytes", "Memory that the JVM holds.");
     page.sample(heap, memory.getHeapMemoryUsage().getCommitted());
     page.sample(other, memory.getNonHeapMemoryUsage().getCommitted());
-    page.gauge("jvm_memory_max_bytes", "The most memory that the JVM may use; -1 is no limit.");
+    page.gauge("jvm_memory_max_bytes", "Maximum memory of the JVM; -1 is no limit.");
     page.sample(heap, memory.getHeapMemoryUsage().getMax());
     page.sample(other, memory.getNonHeapMemoryUsage().getMax());
   }
@@ -72,7 +72,7 @@ final class ProcessMetrics implements MetricSource {
     }
   }
 
-  /// The share of the processors that is in use, since it was asked for before.
+  /// Returns the CPU utilization since the previous call.
   private double load(OperatingSystemMXBean system) {
     lock.lock();
     try {
@@ -99,7 +99,7 @@ final class ProcessMetrics implements MetricSource {
     if (system instanceof UnixOperatingSystemMXBean unix) {
       page.gauge("process_open_fds", "Open files and connections.");
       page.sample(unix.getOpenFileDescriptorCount());
-      page.gauge("process_max_fds", "The most files and connections that may be open.");
+      page.gauge("process_max_fds", "Maximum number of open files and connections.");
       page.sample(unix.getMaxFileDescriptorCount());
     }
   }
@@ -107,7 +107,7 @@ final class ProcessMetrics implements MetricSource {
   private static void writeFiles(Exposition page) throws IOException {
     Long resident = numbers(STATUS).get("VmRSS");
     if (resident != null) {
-      page.gauge("process_resident_memory_bytes", "Memory of the machine that the process takes.");
+      page.gauge("process_resident_memory_bytes", "Resident memory of the process.");
       page.sample(resident * 1024);
     }
     Map<String, Long> io = numbers(IO);

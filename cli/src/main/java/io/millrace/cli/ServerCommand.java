@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `millrace server` as picocli sees it: the text of `--help`, and the words for mistakes.
+/// `millrace server` as picocli sees it: the text of `--help`, and the error messages.
 /// [ServerOptions] parses valid command lines; a test checks that the two agree.
 @Command(
     name = "server",
     description = Summary.SERVER,
     mixinStandardHelpOptions = true,
     versionProvider = MillraceCommand.Version.class,
-    exitCodeOnInvalidInput = Millrace.MISTAKE,
+    exitCodeOnInvalidInput = Millrace.FAILED,
     exitCodeOnExecutionException = Millrace.BUG)
 final class ServerCommand implements Callable<Integer> {
   @Option(
@@ -34,7 +34,7 @@ final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
-      description = "One setting; wins over the file. May be repeated.")
+      description = "One setting; overrides the file. May be repeated.")
   private List<String> settings = new ArrayList<>();
 
   @Option(

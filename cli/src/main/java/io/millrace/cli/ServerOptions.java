@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The command line of `millrace server`.
 ///
-/// `heap` was dealt with by `bin/millrace` before the JVM started.
+/// `heap` was applied by `bin/millrace` before the JVM started.
 record ServerOptions(
     @Nullable String config, @Nullable String data, List<String> settings, @Nullable String heap) {
 
@@ -15,8 +15,8 @@ record ServerOptions(
     settings = List.copyOf(settings);
   }
 
-  /// Reads a good command line: `server`, then options as `--name value` or `--name=value`, each
-  /// but `--set` at most once. Empty for anything else, which is picocli's to answer.
+  /// Parses a valid command line: `server`, then options as `--name value` or `--name=value`, each
+  /// but `--set` at most once. Returns empty for anything else, which picocli then handles.
   static Optional<ServerOptions> parse(List<String> args) {
     if (args.isEmpty() || !args.getFirst().equals("server")) {
       return Optional.empty();
@@ -34,7 +34,7 @@ record ServerOptions(
       }
       String value = equals < 0 ? args.get(i) : arg.substring(equals + 1);
       if (value.startsWith("-")) {
-        return Optional.empty(); // more likely a forgotten value than a value
+        return Optional.empty(); // probably the next option, after a missing value
       }
       switch (name) {
         case "--set" -> settings.add(value);

@@ -3,8 +3,8 @@ package io.millrace.cli;
 import io.millrace.broker.BrokerServer;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
-import io.millrace.cli.console.Console;
 import io.millrace.cli.console.OwnCluster;
+import io.millrace.console.Console;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.host.Tasks;
@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The process of `millrace server`: starts the broker, says when it serves, stops it on SIGTERM
-/// and SIGINT.
+/// The process of `millrace server`: starts the broker, reports when it is ready, and stops it on
+/// SIGTERM and SIGINT.
 ///
 /// [State] goes STARTING → SERVING → STOPPING, or STARTING → STOPPING if the start fails or a
-/// signal comes before the broker serves. The main thread notes that the start has worked or has
-/// failed, the shutdown hook that a signal has come.
+/// signal arrives first. The main thread records the outcome of the start, and the shutdown hook
+/// records a signal.
 final class ServerProcess {
   private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
 
@@ -43,8 +43,8 @@ final class ServerProcess {
     STOPPING
   }
 
-  /// How long it may take to stop a broker that is starting. It may be recovering much data, which
-  /// the next start does then.
+  /// The time limit for stopping a broker that is still starting. The next start repeats an
+  /// unfinished recovery.
   private static final Duration STARTING_LIMIT = Duration.ofSeconds(10);
 
   private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
@@ -83,7 +83,7 @@ final class ServerProcess {
         .map(
             line -> {
               System.err.println("millrace: " + line);
-              return Millrace.MISTAKE;
+              return Millrace.FAILED;
             })
         .orElseGet(
             () -> {
@@ -139,14 +139,14 @@ final class ServerProcess {
       if (!hasRules && !listener.isLoopback() && listener.allowsAnonymous()) {
         LOG.warn(
             "Listener {} lets everybody on the network do everything. docs/security.md says how to"
-                + " set up logins and access rules",
+                + " set up authentication and ACLs",
             listener.name());
       }
     }
   }
 
-  /// Not before the broker serves: it takes as long as a tenth of the start. Whoever needs a codec
-  /// earlier loads it.
+  /// Runs after the broker is ready, because it takes a tenth of the start. A request that needs a
+  /// codec earlier loads it on demand.
   private static void loadCodecs() {
     NativeCodecs.load().ifPresent(LOG::warn);
   }
@@ -167,8 +167,8 @@ final class ServerProcess {
     return "bootstrap " + String.join(",", addresses);
   }
 
-  /// The shutdown hook. It ends the process itself, because after a signal the JVM would exit with
-  /// a code that tells of the signal, not of how the stop went.
+  /// The shutdown hook. It halts the process itself, because the JVM's exit code would report the
+  /// signal instead of the outcome of the stop.
   private void stop(Tasks.Task start) {
     State before = state.getAndSet(State.STOPPING);
     if (before == State.STOPPING) {
@@ -210,14 +210,14 @@ final class ServerProcess {
     LOG.error("Thread {} failed", thread.getName(), failure);
   }
 
-  /// What a failed task was responsible for is done by nobody any more: the process ends at once,
-  /// as if the machine had failed, which the data is safe against.
+  /// Halts the process, because no other task takes over the work of a failed one. The data is as
+  /// safe as after a crash.
   private static void taskFailed(String task, Throwable failure) {
     try {
       if (isOutOfHeap(failure)) {
         reportOutOfHeap();
       } else if (failure instanceof IOException) {
-        LOG.error("Task {} cannot go on, and the process ends: {}", task, failure.getMessage());
+        LOG.error("Task {} cannot continue, and the process ends: {}", task, failure.getMessage());
         LOG.debug("The failure of task {}", task, failure);
       } else {
         LOG.error(

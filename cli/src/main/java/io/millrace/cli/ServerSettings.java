@@ -3,10 +3,10 @@ package io.millrace.cli;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Machine;
 import io.millrace.broker.config.ServerProperties;
-import io.millrace.cli.text.SettingUnits;
 import io.millrace.cli.text.UserFiles;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
+import io.millrace.ops.text.SettingUnits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -19,7 +19,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts a server's settings together from the file, the command line and the environment.
+/// Assembles a server's settings from the file, the command line and the environment.
 ///
 /// The data directory is the first given of `--data`, `log.dirs` and `log.dir` (by `--set` or in
 /// the file), the environment variable `MILLRACE_DATA`, and `millrace-data` in the current
@@ -28,7 +28,7 @@ final class ServerSettings {
   private static final Logger LOG = LoggerFactory.getLogger(ServerSettings.class);
   private static final String DEFAULT_DIRECTORY = "millrace-data";
 
-  /// Where exporters for Kafka listen by custom.
+  /// The customary address of Kafka's metrics exporters.
   private static final String DEFAULT_WEB_ADDRESS = "http://127.0.0.1:9404";
 
   /// Set by `bin/millrace` to what it passes as MaxDirectMemorySize, in MB.
@@ -111,7 +111,7 @@ final class ServerSettings {
 
   private static boolean isHere(String host) {
     try {
-      // A name for several machines is none of this one.
+      // A name that resolves to several machines does not identify this one.
       for (InetAddress address : InetAddress.getAllByName(host)) {
         if (!address.isLoopbackAddress()
             && !address.isAnyLocalAddress()

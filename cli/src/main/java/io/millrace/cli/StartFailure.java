@@ -12,12 +12,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Optional;
 
-/// Tells the mistakes of users from bugs, and puts them in one line that says what to do.
+/// Distinguishes user errors from bugs, and describes them in one line that says what to do.
 final class StartFailure {
   private StartFailure() {}
 
-  /// The line for a mistake of the user, or for a machine that does not let the server start; empty
-  /// if the failure is neither. What is best known counts, however deep it is wrapped.
+  /// Returns the message for a user error or a problem of the machine, or empty if the failure is
+  /// neither. The most specific cause wins, however deeply it is wrapped.
   static Optional<String> explain(Throwable failure) {
     Optional<String> line = Optional.empty();
     for (Throwable cause = failure; cause != null && line.isEmpty(); cause = cause.getCause()) {

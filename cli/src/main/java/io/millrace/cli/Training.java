@@ -25,10 +25,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A short run of the server from which the JVM learns, for the AOT cache, which classes a start
-/// needs and which methods are hot: a client in the same process does what a producer and a
-/// consumer do. Then a node of a cluster starts as well, which has a consensus engine to load.
-/// Started by `bin/millrace aot-cache`.
+/// A short server run that trains the AOT cache with the classes of a start and the hot methods. A
+/// client in the same process produces and consumes. Then a cluster node starts, to load the
+/// consensus engine too. Started by `bin/millrace aot-cache`.
 final class Training {
   private static final String TOPIC = "training";
   private static final int CONNECT_ATTEMPTS = 200;
@@ -46,8 +45,8 @@ final class Training {
     this.connection = connection;
   }
 
-  /// Argument: a data directory that does not exist yet. Exits with 0 whatever the client met with:
-  /// a start that was learnt without requests is better than nothing.
+  /// Argument: a data directory that does not exist yet. Exits with 0 even if the client fails: a
+  /// cache trained without requests is better than none.
   public static void main(String[] args) throws Exception {
     Host host = new JdkHost((task, failure) -> failure.printStackTrace());
     try (ConnectionPool pool = new ConnectionPool(host, "training", MAX_RESPONSE)) {

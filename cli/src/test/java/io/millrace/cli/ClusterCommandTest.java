@@ -32,7 +32,7 @@ final class ClusterCommandTest {
     return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
   }
 
-  /// The data of a cluster keep its ports. Whoever starts it again with others must be able to.
+  /// A cluster's data fixes its ports, so a failed first start must leave none behind.
   @Test
   void aPortInUseIsNamedBeforeAnythingIsWritten() throws Exception {
     Path data = folder.resolve("data");
@@ -57,7 +57,7 @@ final class ClusterCommandTest {
     }
   }
 
-  /// Whoever looks at a cluster often does so because a node is gone.
+  /// Operators often check the status because a node is down.
   @Test
   void statusAsksTheFirstNodeThatAnswers() throws Exception {
     int closed;

@@ -22,7 +22,7 @@ final class Command implements AutoCloseable {
     this.errors = errors;
   }
 
-  /// What a process that has ended left behind.
+  /// The exit code and output of a process.
   record Result(int exitCode, String out, String err) {}
 
   /// Starts the main class on this test's class path.
@@ -42,7 +42,7 @@ final class Command implements AutoCloseable {
     return start(directory, directory, environment, command);
   }
 
-  /// Starts a command in `directory`, and keeps what it says in `scratch`.
+  /// Starts a command in `directory`, and stores its output in `scratch`.
   static Command start(
       Path directory, Path scratch, Map<String, String> environment, List<String> command)
       throws IOException {

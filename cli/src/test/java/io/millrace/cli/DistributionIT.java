@@ -72,7 +72,7 @@ final class DistributionIT {
     }
   }
 
-  /// Commands know a closed pipe by the message of the system.
+  /// Commands recognize a closed pipe by the system's error message.
   @Test
   void messagesOfTheSystemAreInEnglish() throws Exception {
     Path jdk = directory.resolve("jdk");
@@ -164,7 +164,7 @@ final class DistributionIT {
     assertThat(directory.resolve("copy/builds")).hasContent("built");
   }
 
-  /// Servers that run have the old cache in their memory, and die if it is cut.
+  /// Running servers have the old cache mapped, and crash if it is truncated.
   @Test
   void aCacheThatCannotBeMadeLeavesTheOldOneWhole() throws Exception {
     Path copy = Files.createDirectories(directory.resolve("copy/cli/target"));
@@ -188,7 +188,7 @@ final class DistributionIT {
     Path tools = Files.createDirectories(directory.resolve("tools"));
     Path maker = Files.writeString(tools.resolve("mktemp"), "#!/bin/sh\nexit 1\n");
     assertThat(maker.toFile().setExecutable(true)).isTrue();
-    // The jars were copied, so they are others than the cache was made of.
+    // The jars were copied, so they no longer match the cache.
     try (Command server =
         start(
             Map.of(

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// What `millrace import` says of directories that it cannot take over. `interop` has those that it
-/// can.
+/// The errors of `millrace import` for unusable directories. `interop` tests successful imports.
 final class ImportCommandTest {
   @TempDir private Path folder;
 

@@ -147,7 +147,7 @@ final class LogCommandTest {
     }
   }
 
-  /// Somebody may delete the directory after that.
+  /// The operator may delete the directory after a dump.
   @Test
   @EnabledOnOs(OS.LINUX)
   void aDumpThatIsCutOffIsAMistake() throws Exception {

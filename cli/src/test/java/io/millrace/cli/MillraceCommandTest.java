@@ -71,6 +71,6 @@ final class MillraceCommandTest {
             "-n '__millrace_at group' -f -a list ",
             "-n '__millrace_in group list' -l lagging -d ",
             "-n '__millrace_in consume' -l decode -x -a 'auto text hex base64 avro'",
-            "-l config -r -d 'Settings for TLS and logins, as Kafka\\'s tools take them'\n");
+            "-l config -r -d 'Settings for TLS and authentication, as Kafka\\'s tools take them'\n");
   }
 }

@@ -107,7 +107,7 @@ final class MillraceTest {
     }
   }
 
-  /// The one line that a mistake is answered with, the log lines before it left out.
+  /// Returns the one-line error message, without the log lines before it.
   private String mistake(String... args) throws IOException, InterruptedException {
     Command.Result result = run(args);
     assertThat(result.exitCode()).as(result.err()).isEqualTo(1);

@@ -3,12 +3,12 @@ package io.millrace.cli.client;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Numbers of options that people write with their unit as often as without.
-final class Amounts {
+/// Converters for numeric options with an optional unit.
+public final class Amounts {
   private Amounts() {}
 
   /// `100` or `100/s`.
-  static final class PerSecond implements ITypeConverter<Integer> {
+  public static final class PerSecond implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
       return number(text, "/s", "100 or 100/s");
@@ -16,7 +16,7 @@ final class Amounts {
   }
 
   /// `2` or `2s`.
-  static final class Seconds implements ITypeConverter<Integer> {
+  public static final class Seconds implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
       return number(text, "s", "2 or 2s");

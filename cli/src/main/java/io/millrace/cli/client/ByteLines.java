@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Reads lines as the bytes that they are, whatever their encoding: without line ends of any
-/// system, and without a byte order mark. Text that its mark shows to be UTF-16 becomes UTF-8.
-final class ByteLines {
+/// Reads lines as raw bytes in any encoding, without line terminators or a byte order mark. Input
+/// with a UTF-16 mark is converted to UTF-8.
+public final class ByteLines {
   private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
   private static final byte[] LITTLE_ENDIAN_MARK = {(byte) 0xff, (byte) 0xfe};
   private static final byte[] BIG_ENDIAN_MARK = {(byte) 0xfe, (byte) 0xff};
@@ -25,12 +25,12 @@ final class ByteLines {
   /// Null unless the input is UTF-16.
   private @Nullable Reader utf16;
 
-  ByteLines(InputStream in) {
+  public ByteLines(InputStream in) {
     this.in = new BufferedInputStream(in, 1 << 16);
   }
 
   /// The next line; null after the last one.
-  byte @Nullable [] next() throws IOException {
+  public byte @Nullable [] next() throws IOException {
     if (isFirst) {
       isFirst = false;
       if (skip(LITTLE_ENDIAN_MARK)) {
@@ -85,7 +85,7 @@ final class ByteLines {
   private boolean skip(byte[] mark) throws IOException {
     in.mark(mark.length);
     for (byte each : mark) {
-      // Somebody who types has perhaps written one character and a line end, and waits.
+      // Interactive input may be just one character and a line end, so do not read ahead.
       if (in.read() != Byte.toUnsignedInt(each)) {
         in.reset();
         return false;
@@ -95,7 +95,7 @@ final class ByteLines {
   }
 
   /// Where `part` begins in `line`, -1 if nowhere.
-  static int indexOf(byte[] line, byte[] part) {
+  public static int indexOf(byte[] line, byte[] part) {
     for (int i = 0; i + part.length <= line.length; i++) {
       if (Arrays.equals(line, i, i + part.length, part, 0, part.length)) {
         return i;

@@ -1,17 +1,18 @@
 package io.millrace.cli.client;
 
-import io.millrace.cli.text.JsonLine;
-import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.StandardOutput;
 import io.millrace.cli.text.Table;
 import io.millrace.cli.text.Terminal;
-import io.millrace.cli.text.Yaml;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.error.ClientException;
 import io.millrace.connection.NoResponseException;
+import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.ops.text.Yaml;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.schema.text.JsonLine;
+import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,22 +35,22 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /// A command that works with a running cluster. A failure is reported in one line.
-abstract class ClientCommand implements Callable<Integer> {
-  static final int OK = 0;
-  static final int MISTAKE = 1;
-  static final int NOT_FOUND = 3;
+public abstract class ClientCommand implements Callable<Integer> {
+  public static final int OK = 0;
+  public static final int FAILED = 1;
+  public static final int NOT_FOUND = 3;
 
-  /// How long a cluster may take for its first answer. After that the address counts as wrong.
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+  /// The timeout for the cluster's first response. After that the address counts as wrong.
+  private static final Duration FIRST_RESPONSE = Duration.ofSeconds(3);
 
-  /// How much longer it may take where somebody takes connections: the machine may be busy.
-  private static final Duration SLOW_ANSWER = Duration.ofSeconds(30);
+  /// The additional timeout if the connection was accepted: the machine may be busy.
+  private static final Duration SLOW_RESPONSE = Duration.ofSeconds(30);
 
   /// How soon a command that follows a topic sees partitions that are added.
   private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(2);
 
   /// How results are printed.
-  enum Output {
+  public enum Output {
     table,
     json,
     jsonl,
@@ -79,31 +80,31 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   /// The terminal for a line of progress; null if standard error is none.
-  final @Nullable PrintWriter terminal() {
+  public final @Nullable PrintWriter terminal() {
     return screen == null && Terminal.hasErrors() ? spec.commandLine().getErr() : screen;
   }
 
-  final StandardOutput stdout() {
+  public final StandardOutput stdout() {
     return stdout;
   }
 
-  final InputStream stdin() {
+  public final InputStream stdin() {
     return stdin;
   }
 
   /// Whether results go to a terminal, wherever the input comes from.
-  final boolean isShownOnTerminal() {
+  public final boolean isShownOnTerminal() {
     return !isRedirected && Terminal.hasOutput();
   }
 
   /// Replaces standard output.
-  void printTo(OutputStream out) {
+  public void printTo(OutputStream out) {
     stdout = new StandardOutput(out);
     isRedirected = true;
   }
 
   /// Replaces standard input.
-  void readFrom(InputStream in) {
+  public void readFrom(InputStream in) {
     stdin = in;
   }
 
@@ -135,14 +136,14 @@ abstract class ClientCommand implements Callable<Integer> {
     }
   }
 
-  static int exitCode(ClientException failure) {
+  public static int exitCode(ClientException failure) {
     return failure instanceof ClientException.Refused refused && isMissing(refused.code())
         ? NOT_FOUND
-        : MISTAKE;
+        : FAILED;
   }
 
   /// Returns a client whose cluster has answered.
-  final Client connect(ClusterAccess to, UnaryOperator<ClientSettings> adjustment) {
+  public final Client connect(ClusterAccess to, UnaryOperator<ClientSettings> adjustment) {
     Notices notices = new Notices(this::say, isEndless() || terminal() != null);
     ClientSettings usual =
         ClientSettings.of(to.bootstrap())
@@ -154,8 +155,7 @@ abstract class ClientCommand implements Callable<Integer> {
             .logEvents(false)
             .pushMetrics(false)
             .listener(notices);
-    Client client =
-        Client.on(JdkHost.brief((task, e) -> say(task + " failed: " + e)), adjustment.apply(usual));
+    Client client = Client.on(host(), adjustment.apply(usual));
     try {
       await(client);
     } catch (RuntimeException e) {
@@ -166,20 +166,24 @@ abstract class ClientCommand implements Callable<Integer> {
     return client;
   }
 
-  /// Whether the command waits for a cluster that is away without ever giving up.
-  boolean isEndless() {
+  public final Host host() {
+    return JdkHost.brief((task, e) -> say(task + " failed: " + e));
+  }
+
+  /// Whether the command waits indefinitely for an unavailable cluster.
+  public boolean isEndless() {
     return false;
   }
 
   /// Waits until the cluster answers.
   private static void await(Client client) {
     try {
-      client.awaitCluster(FIRST_ANSWER);
+      client.awaitCluster(FIRST_RESPONSE);
     } catch (ClientException.TimedOut e) {
       if (!(e.getCause() instanceof NoResponseException)) {
         throw e;
       }
-      client.awaitCluster(SLOW_ANSWER);
+      client.awaitCluster(SLOW_RESPONSE);
     }
   }
 
@@ -188,10 +192,10 @@ abstract class ClientCommand implements Callable<Integer> {
       return OK;
     }
     say(describe(failure));
-    return MISTAKE;
+    return FAILED;
   }
 
-  static String describe(IOException failure) {
+  public static String describe(IOException failure) {
     return switch (failure) {
       case NoSuchFileException e -> "there is no file '" + e.getFile() + "'";
       case AccessDeniedException e -> "file '" + e.getFile() + "' may not be read";
@@ -203,35 +207,35 @@ abstract class ClientCommand implements Callable<Integer> {
     return code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code == ErrorCode.GROUP_ID_NOT_FOUND;
   }
 
-  final ClusterAccess access() {
+  public final ClusterAccess access() {
     return Objects.requireNonNull(access);
   }
 
-  final Map<String, String> config() {
+  public final Map<String, String> config() {
     return access().settings();
   }
 
   /// For commands that need other settings.
-  ClientSettings settings(ClientSettings usual) {
+  public ClientSettings settings(ClientSettings usual) {
     return usual;
   }
 
   /// Returns the exit code.
-  abstract int run(Client client, PrintWriter out) throws Exception;
+  public abstract int run(Client client, PrintWriter out) throws Exception;
 
-  final CommandLine.ParameterException mistake(String what) {
+  public final CommandLine.ParameterException usageError(String what) {
     return new CommandLine.ParameterException(spec.commandLine(), what);
   }
 
-  /// Says something to people, beside the output.
-  final void say(@Nullable String what) {
+  /// Prints a message for the user on standard error.
+  public final void say(@Nullable String what) {
     spec.commandLine().getErr().println("millrace: " + Printable.message(what));
     spec.commandLine().getErr().flush();
   }
 
   /// Asks for confirmation before a command deletes or moves something. Without a terminal, only
   /// `--yes` confirms it.
-  final boolean isConfirmed(boolean isSure, String what) {
+  public final boolean confirm(boolean isSure, String what) {
     if (isSure) {
       return true;
     }
@@ -239,24 +243,32 @@ abstract class ClientCommand implements Callable<Integer> {
       say("would " + what + ". Nothing was changed; --yes does it");
       return false;
     }
-    return Terminal.confirms("This will " + what + ". Go on?");
+    return Terminal.confirms("This will " + what + ". Continue?");
   }
 
   /// Rows with the same cells, as a table, as JSON or as YAML.
-  static final class Rows {
+  public static final class Rows {
     private final List<String> titles;
+    private final List<String> headings;
     private final List<List<Object>> rows = new ArrayList<>();
 
-    Rows(String... titles) {
+    public Rows(String... titles) {
       this.titles = List.of(titles);
+      this.headings = new ArrayList<>(this.titles);
+    }
+
+    /// Gives a column another heading in tables. Its name in JSON and YAML stays.
+    public Rows heading(String title, String heading) {
+      headings.set(titles.indexOf(title), heading);
+      return this;
     }
 
     /// Adds a row of texts and numbers.
-    void add(Object... cells) {
+    public void add(Object... cells) {
       rows.add(List.of(cells));
     }
 
-    /// A title as scripts like it: `in sync` is `inSync`, `in/s` is `inPerSecond`.
+    /// Converts a title to a field name: `in sync` is `inSync`, `in/s` is `inPerSecond`.
     private static String name(String title) {
       StringBuilder name = new StringBuilder();
       for (String word : title.replace("/s", " per second").split(" ", -1)) {
@@ -268,7 +280,7 @@ abstract class ClientCommand implements Callable<Integer> {
       return name.toString();
     }
 
-    void print(PrintWriter out, Output how) {
+    public void print(PrintWriter out, Output how) {
       if (how != Output.table) {
         List<String> objects = new ArrayList<>();
         for (List<Object> row : rows) {
@@ -292,7 +304,7 @@ abstract class ClientCommand implements Callable<Integer> {
         return;
       }
       List<List<String>> table = new ArrayList<>();
-      table.add(titles);
+      table.add(headings);
       for (List<Object> row : rows) {
         table.add(row.stream().map(cell -> Printable.text(cell.toString())).toList());
       }

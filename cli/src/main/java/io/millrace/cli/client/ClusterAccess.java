@@ -13,8 +13,8 @@ import java.util.StringJoiner;
 public record ClusterAccess(
     String bootstrap, Map<String, String> settings, ClientSecurity security) {
   /// @param addressOption and `fileOption` are named in messages
-  /// @throws IllegalArgumentException with a line for people
-  static ClusterAccess of(
+  /// @throws IllegalArgumentException with a message for the user
+  public static ClusterAccess of(
       String addressOption, String addresses, String fileOption, Map<String, String> settings) {
     String bootstrap;
     try {
@@ -49,7 +49,7 @@ public record ClusterAccess(
     return plain.toString();
   }
 
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return bootstrap;

@@ -1,6 +1,6 @@
 package io.millrace.cli.client;
 
-import io.millrace.cli.text.Printable;
+import io.millrace.schema.text.Printable;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +25,14 @@ public final class ClusterOptions {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "Settings for TLS and logins, as Kafka's tools take them. Default: those of the profile;"
+          "Settings for TLS and authentication, as Kafka's tools take them. Default: those of the profile;"
               + " without one, MILLRACE_CONFIG.")
   private @Nullable String config;
 
   @Option(
       names = "--profile",
       paramLabel = "NAME",
-      description = "A cluster that 'millrace profile add' has named.")
+      description = "A profile created with 'millrace profile add'.")
   private @Nullable String profile;
 
   /// The names that Kafka's tools have for the two options above.
@@ -85,7 +85,7 @@ public final class ClusterOptions {
         bootstrap == null ? base.bootstrap() : bootstrap, config == null ? base.config() : config);
   }
 
-  /// An address from elsewhere sets the profile in use aside, so that its login does not go to
+  /// An explicit address overrides the active profile, so that its credentials are not sent to
   /// another cluster.
   private Profile base(Map<String, String> environment) {
     if (profile != null) {

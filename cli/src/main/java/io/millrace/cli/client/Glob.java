@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Names with `*` for any characters and `?` for one.
-final class Glob {
+public final class Glob {
   private final Pattern pattern;
 
-  Glob(String text) {
+  public Glob(String text) {
     StringBuilder regex = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char each = text.charAt(i);
@@ -29,7 +29,7 @@ final class Glob {
   }
 
   /// The topics of these names, where names may be patterns. Each comes once.
-  static Collection<TopicView> topics(Client client, List<String> names) {
+  public static Collection<TopicView> topics(Client client, List<String> names) {
     Map<String, TopicView> all = new LinkedHashMap<>();
     for (String name : names) {
       if (!name.contains("*") && !name.contains("?")) {
@@ -50,7 +50,7 @@ final class Glob {
     return all.values();
   }
 
-  boolean matches(String text) {
+  public boolean matches(String text) {
     return pattern.matcher(text).matches();
   }
 }

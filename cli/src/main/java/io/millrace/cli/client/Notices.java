@@ -7,10 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// Tells the user of a command about the events of its client that nothing else reports. A failure
-/// that ends the command is not among them.
+/// Prints the client events that nothing else reports. Failures that end the command are excluded.
 final class Notices implements ClientListener {
-  /// A broker that is away fails many requests, and one line says it for all.
+  /// An unavailable broker fails many requests, and one line covers them all.
   private static final Duration REPETITION = Duration.ofMinutes(1);
 
   private final Consumer<String> out;

@@ -20,7 +20,7 @@ public abstract class PagesCommand extends ClientCommand {
   protected abstract Pages pages(Client client);
 
   @Override
-  final int run(Client client, PrintWriter out) throws IOException, InterruptedException {
+  public final int run(Client client, PrintWriter out) throws IOException, InterruptedException {
     Host host = new JdkHost((task, failure) -> say(task + " failed: " + failure));
     try (WebServer server = new WebServer(host)) {
       Net.Listener listener = host.net().listen(new Net.Endpoint("127.0.0.1", port));

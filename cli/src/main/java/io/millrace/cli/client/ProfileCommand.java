@@ -35,7 +35,7 @@ public final class ProfileCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "Say what to do: list, add, use or delete");
+        spec.commandLine(), "Name a subcommand: list, add, use or delete");
   }
 
   /// A subcommand. None of them connects to a cluster.
@@ -84,7 +84,10 @@ public final class ProfileCommand implements Callable<Integer> {
     }
   }
 
-  @Command(name = "add", description = "Gives a cluster a name.", mixinStandardHelpOptions = true)
+  @Command(
+      name = "add",
+      description = "Saves a cluster's address and client file under a name.",
+      mixinStandardHelpOptions = true)
   static final class Add extends Action {
     @Parameters(paramLabel = "NAME")
     private String name = "";
@@ -98,13 +101,14 @@ public final class ProfileCommand implements Callable<Integer> {
     @Option(
         names = "--config",
         paramLabel = "FILE",
-        description = "Settings for TLS and logins. The profile keeps the path, not the content.")
+        description =
+            "Settings for TLS and authentication. The profile keeps the path, not the content.")
     private @Nullable Path config;
 
     @Override
     void run(Profiles profiles, PrintWriter out) {
       String path = config == null ? null : config.toAbsolutePath().toString();
-      // A mistake shows now, and not with every later command.
+      // Report an invalid file now rather than in every later command.
       Map<String, String> settings = SecurityFile.settings(path);
       SecurityFile.check(settings);
       String addresses = bootstrap == null ? settings.get(SecurityFile.BOOTSTRAP) : bootstrap;
@@ -136,7 +140,7 @@ public final class ProfileCommand implements Callable<Integer> {
   @Command(
       name = "delete",
       aliases = "rm",
-      description = "Forgets a profile. Its file of settings stays.",
+      description = "Deletes a profile, but not its client file.",
       mixinStandardHelpOptions = true)
   static final class Delete extends Action {
     @Parameters(paramLabel = "NAME")

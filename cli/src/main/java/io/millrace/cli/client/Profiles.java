@@ -13,7 +13,7 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /// The named clusters of a user, in a properties file. It holds paths of security files, and no
-/// secrets. Methods throw `IllegalArgumentException` with a line for people.
+/// secrets. Methods throw `IllegalArgumentException` with a message for the user.
 final class Profiles {
   private static final String IN_USE = "use";
   private static final String BOOTSTRAP = ".bootstrap";

@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The file that says how commands reach a cluster: the one that Kafka's tools take as
-/// `--command-config`. Methods throw `IllegalArgumentException` with a line for people.
+/// `--command-config`. Methods throw `IllegalArgumentException` with a message for the user.
 public final class SecurityFile {
-  static final String BOOTSTRAP = "bootstrap.servers";
+  public static final String BOOTSTRAP = "bootstrap.servers";
   private static final String PROTOCOL = "security.protocol";
 
   /// The settings that commands use. A file may have others, for an application.
@@ -67,7 +67,7 @@ public final class SecurityFile {
   }
 
   /// The settings of a file with their variables replaced; none without a file.
-  static Map<String, String> settings(@Nullable String file) {
+  public static Map<String, String> settings(@Nullable String file) {
     if (file == null || file.isEmpty()) {
       return Map.of();
     }
@@ -90,7 +90,7 @@ public final class SecurityFile {
     return settings;
   }
 
-  /// Text that is copied from a web page may have invisible characters. With one in its name,
+  /// Text copied from a web page may have invisible characters. With one in its name,
   /// `security.protocol` would be ignored.
   private static void checkName(String name) {
     String visible = name.replaceAll("[^!-~]", "");

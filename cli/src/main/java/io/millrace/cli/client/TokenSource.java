@@ -4,10 +4,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.millrace.cli.text.JsonLine;
 import io.millrace.cli.text.UserFiles;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.http.WebCall;
+import io.millrace.schema.text.JsonLine;
 import io.millrace.security.sasl.Credentials;
 import io.millrace.security.sasl.JaasLine;
 import io.millrace.security.tls.TlsSettings;
@@ -54,7 +54,7 @@ final class TokenSource {
   @GuardedBy("lock")
   private long renewalNanos;
 
-  /// @throws IllegalArgumentException with a line for people
+  /// @throws IllegalArgumentException with a message for the user
   TokenSource(Map<String, String> settings) {
     this.settings = settings;
     String jaas = settings.getOrDefault("sasl.jaas.config", "");
@@ -107,7 +107,7 @@ final class TokenSource {
 
   /// Fetches the first token now, so that a wrong secret is reported at once and is not retried.
   ///
-  /// @throws IllegalArgumentException with a line for people
+  /// @throws IllegalArgumentException with a message for the user
   Credentials credentials() {
     try {
       var _ = token();
@@ -154,7 +154,7 @@ final class TokenSource {
         issued = answer.path("access_token").asText(answer.path("id_token").asText(""));
       }
       if (issued.isEmpty()) {
-        throw new IOException("the answer has no access_token");
+        throw new IOException("the response has no access_token");
       }
       return issued;
     } finally {
@@ -182,7 +182,7 @@ final class TokenSource {
       return new ObjectMapper().readTree(answer);
     } catch (JsonProcessingException e) {
       // The parser's message would quote the answer, which may have a token.
-      throw new IOException("the answer is not JSON", e);
+      throw new IOException("the response is not JSON", e);
     }
   }
 

@@ -1,4 +1,5 @@
-/// Commands that work with the topics, records and groups of a running cluster.
+/// The base of all commands that connect to a cluster: options, profiles and the client file. Start
+/// at [ClientCommand].
 @NullMarked
 package io.millrace.cli.client;
 

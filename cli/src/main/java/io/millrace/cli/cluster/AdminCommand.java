@@ -2,10 +2,17 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.client.ClusterAccess;
 import io.millrace.cli.client.ClusterOptions;
-import io.millrace.cli.text.Printable;
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.ClusterSettings;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.client.internal.observe.Observers;
 import io.millrace.host.Net;
+import io.millrace.host.jdk.JdkHost;
+import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -14,6 +21,8 @@ import picocli.CommandLine.Spec;
 
 /// A command that asks a running cluster. A failure is reported in one line.
 abstract class AdminCommand implements Callable<Integer> {
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
   @SuppressWarnings("NullAway.Init") // set by picocli
   @Spec
   private CommandSpec spec;
@@ -24,33 +33,46 @@ abstract class AdminCommand implements Callable<Integer> {
   public final Integer call() throws InterruptedException {
     ClusterAccess chosen = cluster.access(spec.commandLine());
     String bootstrap = chosen.bootstrap();
-    try (AdminClient client =
-        new AdminClient(Net.Endpoint.parseAll(bootstrap), chosen.security())) {
+    try (Cluster connection = connect(chosen)) {
       PrintWriter out = spec.commandLine().getOut();
-      run(client, out);
+      run(new ClusterOperations(connection), out);
       out.flush();
       return 0;
-    } catch (IOException e) {
+    } catch (IOException | ClientException e) {
       spec.commandLine()
           .getErr()
           .println("millrace: " + bootstrap + ": " + Printable.message(e.getMessage()));
-      return ClusterCommand.MISTAKE;
+      return ClusterCommand.FAILED;
     }
   }
 
-  /// Throws `IOException` with one line for people if the cluster does not answer, or refuses.
-  abstract void run(AdminClient client, PrintWriter out) throws IOException, InterruptedException;
+  private static Cluster connect(ClusterAccess to) {
+    return new Cluster(
+        new JdkHost((_, failure) -> failure.printStackTrace()),
+        new ClusterSettings(
+            Net.Endpoint.parseAll(to.bootstrap()),
+            "millrace-cluster",
+            REQUEST_TIMEOUT,
+            false,
+            to.security(),
+            ClusterSettings.DISCOVERY_INTERVAL,
+            new Observers(false, null, null)));
+  }
+
+  /// Throws `IOException` with a message for the user if the cluster does not answer, or refuses.
+  abstract void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException;
 
   /// Reads the `host:port` that an option has.
   final Net.Endpoint address(String option, String text) {
     try {
       return Net.Endpoint.parse(text);
     } catch (IllegalArgumentException e) {
-      throw mistake(option, String.valueOf(e.getMessage()));
+      throw usageError(option, String.valueOf(e.getMessage()));
     }
   }
 
-  final CommandLine.ParameterException mistake(String option, String what) {
+  final CommandLine.ParameterException usageError(String option, String what) {
     return new CommandLine.ParameterException(spec.commandLine(), option + ": " + what);
   }
 }

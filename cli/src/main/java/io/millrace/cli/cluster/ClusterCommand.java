@@ -10,14 +10,14 @@ import picocli.CommandLine.Spec;
 /// `millrace cluster`: works with clusters.
 @Command(name = "cluster", description = Summary.CLUSTER, mixinStandardHelpOptions = true)
 public final class ClusterCommand implements Callable<Integer> {
-  /// Exit code of a mistake of the user, and of a cluster that does not answer.
-  static final int MISTAKE = 1;
+  /// The exit code for a user error or an unreachable cluster.
+  static final int FAILED = 1;
 
   @SuppressWarnings("NullAway.Init") // set by picocli
   @Spec
   private CommandSpec spec;
 
-  /// Adds what this command can do. Not by its annotation, or `millrace --help` would take longer.
+  /// Adds the subcommands. In the annotation they would slow down `millrace --help`.
   public static void addSubcommands(CommandLine cluster) {
     cluster
         .addSubcommand(new ClusterUp())
@@ -30,6 +30,6 @@ public final class ClusterCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "Say what to do: up, status, add-voter, replicate or drain");
+        spec.commandLine(), "Name a subcommand: up, status, add-voter, replicate or drain");
   }
 }

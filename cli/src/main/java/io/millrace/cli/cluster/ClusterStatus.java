@@ -1,17 +1,10 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.Net;
-import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeClusterResponse;
-import io.millrace.protocol.message.DescribeConfigsRequest;
-import io.millrace.protocol.message.DescribeConfigsResponse;
-import io.millrace.protocol.message.DescribeLogDirsRequest;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
-import io.millrace.protocol.message.DescribeQuorumRequest;
-import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
-import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -30,23 +23,21 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description =
-        "Shows who leads, who lags, which partitions lack replicas since when, and what was lost.",
+        "Shows leaders, the quorum's lag, under-replicated and offline partitions, and lost data.",
     mixinStandardHelpOptions = true)
 final class ClusterStatus extends AdminCommand {
-  private static final byte TOPIC = 2;
   private static final String MIN_ISR = "min.insync.replicas";
-  private static final String METADATA_TOPIC = "__cluster_metadata";
   private static final Duration CONTROLLER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(5);
 
   @Override
-  void run(AdminClient client, PrintWriter out) throws IOException {
+  void run(ClusterOperations client, PrintWriter out) throws IOException {
     DescribeClusterResponse cluster = client.cluster();
     List<DescribeTopicPartitionsResponseTopic> topics = client.topics();
     Map<String, Integer> minIsr = minIsr(client, topics);
     PartitionReport report = new PartitionReport();
     for (DescribeTopicPartitionsResponseTopic topic : topics) {
-      String name = AdminClient.name(topic);
+      String name = ClusterOperations.name(topic);
       topic
           .partitions()
           .forEach(partition -> report.add(name, partition, minIsr.getOrDefault(name, 1)));
@@ -64,9 +55,9 @@ final class ClusterStatus extends AdminCommand {
     losses.print(out);
   }
 
-  /// Asks every broker that serves. One that does not answer in time is named.
+  /// Queries every unfenced broker, and reports those that do not respond in time.
   private static void askBrokers(
-      AdminClient client,
+      ClusterOperations client,
       DescribeClusterResponse cluster,
       LossTable losses,
       DirectoryTable directories) {
@@ -76,13 +67,7 @@ final class ClusterStatus extends AdminCommand {
       }
       try {
         DescribeLogDirsResponse response =
-            client.ask(
-                new Net.Endpoint(broker.host(), broker.port()),
-                DescribeLogDirsResponse.class,
-                ApiKey.DESCRIBE_LOG_DIRS,
-                4,
-                DescribeLogDirsRequest.builder().topics(null).build(),
-                BROKER_TIMEOUT);
+            client.logDirectories(new Net.Endpoint(broker.host(), broker.port()), BROKER_TIMEOUT);
         losses.add(broker.brokerId(), response);
         directories.add(broker.brokerId(), response);
       } catch (IOException e) {
@@ -91,37 +76,14 @@ final class ClusterStatus extends AdminCommand {
     }
   }
 
-  /// Asked for last and not for long: without a controller there is no answer, and all the rest is
-  /// what people want to see then.
-  private static QuorumReport quorum(AdminClient client) {
+  /// Uses a short timeout: without a controller there is no response, and the operator needs the
+  /// rest of the status.
+  private static QuorumReport quorum(ClusterOperations client) {
     try {
-      DescribeQuorumResponse response =
-          client.ask(
-              DescribeQuorumResponse.class,
-              ApiKey.DESCRIBE_QUORUM,
-              2,
-              quorumRequest(),
-              CONTROLLER_TIMEOUT);
-      AdminClient.ensureDone(response.errorCode(), response.errorMessage());
-      return QuorumReport.of(response);
+      return QuorumReport.of(client.quorum(CONTROLLER_TIMEOUT));
     } catch (IOException e) {
       return QuorumReport.UNKNOWN;
     }
-  }
-
-  static ApiMessage quorumRequest() {
-    return DescribeQuorumRequest.builder()
-        .topics(
-            List.of(
-                DescribeQuorumRequest.TopicData.builder()
-                    .topicName(METADATA_TOPIC)
-                    .partitions(
-                        List.of(
-                            DescribeQuorumRequest.PartitionData.builder()
-                                .partitionIndex(0)
-                                .build()))
-                    .build()))
-        .build();
   }
 
   private static void printNodes(
@@ -167,42 +129,22 @@ final class ClusterStatus extends AdminCommand {
     out.println();
   }
 
-  /// Asked only for topics of which a replica is missing.
+  /// Fetches `min.insync.replicas` for under-replicated topics only.
   private static Map<String, Integer> minIsr(
-      AdminClient client, List<DescribeTopicPartitionsResponseTopic> topics) throws IOException {
+      ClusterOperations client, List<DescribeTopicPartitionsResponseTopic> topics)
+      throws IOException {
     Set<String> concerned =
         topics.stream()
             .filter(
                 topic ->
                     topic.partitions().stream()
                         .anyMatch(each -> each.isrNodes().size() < each.replicaNodes().size()))
-            .map(AdminClient::name)
+            .map(ClusterOperations::name)
             .collect(Collectors.toCollection(TreeSet::new));
     TreeMap<String, Integer> found = new TreeMap<>();
-    if (concerned.isEmpty()) {
-      return found;
-    }
-    ApiMessage request =
-        DescribeConfigsRequest.builder()
-            .resources(
-                concerned.stream()
-                    .map(
-                        name ->
-                            DescribeConfigsRequest.DescribeConfigsResource.builder()
-                                .resourceType(TOPIC)
-                                .resourceName(name)
-                                .configurationKeys(List.of(MIN_ISR))
-                                .build())
-                    .toList())
-            .build();
-    DescribeConfigsResponse response =
-        client.ask(DescribeConfigsResponse.class, ApiKey.DESCRIBE_CONFIGS, 4, request);
-    for (DescribeConfigsResponse.DescribeConfigsResult result : response.results()) {
-      if (result.errorCode() == ErrorCode.NONE.code() && !result.configs().isEmpty()) {
-        String value = result.configs().getFirst().value();
-        found.put(result.resourceName(), value == null ? 1 : Integer.parseInt(value));
-      }
-    }
+    client
+        .topicSetting(MIN_ISR, concerned)
+        .forEach((topic, value) -> found.put(topic, Integer.parseInt(value)));
     return found;
   }
 }

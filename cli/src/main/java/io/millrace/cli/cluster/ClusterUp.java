@@ -1,12 +1,12 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.text.Printable;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeAddress;
 import io.millrace.nodes.NodeOutput;
 import io.millrace.nodes.NodeProcess;
 import io.millrace.nodes.NodeProgram;
+import io.millrace.schema.text.Printable;
 import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.health.LogDirectoryException;
 import java.io.IOException;
@@ -30,9 +30,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `millrace cluster up`: several nodes on this machine, each a process of its own, which are all
-/// broker and controller. Runs until it is interrupted, and stops them then. Started again with the
-/// same directory, the cluster is as it was.
+/// `millrace cluster up`: runs several nodes on this machine until it is interrupted. Each is a
+/// separate process, and both broker and controller. A restart with the same directory resumes the
+/// cluster.
 @Command(
     name = "up",
     description = "Starts a cluster of several processes on this machine; ends with Ctrl-C.",
@@ -41,7 +41,7 @@ final class ClusterUp implements Callable<Integer> {
   private static final int MAX_BROKERS = 50;
   private static final int MAX_PORT = 65_535;
 
-  /// Controller listeners are so many ports above those for clients.
+  /// The distance from a node's client port to its controller port.
   private static final int CONTROLLER_PORTS = 100;
 
   /// From the port of a node to that of its metrics: 9404 for the first node, as for a server.
@@ -82,7 +82,7 @@ final class ClusterUp implements Callable<Integer> {
       throw mistake("--brokers: " + brokers + " is not from 1 to " + MAX_BROKERS);
     }
     Path directory = directory();
-    // The ports belong to the cluster from its first start on, so they have to be free for that.
+    // The first start fixes the cluster's ports, so they must be free now.
     checkPorts();
     String script = System.getenv("MILLRACE_SCRIPT");
     if (script == null) {
@@ -101,7 +101,7 @@ final class ClusterUp implements Callable<Integer> {
         if (!node.isRunning()) {
           out.printf("%s ended before it served; its lines above say why%n", node);
           out.flush();
-          return ClusterCommand.MISTAKE;
+          return ClusterCommand.FAILED;
         }
       }
       Thread.sleep(POLL);
@@ -140,7 +140,7 @@ final class ClusterUp implements Callable<Integer> {
 
   private void checkPort(int number) {
     try (ServerSocket _ = new ServerSocket(number, 1, InetAddress.getLoopbackAddress())) {
-      // Nobody listens there.
+      // The port is free.
     } catch (IOException e) {
       throw mistake(
           "port %d cannot be used (%s): choose others with --port (and --data, if the cluster is not new), or stop what uses it"
@@ -148,7 +148,8 @@ final class ClusterUp implements Callable<Integer> {
     }
   }
 
-  /// The voters of a cluster and their addresses are in its data: with others it would not start.
+  /// The voters and their addresses are stored in the cluster's data, so it would not start with
+  /// others.
   private void checkShape() throws IOException {
     try {
       KafkaDirectory.refuse(
@@ -180,7 +181,7 @@ final class ClusterUp implements Callable<Integer> {
 
   private NodeProcess node(Path script, NodeAddress address, List<NodeAddress> cluster) {
     List<String> given = settings.stream().flatMap(each -> Stream.of("--set", each)).toList();
-    // The id stays first: people and scripts find a node by it in a list of processes.
+    // The id comes first: operators and scripts find a node by it in the process list.
     Map<String, String> own = new LinkedHashMap<>(address.settings(cluster));
     own.put("http.listeners", "http://127.0.0.1:" + (port + WEB_PORTS + address.id() - 1));
     NodeProgram program =

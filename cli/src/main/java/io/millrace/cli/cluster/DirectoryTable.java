@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The log directories that cannot take records, and the records that followers have cut off and
-/// kept.
+/// The log directories that cannot accept records, and the records that followers have truncated
+/// and kept.
 final class DirectoryTable {
   /// Files are named up to this many, and counted beyond.
   private static final int MAX_NAMED = 10;
@@ -20,7 +20,7 @@ final class DirectoryTable {
   private final List<List<String>> truncated = new ArrayList<>();
   private final Set<Integer> impairedNodes = new TreeSet<>();
 
-  /// Takes in the answer of a broker.
+  /// Adds the response of a broker.
   void add(int node, DescribeLogDirsResponse response) {
     String id = Integer.toString(node);
     for (DescribeLogDirsResponse.DescribeLogDirsResult directory : response.results()) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import java.io.IOException;
@@ -8,23 +9,23 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `millrace cluster drain`: moves everything that a broker holds to others, which is to be done
-/// before it is taken out of the cluster for good.
+/// `millrace cluster drain`: moves all replicas off a broker, before it is removed from the
+/// cluster.
 @Command(
     name = "drain",
-    description = "Moves all replicas of a broker to others, so that it can be taken away.",
+    description = "Moves all replicas of a broker to others, so that it can be removed.",
     mixinStandardHelpOptions = true)
 final class Drain extends AdminCommand {
   @Option(
       names = "--broker",
       required = true,
       paramLabel = "ID",
-      description = "The broker that is to hold nothing.")
+      description = "The broker to drain.")
   private int broker;
 
-  /// Topics may be placed on the broker meanwhile, so it looks again until there is nothing left.
+  /// Repeats until nothing is left, because new topics may be placed on the broker meanwhile.
   @Override
-  void run(AdminClient client, PrintWriter out) throws IOException, InterruptedException {
+  void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
     Reassignments reassignments = new Reassignments(client, false);
     reassignments.cancelTo(broker);
     int before = -1;
@@ -33,8 +34,8 @@ final class Drain extends AdminCommand {
       if (cluster.brokers().stream().noneMatch(each -> each.brokerId() == broker)) {
         throw new IOException("there is no broker " + broker);
       }
-      Set<TopicPartition> underWay = reassignments.underWay();
-      DrainPlan plan = new DrainPlan(broker, cluster.brokers(), client.topics(), underWay);
+      Set<TopicPartition> inProgress = reassignments.inProgress();
+      DrainPlan plan = new DrainPlan(broker, cluster.brokers(), client.topics(), inProgress);
       if (!plan.stuck().isEmpty()) {
         throw new IOException(
             "%d partitions are on every other broker that runs, such as %s: add a broker, or give them fewer replicas"

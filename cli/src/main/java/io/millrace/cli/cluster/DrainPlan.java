@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.cluster.Reassignments.Target;
+import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
@@ -21,7 +22,7 @@ final class DrainPlan {
   private final List<TopicPartition> stuck = new ArrayList<>();
   private int held;
 
-  /// @param moving partitions on their way from one broker to another, which are left alone
+  /// @param moving partitions that are being reassigned, which are left alone
   DrainPlan(
       int drained,
       Collection<DescribeClusterBroker> brokers,
@@ -33,7 +34,7 @@ final class DrainPlan {
         new Successors(
             brokers.stream().filter(broker -> broker.brokerId() != drained).toList(), topics);
     for (DescribeTopicPartitionsResponseTopic topic : topics) {
-      topic.partitions().forEach(partition -> plan(AdminClient.name(topic), partition));
+      topic.partitions().forEach(partition -> plan(ClusterOperations.name(topic), partition));
     }
   }
 
@@ -57,7 +58,8 @@ final class DrainPlan {
     targets.add(new Target(name, List.copyOf(replicas)));
   }
 
-  /// Partitions of which the broker still has a replica, those on their way too.
+  /// The number of partitions that still have a replica on the broker, including those being
+  /// reassigned.
   int held() {
     return held;
   }

@@ -20,7 +20,7 @@ final class LossTable {
   private final List<Integer> unknown = new ArrayList<>();
   private int partitions;
 
-  /// Takes in the answer of a broker.
+  /// Adds the response of a broker.
   void add(int node, DescribeLogDirsResponse response) {
     for (DescribeLogDirsResponse.DescribeLogDirsResult directory : response.results()) {
       for (DescribeLogDirsResponse.DescribeLogDirsTopic topic : directory.topics()) {

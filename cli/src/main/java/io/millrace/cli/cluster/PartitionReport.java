@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// All partitions of a cluster in a few lines: how many lack what, which ones and since when, and
-/// what each node has to do with them.
+/// Summarizes the health of all partitions: which are impaired and since when, and the load of each
+/// node.
 final class PartitionReport {
-  /// Partitions that lack something are named up to this many, the worst first, and counted beyond.
+  /// The maximum number of impaired partitions to list, worst first. The rest are only counted.
   private static final int MAX_NAMED = 20;
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
@@ -57,7 +57,7 @@ final class PartitionReport {
     }
   }
 
-  /// Takes in a partition of a topic with this `min.insync.replicas`.
+  /// Adds a partition of a topic with this `min.insync.replicas`.
   void add(String topic, DescribeTopicPartitionsResponsePartition partition, int minIsr) {
     partitions++;
     List<Integer> isr = partition.isrNodes();
@@ -76,7 +76,6 @@ final class PartitionReport {
     }
   }
 
-  /// What a node has to do.
   Load load(int node) {
     return loads.computeIfAbsent(node, _ -> new Load());
   }

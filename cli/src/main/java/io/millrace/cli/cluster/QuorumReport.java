@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// @param addresses of the voters
 record QuorumReport(
     String summary, Map<Integer, String> states, SortedMap<Integer, String> addresses) {
-  /// Of a cluster in which no controller answers.
+  /// The report if no controller responds.
   static final QuorumReport UNKNOWN =
       new QuorumReport(
           "NO CONTROLLER answers, so that nothing can be changed",
@@ -41,10 +41,10 @@ record QuorumReport(
   private static String lag(ReplicaState replica, DescribeQuorumResponse.PartitionData log) {
     return replica.logEndOffset() < 0
         ? "lag unknown"
-        : Math.max(0, log.highWatermark() - replica.logEndOffset()) + " records behind";
+        : Math.max(0, log.highWatermark() - replica.logEndOffset()) + " records of lag";
   }
 
-  /// What a node has to do with the metadata.
+  /// Describes a node's role in the metadata quorum.
   String state(int node) {
     return states.getOrDefault(node, states.isEmpty() ? "unknown" : "follows");
   }

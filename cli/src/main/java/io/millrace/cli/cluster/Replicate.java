@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import java.io.IOException;
@@ -8,25 +9,25 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `millrace cluster replicate`: gives what was made when there were fewer brokers as many replicas
-/// as the rest, the internal topics of groups and transactions included.
+/// `millrace cluster replicate`: raises the replication factor of topics that were created with
+/// fewer brokers, including the internal topics of groups and transactions.
 @Command(
     name = "replicate",
     description =
-        "Gives every partition at least so many replicas, and waits until they are in sync.",
+        "Raises every partition to a minimum replication factor, and waits until they are in sync.",
     mixinStandardHelpOptions = true)
 final class Replicate extends AdminCommand {
   @Option(
       names = "--factor",
       required = true,
       paramLabel = "COUNT",
-      description = "Replicas that each partition is to have at least.")
+      description = "The minimum replication factor.")
   private int factor;
 
   @Override
-  void run(AdminClient client, PrintWriter out) throws IOException, InterruptedException {
+  void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
     if (factor < 1) {
-      throw mistake("--factor", "a partition has at least one replica, not " + factor);
+      throw usageError("--factor", "a partition has at least one replica, not " + factor);
     }
     Reassignments reassignments = new Reassignments(client, true);
     int before = -1;
@@ -37,8 +38,9 @@ final class Replicate extends AdminCommand {
         throw new IOException(
             "only %d brokers run, which is too few for %d replicas".formatted(running, factor));
       }
-      Set<TopicPartition> underWay = reassignments.underWay();
-      ReplicatePlan plan = new ReplicatePlan(factor, cluster.brokers(), client.topics(), underWay);
+      Set<TopicPartition> inProgress = reassignments.inProgress();
+      ReplicatePlan plan =
+          new ReplicatePlan(factor, cluster.brokers(), client.topics(), inProgress);
       if (plan.lacking() == 0) {
         out.printf("every partition has at least %d replicas in sync%n", factor);
         return;

@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.cluster.Reassignments.Target;
+import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
@@ -13,11 +14,11 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Which brokers get further replicas of the partitions that have too few ([Successors]).
+/// Chooses the brokers for additional replicas of partitions that have too few ([Successors]).
 final class ReplicatePlan {
   private final int factor;
   private final Successors successors;
-  private final Set<TopicPartition> underWay;
+  private final Set<TopicPartition> inProgress;
   private final List<Target> targets = new ArrayList<>();
   private final Set<Integer> running = new HashSet<>();
   private final SortedSet<Integer> missing = new TreeSet<>();
@@ -25,20 +26,20 @@ final class ReplicatePlan {
   private int waiting;
 
   /// @param factor how many replicas each partition is to have at least
-  /// @param underWay partitions that are being reassigned, which are left alone
+  /// @param inProgress partitions that are being reassigned, which are left alone
   ReplicatePlan(
       int factor,
       Collection<DescribeClusterBroker> brokers,
       List<DescribeTopicPartitionsResponseTopic> topics,
-      Set<TopicPartition> underWay) {
+      Set<TopicPartition> inProgress) {
     this.factor = factor;
-    this.underWay = underWay;
+    this.inProgress = inProgress;
     this.successors = new Successors(brokers, topics);
     brokers.stream()
         .filter(broker -> !broker.isFenced())
         .forEach(broker -> running.add(broker.brokerId()));
     for (DescribeTopicPartitionsResponseTopic topic : topics) {
-      topic.partitions().forEach(partition -> plan(AdminClient.name(topic), partition));
+      topic.partitions().forEach(partition -> plan(ClusterOperations.name(topic), partition));
     }
   }
 
@@ -49,7 +50,7 @@ final class ReplicatePlan {
       return;
     }
     lacking++;
-    if (underWay.contains(name) || replicas.size() >= factor) {
+    if (inProgress.contains(name) || replicas.size() >= factor) {
       if (replicas.stream().filter(running::contains).count() < factor) {
         waiting++;
         replicas.removeIf(running::contains);
@@ -63,7 +64,7 @@ final class ReplicatePlan {
     targets.add(new Target(name, List.copyOf(replicas)));
   }
 
-  /// Partitions that do not have so many replicas in sync yet.
+  /// The number of partitions that have too few in-sync replicas.
   int lacking() {
     return lacking;
   }
@@ -72,12 +73,12 @@ final class ReplicatePlan {
     return targets;
   }
 
-  /// Whether none of them will, until a broker of [#missing] runs again.
+  /// Whether no progress is possible until a broker of [#missing] runs again.
   boolean isStuck() {
     return lacking > 0 && waiting == lacking;
   }
 
-  /// Brokers that do not run, of partitions which have too few replicas without them.
+  /// The stopped brokers without which partitions have too few replicas.
   SortedSet<Integer> missing() {
     return missing;
   }

@@ -12,12 +12,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// Chooses brokers for further replicas: each time one that does not hold the partition yet, on a
-/// rack of its own as far as that goes, and of those the one with the fewest replicas.
+/// Chooses brokers for additional replicas: one that does not hold the partition yet, on an unused
+/// rack if possible, and among those the one with the fewest replicas.
 final class Successors {
   private final List<DescribeClusterBroker> brokers;
 
-  /// Replicas of each broker, with those that it was chosen for.
+  /// The replica count of each broker, including planned replicas.
   private final Map<Integer, Integer> loads = new HashMap<>();
 
   /// @param brokers those that are fenced are not chosen

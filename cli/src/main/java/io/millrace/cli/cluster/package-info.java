@@ -1,4 +1,4 @@
-/// `millrace cluster`: a local cluster for trying things out, and a look at any cluster.
+/// `millrace cluster`: starts a local cluster, and inspects or changes any cluster.
 @NullMarked
 package io.millrace.cli.cluster;
 

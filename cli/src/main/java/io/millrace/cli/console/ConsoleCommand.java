@@ -3,6 +3,7 @@ package io.millrace.cli.console;
 import io.millrace.cli.client.PagesCommand;
 import io.millrace.cli.text.Summary;
 import io.millrace.client.Client;
+import io.millrace.console.Console;
 import io.millrace.http.Pages;
 import picocli.CommandLine.Command;
 

@@ -12,10 +12,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The connection of a broker's console to the broker. It comes in where strangers are let in, and
-/// so may do what they may.
+/// Connects a broker's console to that broker. It uses a plaintext listener without authentication,
+/// and has the permissions of an anonymous client.
 public final class OwnCluster implements Supplier<Client> {
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
   private final BrokerConfig config;
   private final Supplier<List<Net.Endpoint>> endpoints;
@@ -30,7 +30,8 @@ public final class OwnCluster implements Supplier<Client> {
     this.endpoints = endpoints;
   }
 
-  /// Throws `IllegalArgumentException` with a line for people if no stranger is let in.
+  /// Throws `IllegalArgumentException` with a message for the user if no listener accepts anonymous
+  /// clients.
   @Override
   public Client get() {
     lock.lock();
@@ -40,7 +41,7 @@ public final class OwnCluster implements Supplier<Client> {
             Client.connect(
                 ClientSettings.of(address())
                     .clientId("millrace-console")
-                    .requestTimeout(PATIENCE)
+                    .requestTimeout(REQUEST_TIMEOUT)
                     .createTopics(false)
                     .logEvents(false)
                     .pushMetrics(false));
@@ -60,7 +61,6 @@ public final class OwnCluster implements Supplier<Client> {
       }
     }
     throw new IllegalArgumentException(
-        "this node lets nobody in without a login or a certificate. 'millrace console --config"
-            + " FILE' has a console for those who have one");
+        "this node requires authentication or TLS on every listener. Start a console with your own credentials: 'millrace console --config FILE'");
   }
 }

@@ -1,4 +1,4 @@
-/// The console: a page in the browser that does what the commands do.
+/// Connects the web console to a cluster, for `millrace console` and inside a server.
 @NullMarked
 package io.millrace.cli.console;
 

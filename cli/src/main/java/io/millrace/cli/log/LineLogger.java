@@ -28,7 +28,7 @@ final class LineLogger extends LegacyAbstractLogger {
     this.shortName = name.substring(name.lastIndexOf('.') + 1);
   }
 
-  /// Has it write nothing below that level from now on.
+  /// Suppresses messages below this level.
   void limitTo(Level level) {
     threshold = level;
   }

@@ -10,9 +10,9 @@ import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
-/// All loggers, and the levels that were given to them and to packages. A logger goes by the level
-/// of the longest name that it begins with. A name of [KafkaLoggers] stands for the loggers that it
-/// is mapped to. Safe for use by several tasks: a change reaches one logger after the other.
+/// All loggers, and the levels configured for them and for packages. A logger uses the level of the
+/// longest matching prefix. A name in [KafkaLoggers] stands for the loggers that it maps to.
+/// Thread-safe; a change reaches the loggers one by one.
 final class LineLoggers implements ILoggerFactory, LogLevels {
   private final PrintStream target;
   private final ConcurrentSkipListMap<String, LineLogger> loggers = new ConcurrentSkipListMap<>();
@@ -22,11 +22,11 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
     this.target = target;
     given.put(ROOT, threshold);
     if (threshold.toInt() >= Level.INFO.toInt()) {
-      // The consensus engine tells every step of every election, and warns of what is usual while a
-      // node is away; what matters of it is said by our own code.
+      // The consensus engine logs every step of an election, and warns of normal events while a
+      // node is down. Our own code logs what matters.
       given.put("org.apache.ratis", Level.ERROR);
     }
-    // At DEBUG these have a line for each request, which has to be asked for by name, as in Kafka.
+    // At DEBUG these log every request, so they must be enabled by name, as in Kafka.
     Level quiet = threshold.toInt() > Level.INFO.toInt() ? threshold : Level.INFO;
     given.put("io.millrace.broker.net.RequestLog", quiet);
     given.put("io.millrace.broker.access", quiet);
@@ -36,7 +36,7 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
   public Logger getLogger(String name) {
     LineLogger logger =
         loggers.computeIfAbsent(name, _ -> new LineLogger(name, levelOf(name), target));
-    // A change may have passed between the look at its level and its becoming known.
+    // The level may have changed between reading it and registering the logger.
     logger.limitTo(levelOf(name));
     return logger;
   }

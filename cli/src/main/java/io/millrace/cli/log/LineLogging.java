@@ -23,7 +23,7 @@ public final class LineLogging implements SLF4JServiceProvider {
   private final LineLoggers loggers =
       new LineLoggers(threshold(System.getenv("MILLRACE_LOG_LEVEL")), System.err);
 
-  /// Made by SLF4J through its service file.
+  /// Called by SLF4J through its service file.
   public LineLogging() {}
 
   static Level threshold(@Nullable String name) {
@@ -57,6 +57,6 @@ public final class LineLogging implements SLF4JServiceProvider {
 
   @Override
   public void initialize() {
-    // Everything is made with the object.
+    // The constructor has initialized everything.
   }
 }

@@ -1,13 +1,13 @@
 package io.millrace.cli.stored;
 
-import io.millrace.cli.text.JsonLine;
-import io.millrace.cli.text.Printable;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.ControlRecordType;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordCursor;
+import io.millrace.schema.text.JsonLine;
+import io.millrace.schema.text.Printable;
 import io.millrace.storage.offline.LogInspection;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Prints the batches of a partition, and their records if wanted.
 sealed interface BatchPrinter extends LogInspection.Reader {
 
-  /// For people: a line for each batch, and an indented one for each record.
+  /// For users: a line for each batch, and an indented one for each record.
   record Text(PrintWriter out, TopicPartition partition, long from, long to, boolean withRecords)
       implements BatchPrinter {
     @Override
@@ -172,7 +172,7 @@ sealed interface BatchPrinter extends LogInspection.Reader {
     return ms < 0 ? "no time" : Instant.ofEpochMilli(ms).toString();
   }
 
-  /// What a record means to brokers; empty for those of users.
+  /// Decodes a control record or a record of an internal topic; empty for user records.
   private static Optional<String> decoded(String topic, BatchCursor batch, RecordCursor record) {
     if (!batch.isControl()) {
       return InternalRecords.text(topic, record.key(), record.value());

@@ -1,6 +1,5 @@
 package io.millrace.cli.stored;
 
-import io.millrace.cli.text.Printable;
 import io.millrace.cli.text.Summary;
 import io.millrace.host.Host;
 import io.millrace.metadata.Topic;
@@ -11,6 +10,7 @@ import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.ShellWord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
+import io.millrace.schema.text.Printable;
 import io.millrace.storage.offline.ImportedLog;
 import io.millrace.storage.offline.LogImport;
 import io.millrace.storage.offline.LogInspection;
@@ -32,10 +32,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `millrace import`: takes over what a broker of Apache Kafka has written.
+/// `millrace import`: imports the data of an Apache Kafka broker.
 @Command(name = "import", description = Summary.IMPORT, mixinStandardHelpOptions = true)
 public final class ImportCommand implements Callable<Integer> {
-  private static final int MISTAKE = 1;
+  private static final int FAILED = 1;
 
   /// Records that are appended to the metadata log at once.
   private static final int MAX_AT_ONCE = 5_000;
@@ -63,7 +63,7 @@ public final class ImportCommand implements Callable<Integer> {
               + " ./millrace-data.")
   private @Nullable String to;
 
-  /// A log directory of Kafka, which is locked and open for looking.
+  /// A Kafka log directory, locked and open for reading.
   private record Source(StoppedDirectory stopped, LogInspection inspection) {
     Path path() {
       return stopped.logDirectory();
@@ -93,14 +93,14 @@ public final class ImportCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println("millrace: " + Printable.text(InspectionCommand.reason(e)));
-      return MISTAKE;
+      return FAILED;
     } finally {
       close(sources);
       out.flush();
     }
   }
 
-  /// That of the metadata may be one of `log.dirs`, and be named for both.
+  /// The metadata directory may also be one of `log.dirs`, and so be named twice.
   private static Set<String> distinct(List<String> directories) throws IOException {
     Set<String> distinct = new LinkedHashSet<>();
     for (String each : directories) {
@@ -172,10 +172,10 @@ public final class ImportCommand implements Callable<Integer> {
     }
     summary.end(metadata.leftOut(state.nodeId()));
     printNext(out, state.nodeId(), target, sources.size() > 1);
-    return summary.isDamaged() ? MISTAKE : 0;
+    return summary.isDamaged() ? FAILED : 0;
   }
 
-  /// Where the log of each partition is. All have to be here, or topics would lose records.
+  /// Locates the log of each partition. All must be present, or topics would lose records.
   private static Map<TopicPartition, Path> logs(
       List<Source> sources, KafkaMetadata metadata, int nodeId) throws IOException {
     List<TopicPartition> incomplete = metadata.incompleteOn(nodeId);
@@ -219,7 +219,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
-  /// Learns the epoch in which the new log is led.
+  /// Captures the leader epoch of the new log.
   private static final class Leadership implements MetadataLog.Follower {
     private int epoch;
 
@@ -243,8 +243,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
-  /// @param hadSeveral whether the metadata may have had a directory of their own, which the
-  ///   settings still name
+  /// @param hadSeveral whether the settings may still name a separate metadata directory
   private static void printNext(PrintWriter out, int nodeId, Path target, boolean hadSeveral) {
     String path = ShellWord.of(target.toString());
     out.printf(

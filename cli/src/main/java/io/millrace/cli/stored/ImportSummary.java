@@ -1,7 +1,7 @@
 package io.millrace.cli.stored;
 
-import io.millrace.cli.text.Printable;
 import io.millrace.metadata.Topic;
+import io.millrace.schema.text.Printable;
 import io.millrace.storage.offline.ImportedLog;
 import io.millrace.storage.recovery.RecoveryCase;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class ImportSummary {
     out.printf(row, "topic", "partitions", "records", "size", "end offsets");
   }
 
-  /// Prints a topic. Throws `IOException` if not everything has arrived that can be read.
+  /// Prints a topic. Throws `IOException` if some readable records were not imported.
   void topic(String name, List<ImportedLog> logs) throws IOException {
     for (ImportedLog log : logs) {
       if (log.wasDamaged()) {

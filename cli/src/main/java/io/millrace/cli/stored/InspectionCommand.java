@@ -1,6 +1,6 @@
 package io.millrace.cli.stored;
 
-import io.millrace.cli.text.Printable;
+import io.millrace.schema.text.Printable;
 import io.millrace.storage.offline.LogInspection;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The records of the topics that brokers keep for themselves, as text.
+/// Formats the records of internal topics as text.
 final class InternalRecords {
   private InternalRecords() {}
 

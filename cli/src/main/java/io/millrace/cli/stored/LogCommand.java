@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `millrace log`: looks into the files of a stopped broker.
+/// `millrace log`: inspects the files of a stopped broker.
 @Command(name = "log", description = Summary.LOG, mixinStandardHelpOptions = true)
 public final class LogCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -22,6 +22,7 @@ public final class LogCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "Say what to do: verify or dump");
+    throw new CommandLine.ParameterException(
+        spec.commandLine(), "Name a subcommand: verify or dump");
   }
 }

@@ -1,7 +1,7 @@
 package io.millrace.cli.stored;
 
-import io.millrace.cli.text.Printable;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.schema.text.Printable;
 import io.millrace.storage.offline.LogInspection;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
     description = "Prints the batches of a stopped broker, and their records. Changes nothing.",
     mixinStandardHelpOptions = true)
 final class LogDump extends InspectionCommand {
-  private static final int MISTAKE = 1;
+  private static final int FAILED = 1;
 
   @Option(
       names = {"-p", "--partition"},
@@ -40,7 +40,7 @@ final class LogDump extends InspectionCommand {
   private long to = Long.MAX_VALUE - 1;
 
   LogDump() {
-    super(MISTAKE);
+    super(FAILED);
   }
 
   @Override

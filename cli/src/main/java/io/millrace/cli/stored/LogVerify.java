@@ -16,15 +16,14 @@ import picocli.CommandLine.Command;
 @Command(
     name = "verify",
     description = {
-      "Reads all logs of a stopped broker, of Millrace or Apache Kafka, and says what they hold,"
-          + " what is damaged, and what a start would do about it. Changes nothing.",
+      "Reads all logs of a stopped broker, of Millrace or Apache Kafka, and reports their contents, any damage, and how a start would handle it. Changes nothing.",
       "Exit code: 0 if all is well, 1 if something is damaged, 2 if that could not be found out."
     },
     mixinStandardHelpOptions = true)
 public final class LogVerify extends InspectionCommand {
   private static final int DAMAGED = 1;
 
-  /// Exit code of wrong usage, and of a directory that cannot be looked at.
+  /// The exit code for wrong usage or an unreadable directory.
   public static final int UNKNOWN = 2;
 
   LogVerify() {

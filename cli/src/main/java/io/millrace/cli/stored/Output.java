@@ -2,7 +2,7 @@ package io.millrace.cli.stored;
 
 /// How a command prints what it finds.
 enum Output {
-  /// For people.
+  /// For users.
   table,
 
   /// For scripts: an object of JSON in each line.

@@ -1,10 +1,10 @@
 package io.millrace.cli.stored;
 
 import io.millrace.broker.settings.LogLevels;
-import io.millrace.cli.text.Printable;
 import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.schema.text.Printable;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.offline.LogInspection;
 import java.io.Closeable;
@@ -39,7 +39,7 @@ final class StoppedDirectory implements Closeable {
     this.lock = lock(logDirectory);
   }
 
-  /// Throws `IOException` with one line for people if the directory cannot be looked at.
+  /// Throws `IOException` with a message for the user if the directory cannot be looked at.
   static StoppedDirectory at(String given) throws IOException {
     Path path = path(given);
     if (!Files.isDirectory(path)) {
@@ -66,7 +66,8 @@ final class StoppedDirectory implements Closeable {
     return new StoppedDirectory(parent, partition, false);
   }
 
-  /// Reads a path as a user writes it. Throws `IOException` with one line for people if it is none.
+  /// Reads a path as a user writes it. Throws `IOException` with a message for the user if it is
+  /// none.
   static Path path(String given) throws IOException {
     try {
       return Path.of(given).toAbsolutePath().normalize();
@@ -88,7 +89,7 @@ final class StoppedDirectory implements Closeable {
     }
   }
 
-  /// A running broker has the lock for itself. A shared one needs no right to write.
+  /// A running broker holds the lock exclusively. A shared lock needs no write permission.
   private static @Nullable FileChannel lock(Path directory) throws IOException {
     Path file = directory.resolve(LogInspection.LOCK_FILE);
     if (!Files.exists(file)) {
@@ -123,8 +124,7 @@ final class StoppedDirectory implements Closeable {
         (task, failure) -> System.err.println("millrace: " + task + " failed: " + failure));
   }
 
-  /// Opens the files. The log lines of a start, which tell what it has repaired, are left out,
-  /// since nothing is.
+  /// Opens the files. Recovery's log messages are suppressed, because nothing is actually repaired.
   LogInspection inspect() throws IOException {
     if (LoggerFactory.getILoggerFactory() instanceof LogLevels levels) {
       levels.set("io.millrace.storage", "ERROR");
@@ -132,7 +132,7 @@ final class StoppedDirectory implements Closeable {
     return LogInspection.open(host(), logDirectory, isWhole);
   }
 
-  /// The log directory, in which the partition is if only one was named.
+  /// The log directory; the parent, if a single partition was named.
   Path logDirectory() {
     return logDirectory;
   }

@@ -1,7 +1,7 @@
 package io.millrace.cli.stored;
 
-import io.millrace.cli.text.JsonLine;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.schema.text.JsonLine;
 import io.millrace.storage.offline.LogInspection;
 import io.millrace.storage.offline.LogReport;
 import io.millrace.storage.recovery.Defect;

@@ -1,7 +1,7 @@
 package io.millrace.cli.stored;
 
-import io.millrace.cli.text.Printable;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.schema.text.Printable;
 import io.millrace.storage.offline.LogInspection;
 import io.millrace.storage.offline.LogReport;
 import io.millrace.storage.recovery.Defect;
@@ -15,7 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/// A row for each partition, and below the table what is wrong with them, for people.
+/// Prints a table with a row for each partition, followed by the problems found.
 final class VerifyTable implements VerifyReport {
   private static final int LONGEST_NAME = 60;
 
@@ -49,7 +49,7 @@ final class VerifyTable implements VerifyReport {
     out.println(Printable.text(path.toString()) + ": " + Printable.text(owner));
     if (state.hasJournal()) {
       out.println(
-          "The broker was not stopped in order. Its journal holds records that the next start writes"
+          "The broker was not shut down cleanly. Its journal holds records that the next start writes"
               + " to the segments. They are counted here.");
     }
     state.problems().forEach(problem -> out.println("DAMAGED: " + Printable.text(problem)));
@@ -93,7 +93,7 @@ final class VerifyTable implements VerifyReport {
     return log.isDamaged();
   }
 
-  /// There are 50 partitions with offsets of groups, and most have none.
+  /// The offsets topic has 50 partitions, most of them empty.
   private static boolean isEmptyAndInternal(LogReport log) {
     return log.partition().topic().startsWith("__")
         && log.endOffset() == 0
@@ -120,10 +120,10 @@ final class VerifyTable implements VerifyReport {
           "An unfinished write%s is cut off by the next start. Nothing acknowledged is lost."
               .formatted(place);
       case SET_ASIDE ->
-          "%s cannot be read%s. The next start sets the file aside as .quarantined, and goes on with what can be read of it."
+          "%s cannot be read%s. The next start sets the file aside as .quarantined, and continues with its readable part."
               .formatted(offsets, place);
       case NOT_NOTICED ->
-          "%s cannot be read%s. A start does not notice, and who fetches them gets an error."
+          "%s cannot be read%s. A start does not notice, and consumers that fetch them get an error."
               .formatted(offsets, place);
       case MISSING -> "%s are missing%s.".formatted(offsets, place);
       case OLD_FORMAT ->

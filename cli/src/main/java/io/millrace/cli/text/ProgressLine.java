@@ -1,5 +1,6 @@
 package io.millrace.cli.text;
 
+import io.millrace.schema.text.Printable;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -7,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A line on a terminal that shows how far long work has come. It is redrawn in place, and erased
-/// when it is closed.
+/// A progress line on a terminal. It is redrawn in place, and erased on close.
 public final class ProgressLine implements AutoCloseable {
   private static final Duration REDRAW = Duration.ofMillis(200);
 

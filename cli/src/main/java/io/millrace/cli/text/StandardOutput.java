@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Standard output, which remembers that it could not be written. Writers for text do not say so.
+/// Standard output that remembers write failures, which text writers swallow.
 public final class StandardOutput extends OutputStream {
   private final OutputStream out;
   private @Nullable IOException failure;
@@ -15,7 +15,7 @@ public final class StandardOutput extends OutputStream {
     this(new FileOutputStream(FileDescriptor.out));
   }
 
-  /// @param out what stands in for it
+  /// @param out replaces standard output
   public StandardOutput(OutputStream out) {
     this.out = out;
   }
@@ -40,7 +40,7 @@ public final class StandardOutput extends OutputStream {
     }
   }
 
-  /// Throws what went wrong, if anything did.
+  /// Throws the write failure, if there was one.
   public void check() throws IOException {
     if (failure != null) {
       throw failure;

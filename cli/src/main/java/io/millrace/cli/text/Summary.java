@@ -1,7 +1,7 @@
 package io.millrace.cli.text;
 
-/// The one-sentence summary of each command. The help of `millrace` itself lists them, and does not
-/// read the annotations of the commands for that: it would take longer than the rest of a start.
+/// The one-sentence summary of each command. `millrace --help` lists these constants, because
+/// reading the commands' annotations would take longer than the rest of a start.
 public final class Summary {
   public static final String SERVER =
       "Starts a broker. Without any configuration it serves on 127.0.0.1:9092.";
@@ -9,37 +9,34 @@ public final class Summary {
   public static final String PRODUCE = "Sends records: the lines of files, or of standard input.";
   public static final String CONSUME = "Prints records, and stops where the topic ends.";
   public static final String TAIL =
-      "Prints the last ten records of each partition, or as many as -n says, and then"
-          + " what comes.";
-  public static final String GROUP = "Lists groups, says why they lag, and moves their offsets.";
+      "Prints the last ten records of each partition, or as many as -n says, and then follows the topic.";
+  public static final String GROUP =
+      "Lists consumer groups, explains their lag, and resets their offsets.";
   public static final String FIND =
-      "Prints the newest record of a key. Looks from the end backwards.";
+      "Prints the newest record of a key. Searches backwards from the end.";
   public static final String COPY =
       "Copies records to another topic, with their keys, headers and times: to another"
           + " cluster, or from dead letters back to where they came from.";
   public static final String CONFIG = "Shows and changes the settings of brokers while they run.";
-  public static final String USER = "Lists users who log in with passwords, adds and deletes them.";
-  public static final String ACL =
-      "Lists access rules, adds and deletes them, and says which one decides.";
+  public static final String USER = "Lists, adds and deletes SCRAM users.";
+  public static final String ACL = "Lists, adds, deletes and checks ACLs.";
   public static final String PROFILE =
       "Names clusters, and chooses the one that commands work with.";
   public static final String CONSOLE =
-      "Serves a console for the browsers of this machine, until Ctrl-C. It may do what"
-          + " you may.";
+      "Serves a console for the browsers of this machine, until Ctrl-C. It has your permissions.";
   public static final String COMPLETION =
       "Prints a script for bash, zsh or fish: source <(millrace completion)";
   public static final String CLUSTER =
-      "Starts a local cluster, shows how a cluster is, and changes who belongs to it.";
-  public static final String LOG =
-      "Looks into the files of a stopped broker, and changes nothing there.";
+      "Starts a local cluster, shows a cluster's status, and changes its nodes.";
+  public static final String LOG = "Inspects the files of a stopped broker without changing them.";
   public static final String IMPORT =
-      "Takes over the topics, records, groups and transactions of a stopped Apache Kafka"
+      "Imports the topics, records, groups and transactions of a stopped Apache Kafka"
           + " (3.7 or newer, KRaft) that keeps its metadata on the same machine. Kafka's files"
           + " stay as they are.";
   public static final String BENCH =
       "Runs the benchmarks beside Apache Kafka (`millrace bench --help`).";
   public static final String CHAOS =
-      "Tries a cluster of processes under faults (`millrace chaos --help`).";
+      "Tests a cluster of processes under faults (`millrace chaos --help`).";
 
   private Summary() {}
 }

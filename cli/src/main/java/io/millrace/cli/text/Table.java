@@ -1,5 +1,6 @@
 package io.millrace.cli.text;
 
+import io.millrace.schema.text.Printable;
 import java.io.PrintWriter;
 import java.util.List;
 

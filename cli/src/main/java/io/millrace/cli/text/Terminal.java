@@ -1,5 +1,6 @@
 package io.millrace.cli.text;
 
+import io.millrace.schema.text.Printable;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,8 @@ public final class Terminal {
     return isTerminal(2);
   }
 
-  /// The JDK tells only whether input and output both are a terminal. Linux tells it of each.
+  /// The JDK reports only whether both input and output are a terminal. Linux reports each
+  /// descriptor.
   private static boolean isTerminal(int descriptor) {
     try {
       String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
@@ -48,7 +50,7 @@ public final class Terminal {
     }
   }
 
-  /// Asks for something that must not be seen. Null without a terminal.
+  /// Prompts for a secret without echo. Returns null without a terminal.
   public static @Nullable String readPassword(String question) {
     Console console = console();
     char[] answer =

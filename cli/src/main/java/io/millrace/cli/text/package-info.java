@@ -1,4 +1,4 @@
-/// Output for people and for scripts.
+/// Terminal output, and the text files of users.
 @NullMarked
 package io.millrace.cli.text;
 

@@ -32,7 +32,7 @@ final class ByteLinesTest {
     assertThat(all("\n")).containsExactly("");
   }
 
-  /// Whoever types would otherwise see the first record sent with the second.
+  /// With interactive input, the first record would otherwise wait for the second.
   @Test
   void aShortLineDoesNotWaitForTheNext() throws Exception {
     InputStream nothingMore =

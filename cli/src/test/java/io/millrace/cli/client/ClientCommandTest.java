@@ -2,6 +2,19 @@ package io.millrace.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.group.GroupDescribe;
+import io.millrace.cli.group.GroupLag;
+import io.millrace.cli.group.GroupList;
+import io.millrace.cli.group.GroupSeek;
+import io.millrace.cli.record.Consume;
+import io.millrace.cli.record.Copy;
+import io.millrace.cli.record.Find;
+import io.millrace.cli.record.Produce;
+import io.millrace.cli.record.Tail;
+import io.millrace.cli.topic.TopicCreate;
+import io.millrace.cli.topic.TopicDelete;
+import io.millrace.cli.topic.TopicDescribe;
+import io.millrace.cli.topic.TopicSet;
 import io.millrace.client.Client;
 import io.millrace.client.Subscription;
 import io.millrace.client.Topic;
@@ -9,6 +22,7 @@ import io.millrace.client.Transactions;
 import io.millrace.client.admin.Groups;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.record.NewRecord;
+import io.millrace.ops.lag.LagSample;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -33,7 +47,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// Commands that work with a broker, in its process. `interop` has them as people use them.
+/// Runs commands in the same process as a broker. `interop` runs them as processes.
 @Timeout(60)
 final class ClientCommandTest {
   @TempDir static Path folder;
@@ -51,7 +65,7 @@ final class ClientCommandTest {
     broker.close();
   }
 
-  /// What a command has left behind.
+  /// The exit code and output of a command.
   private record Result(int exitCode, String out, String err) {}
 
   private static Result run(TestBroker broker, ClientCommand command, String... arguments) {
@@ -66,7 +80,7 @@ final class ClientCommandTest {
             .setParameterExceptionHandler(
                 (mistake, _) -> {
                   err.write(mistake.getMessage());
-                  return ClientCommand.MISTAKE;
+                  return ClientCommand.FAILED;
                 })
             .execute(all.toArray(String[]::new));
     return new Result(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
@@ -84,7 +98,7 @@ final class ClientCommandTest {
     return result.err();
   }
 
-  /// Readers of committed records get no further until it ends, which may take an hour.
+  /// `read_committed` consumers are blocked until it ends, which may take an hour.
   @Test
   void anOpenTransactionIsNotWaitedFor() throws Exception {
     Topic<String, String> open = client.topic("open");
@@ -141,7 +155,7 @@ final class ClientCommandTest {
     }
   }
 
-  /// Whoever asks for the offsets of that one waits for half a minute, and fails.
+  /// Listing the offsets of such a partition would time out after 30 seconds.
   @Test
   void aGroupIsLookedAtAlthoughAPartitionHasNoLeader() {
     try (TestBroker cluster = TestBroker.start(2, Map.of("default.replication.factor", "1"))) {
@@ -325,10 +339,11 @@ final class ClientCommandTest {
     try (Subscription _ = waiting.consume("tardy").startManual((_, _) -> hasBegun.countDown())) {
       hasBegun.await();
       assertThat(good(new GroupDescribe(), "tardy"))
-          .contains("1 members, 3 records and 5")
+          .contains("1 member, lag 3 records and 5")
           .containsPattern("waiting-0 +2 +5\\d{3}\n");
       assertThat(good(new TopicDescribe(), "waiting"))
-          .contains("read by prompt: 0 members, 0 records", "read by tardy: 1 members, 2 records")
+          .contains(
+              "read by prompt: 0 members, lag 0 records", "read by tardy: 1 member, lag 2 records")
           .doesNotContain("stranger");
     }
   }

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What people type and pipe into the commands for records, and what those say when records are at
-/// risk.
+/// The input of the record commands, and their warnings when records are at risk.
 @Timeout(60)
 final class RecordCommandsTest {
   @TempDir static Path folder;

@@ -2,10 +2,14 @@ package io.millrace.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.schema.StandInRegistry;
+import io.millrace.cli.record.Consume;
+import io.millrace.cli.record.Find;
+import io.millrace.cli.record.Produce;
+import io.millrace.cli.topic.TopicList;
 import io.millrace.client.record.Format;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
+import io.millrace.schema.StandInRegistry;
 import io.millrace.test.TestBroker;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// `--decode` and `--schema`, with a broker and a registry that wants a login.
+/// `--decode` and `--schema`, with a broker and a registry that requires authentication.
 final class SchemaCommandTest {
   private static final String PLUM = "{\"name\":\"plum\",\"n\":2}";
   private static final String PLUM_BYTES = "000000000708706c756d0204";
@@ -75,7 +79,7 @@ final class SchemaCommandTest {
             .setParameterExceptionHandler(
                 (mistake, _) -> {
                   err.write(mistake.getMessage());
-                  return ClientCommand.MISTAKE;
+                  return ClientCommand.FAILED;
                 })
             .execute(all.toArray(String[]::new));
     return new Result(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
@@ -231,7 +235,7 @@ final class SchemaCommandTest {
     assertThat(mistake(new Consume(), "proto", "--decode=avro")).contains("--registry URL");
     assertThat(run(new Consume(), "proto", "--decode=auto").err()).contains("--registry URL");
     assertThat(mistake(new Consume(), "proto", "--decode=auto", "--registry", registry.url()))
-        .contains("without a login (HTTP 401)", "basic.auth.user.info");
+        .contains("without credentials (HTTP 401)", "basic.auth.user.info");
     assertThat(mistake(new Consume(), "proto", "--registry", registry.url()))
         .contains("--decode auto or avro");
   }

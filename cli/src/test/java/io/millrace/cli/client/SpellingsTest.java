@@ -3,7 +3,9 @@ package io.millrace.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.text.SettingUnits;
+import io.millrace.cli.group.OffsetsFile;
+import io.millrace.ops.record.JsonRecords;
+import io.millrace.ops.text.SettingUnits;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.millrace.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.ClientCommands;
 import io.millrace.cli.Millrace;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -64,7 +65,7 @@ final class Typed {
     return err();
   }
 
-  /// Runs it, and returns what it said beside its output.
+  /// Runs it, and returns its standard error.
   String notices() {
     var _ = good();
     return err();

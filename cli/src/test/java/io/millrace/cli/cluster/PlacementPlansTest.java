@@ -126,8 +126,8 @@ final class PlacementPlansTest {
                 .isrNodes(List.of(1))
                 .build()));
 
-    for (Set<TopicPartition> underWay : List.of(Set.<TopicPartition>of(), Set.of(FIRST))) {
-      ReplicatePlan plan = new ReplicatePlan(2, brokers, List.of(lacking.build()), underWay);
+    for (Set<TopicPartition> inProgress : List.of(Set.<TopicPartition>of(), Set.of(FIRST))) {
+      ReplicatePlan plan = new ReplicatePlan(2, brokers, List.of(lacking.build()), inProgress);
 
       assertThat(plan.targets()).isEmpty();
       assertThat(plan.missing()).containsExactly(2);

@@ -2,8 +2,8 @@ package io.millrace.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.ClientCommands;
 import io.millrace.cli.Millrace;
-import io.millrace.cli.client.ClientCommands;
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
 import io.millrace.client.admin.Admin;

@@ -69,7 +69,7 @@ final class GrowTest {
       var clients = new KafkaClients(serving.bootstrap());
       clients.createTopic("kept", 1);
       produce(clients, "one");
-      awaitStatus("1 +serving .*follows, 0 records behind");
+      awaitStatus("1 +serving .*follows, 0 records of lag");
       awaitStatus("2 +controller .*leads");
 
       join(other, 3);
@@ -149,7 +149,7 @@ final class GrowTest {
         assertThat(replicas(admin)).containsExactly(2, 1);
       }
       removeVoter(3).orFail();
-      awaitStatus("3 +serving .*follows, 0 records behind");
+      awaitStatus("3 +serving .*follows, 0 records of lag");
       assertThat(third.stop()).isZero();
       assertThat(others.readAll("kept")).hasSize(2);
       assertThat(first.stop()).isZero();

@@ -179,7 +179,7 @@ final class LagTest {
   void oneMemberOfThreePartitionsIsTooFew() throws Exception {
     fill("few", 3, 5);
     consumeSlowly("few");
-    assertLag("few", "too_few_members", "1 members are too few", "up to 3");
+    assertLag("few", "too_few_members", "1 member is too few", "up to 3");
   }
 
   @Tag("nightly")
@@ -188,7 +188,7 @@ final class LagTest {
     fill("narrow", 1, 5);
     consumeSlowly("narrow");
     consumeSlowly("narrow");
-    assertLag("narrow", "too_few_partitions", "1 of 2 members have no partition");
+    assertLag("narrow", "too_few_partitions", "1 of 2 members has no partition");
   }
 
   @Tag("nightly")
@@ -342,8 +342,8 @@ final class LagTest {
 
   private static long keepingUp(String said) {
     return said.lines()
-        .filter(line -> line.contains(" behind: "))
-        .filter(line -> line.endsWith("nothing waits") || line.contains("it keeps up"))
+        .filter(line -> line.contains(" has a lag of "))
+        .filter(line -> line.endsWith("it has caught up") || line.contains("it keeps up"))
         .count();
   }
 }

@@ -55,8 +55,8 @@ final class SecurityDocTest {
     assertThat(exitCode).as(printed).isZero();
     assertThat(printed)
         .contains(
-            "alice can log in",
-            "User:alice may not delete topic:orders: no rule allows it",
+            "alice can authenticate",
+            "User:alice may not delete topic:orders: no ACL allows it",
             "deleted User:alice may read topic:logs-*");
   }
 }

@@ -10,12 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import org.jose4j.json.JsonUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,20 +107,8 @@ public final class AuditTrail {
       batch.append(
           refusal.timeMs(),
           refusal.user().getBytes(StandardCharsets.UTF_8),
-          json(refusal).getBytes(StandardCharsets.UTF_8));
+          DenialJson.of(refusal).getBytes(StandardCharsets.UTF_8));
     }
     return batch.build();
-  }
-
-  private static String json(Denial refusal) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("time", Instant.ofEpochMilli(refusal.timeMs()).toString());
-    fields.put("user", refusal.user());
-    fields.put("host", refusal.host());
-    fields.put("operation", refusal.operation().name().toLowerCase(Locale.ROOT));
-    fields.put("resource", refusal.type().name().toLowerCase(Locale.ROOT));
-    fields.put("name", refusal.name());
-    fields.put("reason", refusal.isDenied() ? "a rule denies it" : "no rule allows it");
-    return JsonUtil.toJson(fields);
   }
 }

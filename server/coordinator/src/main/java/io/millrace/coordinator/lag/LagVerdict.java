@@ -60,7 +60,7 @@ public record LagVerdict(
 
   public static LagVerdict of(LagFacts facts) {
     if (facts.records() == 0) {
-      return new LagVerdict(Cause.NONE, "nothing waits", "");
+      return new LagVerdict(Cause.NONE, "it has caught up", "");
     } else if (facts.members() == 0
         && !facts.isReadFromOutside()
         && facts.speed().map(speed -> speed.out() == 0).orElse(true)) {
@@ -201,18 +201,25 @@ public record LagVerdict(
         && speed.out() > FAST_RECORDS_PER_SECOND * Math.max(1, members)) {
       return new LagVerdict(
           Cause.SMALL_BATCHES,
-          "producers send batches of %d records: %s".formatted(perBatch, speeds),
+          "producers send batches of %d record%s: %s"
+              .formatted(perBatch, perBatch == 1 ? "" : "s", speeds),
           "raise their linger.ms and batch.size: every batch costs as much as many records");
     } else if (members > partitions) {
       return new LagVerdict(
           Cause.TOO_FEW_PARTITIONS,
-          "%d of %d members have no partition: %s".formatted(members - partitions, members, speeds),
+          "%d of %d members %s no partition: %s"
+              .formatted(
+                  members - partitions,
+                  members,
+                  members - partitions == 1 ? "has" : "have",
+                  speeds),
           "add partitions: 'millrace topic set NAME --partitions N'");
     } else if (members > 0 && members < partitions) {
       return new LagVerdict(
           Cause.TOO_FEW_MEMBERS,
-          "%d members are too few: %s".formatted(members, speeds),
-          "start more of them, up to %d, or let each handle several at a time"
+          "%s too few: %s"
+              .formatted(members == 1 ? "1 member is" : members + " members are", speeds),
+          "start more consumers, up to %d, or let each process several records at a time"
               .formatted(partitions));
     }
     return new LagVerdict(

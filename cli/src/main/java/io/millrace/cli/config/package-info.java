@@ -1,0 +1,5 @@
+/// `millrace config`.
+@NullMarked
+package io.millrace.cli.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,33 @@
+package io.millrace.cli.group;
+
+import io.millrace.cli.text.Summary;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/// `millrace group`: inspects consumer groups and resets their offsets.
+@Command(name = "group", description = Summary.GROUP, mixinStandardHelpOptions = true)
+public final class GroupCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // set by picocli
+  @Spec
+  private CommandSpec spec;
+
+  /// Adds the subcommands. In the annotation they would slow down `millrace --help`.
+  public static void addSubcommands(CommandLine group) {
+    group
+        .addSubcommand(new GroupList())
+        .addSubcommand(new GroupDescribe())
+        .addSubcommand(new GroupLag())
+        .addSubcommand(new GroupSeek())
+        .addSubcommand(new GroupExport())
+        .addSubcommand(new GroupDelete());
+  }
+
+  @Override
+  public Integer call() {
+    throw new CommandLine.ParameterException(
+        spec.commandLine(), "Name a subcommand: list, describe, lag, seek, export or delete");
+  }
+}

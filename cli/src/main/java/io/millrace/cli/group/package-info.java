@@ -1,0 +1,5 @@
+/// `millrace group`.
+@NullMarked
+package io.millrace.cli.group;
+
+import org.jspecify.annotations.NullMarked;

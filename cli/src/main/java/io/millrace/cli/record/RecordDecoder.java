@@ -1,0 +1,102 @@
+package io.millrace.cli.record;
+
+import io.millrace.client.record.Header;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.ops.record.DecodedRecord;
+import io.millrace.ops.record.RecordPrinter.Decoding;
+import io.millrace.schema.Decoded;
+import io.millrace.schema.SchemaException;
+import io.millrace.schema.SchemaId;
+import io.millrace.schema.Schemas;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Implements `--decode auto` and `--decode avro`, and handles bytes that cannot be decoded. With
+/// `avro`, such a value ends the command. Keys never do, since topics of Avro often have keys of
+/// text or numbers, and a number may look like the wire format.
+final class RecordDecoder {
+  /// The maximum number of warnings.
+  private static final int MAX_WARNINGS = 10;
+
+  private final @Nullable Decoding decoding;
+  private final @Nullable Schemas schemas;
+  private final RegistryOptions registry;
+  private final Consumer<String> warnings;
+  private final Set<Optional<SchemaId>> warnedOf = ConcurrentHashMap.newKeySet();
+
+  /// @param schemas null if there is no registry
+  RecordDecoder(
+      @Nullable Decoding decoding,
+      @Nullable Schemas schemas,
+      RegistryOptions registry,
+      Consumer<String> warnings) {
+    this.decoding = decoding;
+    this.schemas = schemas;
+    this.registry = registry;
+    this.warnings = warnings;
+  }
+
+  DecodedRecord decode(StoredRecord<byte[], byte[]> record) throws IOException {
+    return new DecodedRecord(record, key(record), part(record, true));
+  }
+
+  @Nullable Decoded key(StoredRecord<byte[], byte[]> record) throws IOException {
+    return part(record, false);
+  }
+
+  private @Nullable Decoded part(StoredRecord<byte[], byte[]> record, boolean isValue)
+      throws IOException {
+    byte[] bytes = isValue ? record.value() : record.key();
+    if (bytes == null || decoding == null || !decoding.usesSchemas()) {
+      return null;
+    }
+    Optional<SchemaId> inHeader = inHeaders(record.headers(), isValue);
+    Optional<SchemaId> id = inHeader.or(() -> SchemaId.inFrontOf(bytes));
+    boolean isRequired = isValue && decoding == Decoding.avro;
+    if (id.isEmpty() && !isRequired) {
+      return null;
+    }
+    String what = (isValue ? "the value of " : "the key of ") + record.place();
+    if (schemas == null) {
+      warn(Optional.empty(), what + " seems to have a schema. " + RegistryOptions.MISSING);
+      return null;
+    }
+    try {
+      String subject = registry.subject(record.topic(), isValue);
+      return inHeader.isPresent()
+          ? schemas.decodeBody(subject, inHeader.get(), bytes)
+          : schemas.decode(subject, bytes);
+    } catch (SchemaException e) {
+      String problem = what + " cannot be decoded: " + e.getMessage();
+      if (isValue && e instanceof SchemaException.Unsupported) {
+        throw new IOException(problem + ". --decode hex or base64 shows its bytes", e);
+      }
+      if (isRequired) {
+        throw new IOException(problem + ". --decode auto shows such values as they are", e);
+      }
+      warn(id, problem + ". It is shown as it is, as are others like it");
+      return null;
+    }
+  }
+
+  /// Returns the schema ID in the last matching header, as deserializers do.
+  static Optional<SchemaId> inHeaders(List<Header> headers, boolean isValue) {
+    for (Header header : headers.reversed()) {
+      if (header.name().equals(SchemaId.header(isValue))) {
+        return Optional.ofNullable(header.value()).flatMap(SchemaId::inHeader);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void warn(Optional<SchemaId> schemaId, String what) {
+    if (warnedOf.size() < MAX_WARNINGS && warnedOf.add(schemaId)) {
+      warnings.accept(what);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.client.ClientCommand;
+import io.millrace.client.Client;
+import io.millrace.client.admin.GroupSummary;
+import io.millrace.client.admin.SettingsOf;
+import io.millrace.client.cluster.TopicView;
+import io.millrace.client.error.ClientException;
+import io.millrace.ops.lag.LagSample;
+import io.millrace.ops.offset.Partitions;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.schema.text.Printable;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `millrace topic describe`
+@Command(
+    name = "describe",
+    description = "Shows the partitions of a topic, its own settings, and the groups that read it.",
+    mixinStandardHelpOptions = true)
+public final class TopicDescribe extends ClientCommand {
+  @Parameters(paramLabel = "NAME")
+  private String name = "";
+
+  @Option(names = "-o", paramLabel = "FORMAT", description = "${COMPLETION-CANDIDATES}")
+  private Output output = Output.table;
+
+  @Override
+  public int run(Client client, PrintWriter out) {
+    TopicView topic = client.describe(name);
+    List<TopicPartition> partitions = Partitions.of(topic);
+    List<TopicPartition> led = Partitions.withLeader(List.of(topic));
+    Map<TopicPartition, Long> starts = client.admin().offsets().start(led);
+    Map<TopicPartition, Long> ends = client.admin().offsets().end(led);
+    Map<TopicPartition, Long> sizes = client.admin().topics().sizes();
+    Rows rows = new Rows("partition", "leader", "replicas", "in sync", "start", "end", "bytes");
+    for (TopicPartition partition : partitions) {
+      TopicView.Partition view = topic.partition(partition.partition());
+      rows.add(
+          partition.partition(),
+          view.leader(),
+          join(view.replicas()),
+          join(view.inSync()),
+          starts.getOrDefault(partition, -1L),
+          ends.getOrDefault(partition, -1L),
+          sizes.getOrDefault(partition, 0L));
+    }
+    rows.print(out, output);
+    if (output == Output.table) {
+      client.admin().settings().of(SettingsOf.TOPIC, name).stream()
+          .filter(setting -> setting.isOwn())
+          .forEach(
+              setting ->
+                  out.println(
+                      setting.name() + "=" + Printable.text(String.valueOf(setting.value()))));
+      // Show the partitions at once, even if a coordinator does not respond.
+      out.flush();
+      try {
+        for (GroupSummary group : client.admin().groups().list()) {
+          printIfReader(client, group.id(), Set.copyOf(partitions), Set.copyOf(led), out);
+        }
+      } catch (ClientException.Refused | ClientException.TimedOut e) {
+        say("not all groups that read it are known: " + e.getMessage());
+      }
+    }
+    return OK;
+  }
+
+  /// A group reads the topic if it has an offset there, or a member with one of its partitions.
+  private static void printIfReader(
+      Client client,
+      String id,
+      Set<TopicPartition> partitions,
+      Set<TopicPartition> led,
+      PrintWriter out) {
+    try {
+      LagSample lag = LagSample.of(client, id, led).only(partitions);
+      long members =
+          client.admin().groups().describe(id).members().stream()
+              .filter(member -> member.partitions().stream().anyMatch(partitions::contains))
+              .count();
+      boolean hasOffsets = !lag.partitions().isEmpty() || !lag.leaderless().isEmpty();
+      if (hasOffsets || members > 0) {
+        out.printf(
+            "read by %s: %d member%s, %s%n",
+            Printable.text(id),
+            members,
+            members == 1 ? "" : "s",
+            hasOffsets ? lag.summary() : "nothing committed");
+      }
+    } catch (ClientException.Refused e) {
+      // A deleted or unauthorized group must not hide the others.
+      if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND
+          && e.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+        throw e;
+      }
+    }
+  }
+
+  private static String join(List<Integer> nodes) {
+    return nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,5 @@
+/// `millrace topic`.
+@NullMarked
+package io.millrace.cli.topic;
+
+import org.jspecify.annotations.NullMarked;

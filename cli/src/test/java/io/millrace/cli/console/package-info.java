@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.cli.console;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.cli.schema;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.cli.text;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package io.millrace.console;
+
+import io.millrace.client.Client;
+import io.millrace.client.admin.AccessRule;
+import io.millrace.ops.acl.AclDecision;
+import io.millrace.ops.acl.AclWords;
+import io.millrace.schema.text.JsonLine;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/// Users and ACLs.
+final class AccessPages {
+  private AccessPages() {}
+
+  static void users(Client client, Lines lines) throws IOException {
+    for (Map.Entry<String, List<String>> user : client.admin().users().list().entrySet()) {
+      lines.add(
+          new JsonLine()
+              .put("user", user.getKey())
+              .put("logins", String.join(", ", user.getValue())));
+    }
+  }
+
+  static void acls(Client client, Lines lines) throws IOException {
+    for (AccessRule rule : client.admin().accessRules().list()) {
+      lines.add(
+          new JsonLine()
+              .put("user", rule.principal())
+              .put("isAllowed", rule.isAllowed())
+              .put("operation", AclWords.word(rule.operation()))
+              .put("resource", AclWords.describe(rule))
+              .put("host", rule.host()));
+    }
+  }
+
+  /// Reports whether an operation is allowed, and which ACL decides.
+  static void decide(Client client, Parameters given, Lines lines) throws IOException {
+    for (AclDecision decision : AclDecision.all(client, named(given))) {
+      lines.add(new JsonLine().put("text", decision.text()));
+    }
+  }
+
+  /// Returns the ACLs that a form describes.
+  static List<AccessRule> named(Parameters given) {
+    return AclWords.acls(
+        given.text("user"),
+        given.text("operation"),
+        List.of(given.text("resource")),
+        given.text("host", "*"),
+        !given.text("isAllowed", "true").equals("false"));
+  }
+}

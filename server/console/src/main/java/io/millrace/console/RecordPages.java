@@ -1,0 +1,168 @@
+package io.millrace.console;
+
+import io.millrace.client.Client;
+import io.millrace.client.cluster.TopicView;
+import io.millrace.client.fetch.Offsets;
+import io.millrace.client.fetch.RecordStream;
+import io.millrace.client.record.Format;
+import io.millrace.client.record.Header;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.ops.offset.Partitions;
+import io.millrace.ops.offset.Position;
+import io.millrace.ops.record.CopiedRecords;
+import io.millrace.ops.record.JsonRecords;
+import io.millrace.ops.record.NewestRecord;
+import io.millrace.ops.record.RecordPrinter;
+import io.millrace.ops.record.RetentionWarning;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.schema.text.JsonLine;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Reads, finds and sends records.
+final class RecordPages {
+  /// How often a search reports its progress. Only a write reveals that the browser has
+  /// disconnected.
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
+  /// The limits of one page.
+  private static final int MAX_RECORDS = 1000;
+
+  private static final int MAX_BYTES = 16 << 20;
+
+  private RecordPages() {}
+
+  /// Sends the records that contain a text, starting at a position, and the number of records
+  /// searched.
+  static void read(Client client, Parameters given, Lines lines) throws IOException {
+    TopicView topic = client.describe(given.text("topic"));
+    int index = given.number("partition", -1);
+    List<TopicPartition> partitions =
+        index < 0 ? Partitions.of(topic) : List.of(topic.named(index));
+    Offsets offsets = client.offsets();
+    Map<TopicPartition, Long> from =
+        Position.parse(given.text("from", "-100"), Instant.now(), ZoneId.systemDefault())
+            .in(client, offsets, partitions);
+    boolean follows = given.text("follow", "no").equals("yes");
+    Map<TopicPartition, Long> ends = follows ? Map.of() : offsets.end(partitions);
+    String wanted = given.text("find", "").toLowerCase(Locale.ROOT);
+    RecordPrinter printer = new RecordPrinter(lines.out(), "jsonl", false);
+    long seen = 0;
+    long found = 0;
+    long bytes = 0;
+    long newsNs = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
+    try (RecordStream records = client.stream(from, ends)) {
+      if (follows && index < 0) {
+        records.followNewPartitions(topic);
+      }
+      while (found < MAX_RECORDS && bytes < MAX_BYTES) {
+        StoredRecord<byte[], byte[]> record = records.next(client.in(PROGRESS_INTERVAL));
+        if (record == null && !follows && records.isAtEnd()) {
+          break;
+        }
+        if (record != null) {
+          seen++;
+          if (contains(record, wanted)) {
+            found++;
+            bytes += length(record.key()) + length(record.value());
+            printer.print(record);
+          }
+        }
+        if (record == null || System.nanoTime() > newsNs) {
+          lines.add(new JsonLine().put("seen", seen));
+          lines.flush();
+          newsNs = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
+        }
+      }
+    }
+    lines.add(
+        new JsonLine().put("seen", seen).put("isCut", found == MAX_RECORDS || bytes >= MAX_BYTES));
+  }
+
+  private static int length(byte @Nullable [] bytes) {
+    return bytes == null ? 0 : bytes.length;
+  }
+
+  /// Sends the newest record of a key, if there is one.
+  static void newest(Client client, Parameters given, Lines lines) throws IOException {
+    Optional<StoredRecord<byte[], byte[]>> found =
+        NewestRecord.find(client, given.text("topic"), given.text("key"));
+    if (found.isPresent()) {
+      new RecordPrinter(lines.out(), "jsonl", false).print(found.get());
+    }
+  }
+
+  /// Copies the records that contain a text to another topic, starting at a position.
+  static void copy(Client client, Parameters given, Lines lines)
+      throws IOException, InterruptedException {
+    String source = given.text("topic");
+    String target = given.text("to");
+    if (source.equals(target)) {
+      throw new IllegalArgumentException("copying '" + source + "' onto itself would double it");
+    }
+    client.describe(target); // fails at once if the topic does not exist
+    Offsets offsets = client.offsets();
+    List<TopicPartition> partitions = Partitions.of(client.describe(source));
+    Map<TopicPartition, Long> from =
+        Position.parse(given.text("from", "start"), Instant.now(), ZoneId.systemDefault())
+            .in(client, offsets, partitions);
+    String wanted = given.text("find", "").toLowerCase(Locale.ROOT);
+    try (RecordStream records = client.stream(from, offsets.end(partitions))) {
+      JsonLine answer = new JsonLine();
+      var retention =
+          new RetentionWarning(
+              client,
+              target,
+              "'millrace copy --new-times'",
+              warning -> answer.put("warning", warning));
+      long copied =
+          new CopiedRecords(client, target, false, retention)
+              .copy(records, record -> contains(record, wanted), Long.MAX_VALUE);
+      lines.add(answer.put("records", copied));
+    }
+  }
+
+  /// Whether the key, the value or a header contains a text, ignoring case.
+  private static boolean contains(StoredRecord<byte[], byte[]> record, String wanted) {
+    if (wanted.isEmpty() || contains(record.key(), wanted) || contains(record.value(), wanted)) {
+      return true;
+    }
+    for (Header header : record.headers()) {
+      if (header.name().toLowerCase(Locale.ROOT).contains(wanted)
+          || contains(header.value(), wanted)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean contains(byte @Nullable [] bytes, String wanted) {
+    return bytes != null
+        && new String(bytes, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT).contains(wanted);
+  }
+
+  /// Sends a record, which is written as `consume -o jsonl` prints it.
+  static void send(Client client, String topic, String json, Lines lines) throws IOException {
+    try {
+      client.describe(topic); // fails at once if the topic does not exist
+      lines.add(
+          new JsonLine()
+              .put(
+                  "place",
+                  client
+                      .topic(topic, Format.bytes(), Format.bytes())
+                      .send(JsonRecords.parse(json))
+                      .toString()));
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the record cannot be read: " + e.getMessage(), e);
+    }
+  }
+}

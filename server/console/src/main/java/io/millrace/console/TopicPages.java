@@ -1,0 +1,112 @@
+package io.millrace.console;
+
+import io.millrace.client.Client;
+import io.millrace.client.admin.NewTopic;
+import io.millrace.client.admin.Setting;
+import io.millrace.client.admin.SettingsOf;
+import io.millrace.client.cluster.TopicView;
+import io.millrace.ops.offset.Partitions;
+import io.millrace.ops.offset.Position;
+import io.millrace.ops.text.SettingUnits;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.schema.text.JsonLine;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// Topics, their partitions and their settings.
+final class TopicPages {
+  private TopicPages() {}
+
+  static void list(Client client, Lines lines) throws IOException {
+    List<TopicView> topics = client.admin().topics().list();
+    Map<TopicPartition, Long> sizes = client.admin().topics().sizes();
+    Map<TopicPartition, Long> records = Partitions.records(client, topics);
+    for (TopicView topic : topics) {
+      lines.add(
+          new JsonLine()
+              .put("topic", topic.name())
+              .put("isInternal", topic.isInternal())
+              .put("partitions", topic.partitions().size())
+              .put("replicas", topic.partition(0).replicas().size())
+              .put("records", Partitions.sum(topic, records))
+              .put("bytes", Partitions.sum(topic, sizes)));
+    }
+  }
+
+  static void partitions(Client client, String name, Lines lines) throws IOException {
+    TopicView topic = client.describe(name);
+    List<TopicPartition> led = Partitions.withLeader(List.of(topic));
+    Map<TopicPartition, Long> sizes = client.admin().topics().sizes();
+    Map<TopicPartition, Long> starts = client.admin().offsets().start(led);
+    Map<TopicPartition, Long> ends = client.admin().offsets().end(led);
+    for (TopicPartition each : Partitions.of(topic)) {
+      TopicView.Partition partition = topic.partition(each.partition());
+      lines.add(
+          new JsonLine()
+              .put("partition", each.partition())
+              .put("leader", partition.leader())
+              .put("replicas", partition.replicas().toString())
+              .put("inSync", partition.inSync().toString())
+              .put("start", starts.getOrDefault(each, -1L))
+              .put("end", ends.getOrDefault(each, -1L))
+              .put("bytes", sizes.getOrDefault(each, 0L)));
+    }
+  }
+
+  /// The settings of a topic or a node.
+  static void settings(Client client, SettingsOf kind, String name, Lines lines)
+      throws IOException {
+    for (Setting setting : client.admin().settings().of(kind, name)) {
+      lines.add(
+          new JsonLine()
+              .put("name", setting.name())
+              .put("value", setting.isSecret() ? "(secret)" : setting.value())
+              .put("origin", setting.origin().name().toLowerCase(Locale.ROOT))
+              .put("isOwn", setting.isOwn()));
+    }
+  }
+
+  static void create(Client client, Parameters given) {
+    client
+        .admin()
+        .topics()
+        .create(
+            NewTopic.of(given.text("topic"))
+                .withPartitions(given.number("partitions", -1))
+                .withReplicas(given.number("replicas", -1)));
+  }
+
+  /// Deletes the records before a position.
+  static void trim(Client client, Parameters given, Lines lines) throws IOException {
+    List<TopicPartition> partitions = Partitions.of(client.describe(given.text("topic")));
+    Map<TopicPartition, Long> starts = client.admin().offsets().start(partitions);
+    Map<TopicPartition, Long> to =
+        Position.parse(given.text("before"), Instant.now(), ZoneId.systemDefault())
+            .in(client, client.admin().offsets(), partitions);
+    client.admin().topics().trim(to);
+    lines.add(
+        new JsonLine()
+            .put(
+                "records",
+                to.entrySet().stream()
+                    .mapToLong(each -> each.getValue() - starts.getOrDefault(each.getKey(), 0L))
+                    .sum()));
+  }
+
+  /// Sets a setting, or deletes it if the value is empty.
+  static void set(Client client, SettingsOf kind, String of, Parameters given) {
+    String value = SettingUnits.plain(given.text("name"), given.text("value", ""));
+    client
+        .admin()
+        .settings()
+        .change(
+            kind,
+            of,
+            Map.of(given.text("name"), value.isEmpty() ? Optional.empty() : Optional.of(value)));
+  }
+}

@@ -1,0 +1,76 @@
+// Users and ACLs.
+import { all, change } from './api.js';
+import { attempt, element, field, form, main, say, showCommand, table } from './dom.js';
+
+export async function showAccess() {
+  showCommand('acl', 'list');
+  const users = table('Users', [
+    ['User', (line) => line.user],
+    ['Mechanisms', (line) => line.logins],
+    ['', (line) => element('button', {
+      type: 'button',
+      'aria-label': `Delete user ${line.user}`,
+      onclick: () => attempt(async () => {
+        if (confirm(`Delete user ${line.user}?`)) {
+          showCommand('user', 'delete', line.user);
+          await change('delete-user', { user: line.user });
+          await load();
+        }
+      }),
+    }, 'Delete')],
+  ]);
+  const rules = table('ACLs', [
+    ['User', (line) => line.user],
+    ['Permission', (line) => (line.isAllowed ? 'allow' : 'deny')],
+    ['Operation', (line) => line.operation],
+    ['Resource', (line) => line.resource],
+    ['Host', (line) => (line.host === '*' ? 'any' : line.host)],
+    ['', (line) => element('button', {
+      type: 'button',
+      'aria-label': `Delete the ACL that says ${line.user} ${line.isAllowed ? 'may' : 'may not'} ${line.operation} ${line.resource}`,
+      onclick: () => attempt(async () => {
+        showCommand('acl', 'delete', line.user, line.operation, line.resource);
+        await change('delete-rule', line);
+        await load();
+      }),
+    }, 'Delete')],
+  ]);
+  const [userLabel, user] = field('User', { required: true, autocomplete: 'off' });
+  const [passwordLabel, password] = field('Password', { type: 'password', required: true, autocomplete: 'new-password' });
+  const [whoLabel, who] = field('Principal; * for all', { required: true, autocomplete: 'off' });
+  const [whatLabel, what] = field('Operations', { required: true, value: 'read', autocomplete: 'off' });
+  const [whereLabel, where] = field('Resource', { required: true, placeholder: 'topic:orders', autocomplete: 'off' });
+  const obstacle = element('p', { class: 'quiet' });
+  const load = async () => {
+    users.replace(await all('users'));
+    try {
+      rules.replace(await all('rules'));
+    } catch (failure) {
+      obstacle.textContent = failure.message; // the broker may have no authorizer
+    }
+  };
+  main.replaceChildren(element('h1', {}, 'Access'), element('h2', {}, 'Users'), users.node,
+    form(async () => {
+      showCommand('user', 'add', user.value);
+      await change('set-user', { user: user.value }, password.value);
+      password.value = '';
+      say(`${user.value} can authenticate.`);
+      await load();
+    }, userLabel, passwordLabel, element('button', {}, 'Set password')),
+    element('h2', {}, 'ACLs'), obstacle, rules.node,
+    form(async () => {
+      showCommand('acl', 'add', who.value, what.value, where.value);
+      await change('add-rule', { user: who.value, operation: what.value, resource: where.value });
+      say('The ACL was added.');
+      await load();
+    }, whoLabel, whatLabel, whereLabel, element('button', {}, 'Allow'),
+    element('button', {
+      type: 'button',
+      onclick: () => attempt(async () => {
+        showCommand('acl', 'check', who.value, what.value, where.value);
+        const found = await all('allowed', { user: who.value, operation: what.value, resource: where.value });
+        say(found.map((line) => line.text).join('\n'));
+      }),
+    }, 'Check')));
+  await load();
+}

@@ -1,0 +1,98 @@
+// Builds elements. User data, such as keys, values and names, enters the page only as text: no
+// module uses innerHTML, and the server forbids inline scripts.
+
+export const main = document.getElementById('main');
+export const MAX_ROWS = 500;
+
+export function element(tag, attributes = {}, ...children) {
+  const node = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) {
+    if (name.startsWith('on')) {
+      node.addEventListener(name.slice(2), value);
+    } else if (value !== false && value !== undefined) {
+      node.setAttribute(name, value === true ? '' : value);
+    }
+  }
+  node.append(...children);
+  return node;
+}
+
+export function say(text, isAlarm = false) {
+  const message = document.getElementById('message');
+  message.textContent = text;
+  message.className = isAlarm ? 'alarm' : '';
+}
+
+/** Shows the equivalent command. */
+export function showCommand(...words) {
+  document.getElementById('command').textContent = `bin/millrace ${words.map(shellWord).join(' ')}`;
+}
+
+/** One word for bash and zsh, without characters that a terminal would obey when it is pasted. */
+function shellWord(word) {
+  if (/^[\w.,:=@%+/-]+$/.test(word)) {
+    return word;
+  }
+  if (!/\p{C}/u.test(word)) {
+    return `'${word.replaceAll("'", "'\\''")}'`;
+  }
+  const escaped = (letter) =>
+    [...new TextEncoder().encode(letter)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
+  return `$'${word.replace(/[\p{C}'\\!]/gu, escaped)}'`;
+}
+
+/** Runs the action of a button or form, and shows its error. */
+export async function attempt(work) {
+  try {
+    say('');
+    await work();
+  } catch (failure) {
+    if (failure.name !== 'AbortError') {
+      say(failure.message, true);
+    }
+  }
+}
+
+export const number = new Intl.NumberFormat();
+
+export function size(bytes) {
+  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+  const unit = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
+  return `${(bytes / 1000 ** unit).toFixed(unit && bytes / 1000 ** unit < 10 ? 1 : 0)} ${units[unit]}`;
+}
+
+/** A table. `columns`: the title, a function that renders a cell, and a CSS class. */
+export function table(caption, columns) {
+  const body = element('tbody');
+  const head = element('tr', {}, ...columns.map(([title, , kind = '']) =>
+    element('th', { scope: 'col', class: kind }, title)));
+  const node = element('div', { class: 'scroll', tabindex: '0', role: 'region', 'aria-label': caption },
+    element('table', {}, element('thead', {}, head), body));
+  const row = (line) => element('tr', {}, ...columns.map(([, cell, kind = '']) => {
+    const content = cell(line);
+    return content instanceof Node && content.nodeName === 'TD'
+      ? content : element('td', { class: kind }, content);
+  }));
+  return {
+    node,
+    add: (line) => body.append(row(line)),
+    addFirst: (line) => body.prepend(row(line)),
+    replace: (shown) => body.replaceChildren(...shown.map(row)),
+    clear: () => body.replaceChildren(),
+    rows: body.rows,
+  };
+}
+
+export function field(label, attributes, kind = '') {
+  const input = element(attributes.rows ? 'textarea' : 'input', attributes);
+  return [element('label', { class: kind }, label, input), input];
+}
+
+export function form(work, ...children) {
+  return element('form', {
+    onsubmit: (event) => {
+      event.preventDefault();
+      attempt(work);
+    },
+  }, ...children);
+}

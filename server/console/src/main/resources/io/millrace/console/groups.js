@@ -1,0 +1,20 @@
+// The list of consumer groups.
+import { all } from './api.js';
+import { MAX_ROWS, element, main, number, showCommand, table } from './dom.js';
+
+export async function showGroups() {
+  showCommand('group', 'lag');
+  const list = table('Groups', [
+    ['Group', (line) => element('a', { href: `#/group/${encodeURIComponent(line.group)}` }, line.group || '(no name)')],
+    ['State', (line) => line.state],
+    ['Lag', (line) => (line.behind < 0 ? 'unknown' : number.format(line.behind)), 'number'],
+  ]);
+  const none = element('p', { class: 'quiet' });
+  main.replaceChildren(element('h1', {}, 'Groups'), list.node, none);
+  const groups = await all('groups');
+  // An unknown lag comes first, because it may be the largest.
+  groups.sort((a, b) => (b.behind < 0) - (a.behind < 0) || b.behind - a.behind).slice(0, MAX_ROWS).forEach(list.add);
+  none.textContent = groups.length > MAX_ROWS
+    ? `${number.format(groups.length - MAX_ROWS)} more groups have less lag.`
+    : groups.length ? '' : 'There are no groups.';
+}

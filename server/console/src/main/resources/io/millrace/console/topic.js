@@ -1,0 +1,71 @@
+// The page of one topic.
+import { all, change } from './api.js';
+import { attempt, element, field, form, main, number, say, showCommand, size, table } from './dom.js';
+import { showRecords } from './records.js';
+import { showSettings } from './settings.js';
+
+/** The forms that add partitions, and copy or delete records. */
+function showWork(topic, section) {
+  const [countLabel, count] = field('New number of partitions', { type: 'number', min: 1, required: true });
+  const [beforeLabel, before] = field('Delete records before', { required: true, list: 'positions', placeholder: '-1d', autocomplete: 'off' });
+  const [toLabel, to] = field('Copy records to the topic', { required: true, autocomplete: 'off' });
+  const [sinceLabel, since] = field('starting at', { value: 'start', list: 'positions', autocomplete: 'off' });
+  const [withLabel, wanted] = field('that contain', { placeholder: 'anything', autocomplete: 'off' });
+  section.replaceChildren(element('h2', {}, 'More'),
+    form(async () => {
+      showCommand('topic', 'set', topic, '--partitions', count.value);
+      await change('grow', { topic, partitions: count.value });
+      say(`${topic} has ${count.value} partitions.`);
+    }, countLabel, element('button', {}, 'Add partitions')),
+    form(async () => {
+      // The command searches values only, and treats the text as a regular expression.
+      const pattern = wanted.value.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+      showCommand('copy', topic, to.value, `--from=${since.value}`, ...(pattern ? ['--grep', `(?i)${pattern}`] : []));
+      const answer = await change('copy', { topic, to: to.value, from: since.value, find: wanted.value });
+      say(`${number.format(answer.records)} records were copied to ${to.value}.${answer.warning ? ` But ${answer.warning}.` : ''}`);
+    }, toLabel, sinceLabel, withLabel, element('button', {}, 'Copy records')),
+    form(async () => {
+      if (confirm(`Delete the records of ${topic} before ${before.value}?`)) {
+        showCommand('topic', 'trim', topic, `--before=${before.value}`);
+        const answer = await change('trim', { topic, before: before.value });
+        say(`${number.format(answer.records)} records were deleted.`);
+      }
+    }, beforeLabel, element('button', { class: 'alarm' }, 'Delete records')));
+}
+
+export function showTopic(topic) {
+  const work = element('section');
+  const records = element('section');
+  const partitions = element('section');
+  const settings = element('section');
+  main.replaceChildren(element('h1', {}, topic), records, partitions, settings, work,
+    element('button', {
+      class: 'alarm',
+      type: 'button',
+      onclick: () => attempt(async () => {
+        if (confirm(`Delete topic ${topic} with all its records?`)) {
+          showCommand('topic', 'delete', topic);
+          await change('delete-topic', { topic });
+          location.hash = '#/topics';
+        }
+      }),
+    }, 'Delete this topic'));
+  showRecords(topic, records);
+  showWork(topic, work);
+  attempt(() => showPartitions(topic, partitions));
+  attempt(() => showSettings({ topic }, settings));
+}
+
+async function showPartitions(topic, section) {
+  const list = table('Partitions', [
+    ['Partition', (line) => number.format(line.partition), 'number'],
+    ['Leader', (line) => (line.leader < 0 ? 'none' : String(line.leader)), 'number'],
+    ['Replicas', (line) => line.replicas.slice(1, -1)],
+    ['In sync', (line) => line.inSync.slice(1, -1)],
+    ['First offset', (line) => number.format(line.start), 'number'],
+    ['End offset', (line) => number.format(line.end), 'number'],
+    ['Size on disk', (line) => size(line.bytes), 'number'],
+  ]);
+  section.replaceChildren(element('h2', {}, 'Partitions'), list.node);
+  (await all('partitions', { topic })).forEach(list.add);
+}

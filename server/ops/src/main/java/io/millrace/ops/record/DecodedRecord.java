@@ -1,0 +1,28 @@
+package io.millrace.ops.record;
+
+import io.millrace.client.record.StoredRecord;
+import io.millrace.schema.Decoded;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// A record with the JSON of its key and its value, each null unless a schema has decoded it.
+public record DecodedRecord(
+    StoredRecord<byte[], byte[]> stored, @Nullable Decoded key, @Nullable Decoded value) {
+
+  /// The record as filters see it: users search the decoded form.
+  public StoredRecord<byte[], byte[]> searched() throws IOException {
+    if (key == null && value == null) {
+      return stored;
+    }
+    return new StoredRecord<>(
+        stored.topic(),
+        stored.partition(),
+        stored.offset(),
+        stored.leaderEpoch(),
+        stored.timeMs(),
+        key == null ? stored.key() : key.text().getBytes(StandardCharsets.UTF_8),
+        value == null ? stored.value() : value.text().getBytes(StandardCharsets.UTF_8),
+        stored.headers());
+  }
+}

@@ -1,0 +1,5 @@
+/// Parses, prints, finds and copies records.
+@NullMarked
+package io.millrace.ops.record;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// Times, units and YAML, as users read and write them.
+@NullMarked
+package io.millrace.ops.text;
+
+import org.jspecify.annotations.NullMarked;

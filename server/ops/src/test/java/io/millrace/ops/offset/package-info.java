@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.ops.offset;
+
+import org.jspecify.annotations.NullMarked;

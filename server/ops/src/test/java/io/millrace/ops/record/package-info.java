@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.ops.record;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.ops.text;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,13 @@
+package io.millrace.schema;
+
+import java.io.IOException;
+
+/// A key or a value as JSON.
+///
+/// @param json one line, without characters that a terminal would obey
+public record Decoded(SchemaId schemaId, String json) {
+  /// The text that searches match: the JSON, but a plain string without its quotes.
+  public String text() throws IOException {
+    return json.startsWith("\"") ? Json.tree(json).asText() : json;
+  }
+}

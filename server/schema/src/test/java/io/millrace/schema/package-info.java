@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.schema;
+
+import org.jspecify.annotations.NullMarked;
