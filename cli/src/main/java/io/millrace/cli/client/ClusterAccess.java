@@ -12,6 +12,8 @@ import java.util.StringJoiner;
 /// @param settings those of the file of `--config`, which is read once, since it may be a pipe
 public record ClusterAccess(
     String bootstrap, Map<String, String> settings, ClientSecurity security) {
+  /// Validates the addresses against the settings.
+  ///
   /// @param addressOption and `fileOption` are named in messages
   /// @throws IllegalArgumentException with a message for the user
   public static ClusterAccess of(

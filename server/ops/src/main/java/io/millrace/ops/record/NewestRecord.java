@@ -30,6 +30,8 @@ public final class NewestRecord {
     return find(client, topic, record -> Arrays.equals(record.key(), wanted), new AtomicLong());
   }
 
+  /// Returns the newest matching record.
+  ///
   /// @param searched counts the records that are read
   public static Optional<StoredRecord<byte[], byte[]>> find(
       Client client,

@@ -40,6 +40,8 @@ public final class RetentionWarning {
     this.warnings = warnings;
   }
 
+  /// Warns if the record is the first that retention may delete at once.
+  ///
   /// @param time of a record that is about to be sent; null if it gets a new one
   public void check(@Nullable Instant time) {
     if (hasWarned || time == null) {
