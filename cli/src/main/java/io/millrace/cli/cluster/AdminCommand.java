@@ -48,7 +48,7 @@ abstract class AdminCommand implements Callable<Integer> {
 
   private static Cluster connect(ClusterAccess to) {
     return new Cluster(
-        new JdkHost((_, failure) -> failure.printStackTrace()),
+        JdkHost.brief((_, failure) -> failure.printStackTrace()),
         new ClusterSettings(
             Net.Endpoint.parseAll(to.bootstrap()),
             "millrace-cluster",
