@@ -84,6 +84,7 @@ public final class SecurityFile {
       checkName(name);
       settings.put(name, properties.getProperty(name));
     }
+    checkProtocolName(settings);
     ConfigProviders providers = new ConfigProviders(settings, new UserFiles());
     settings.replaceAll(
         (name, value) -> USED.matcher(name).matches() ? resolve(providers, name, value) : value);
@@ -98,6 +99,21 @@ public final class SecurityFile {
       throw new IllegalArgumentException(
           "the name of " + visible + " has a character that is not ASCII: type it again");
     }
+  }
+
+  /// A file that asks for TLS or SASL under another name must not lead to a plaintext connection.
+  private static void checkProtocolName(Map<String, String> settings) {
+    settings.forEach(
+        (name, value) -> {
+          String plain = name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".");
+          if (!settings.containsKey(PROTOCOL)
+              && (plain.equals(PROTOCOL) || plain.endsWith("." + PROTOCOL))
+              && !value.strip().equalsIgnoreCase("PLAINTEXT")) {
+            throw new IllegalArgumentException(
+                "%s would be ignored, and the connection would be plaintext: add %s=%s"
+                    .formatted(name, PROTOCOL, value.strip()));
+          }
+        });
   }
 
   /// Other text in braces stays, as with Kafka's clients: it may be part of a password.

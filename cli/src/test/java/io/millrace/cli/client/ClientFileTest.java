@@ -73,6 +73,11 @@ final class ClientFileTest {
         .hasMessageContaining("save it as UTF-8");
     assertThatThrownBy(() -> access("\u200bsecurity.protocol=SSL"))
         .hasMessageContaining("not ASCII");
+    for (String name :
+        List.of("SECURITY.PROTOCOL", "security_protocol", "producer.security.protocol")) {
+      assertThatThrownBy(() -> access(name + "=SSL"))
+          .hasMessageContaining("add security.protocol=SSL");
+    }
     assertThatThrownBy(() -> access(Map.of(), "-b", "SSL://a:1"))
         .hasMessageContaining("security.protocol=SSL");
     assertThat(access("security.protocol=SSL\nbootstrap.servers=SSL://a:1, SSL://b:2").bootstrap())

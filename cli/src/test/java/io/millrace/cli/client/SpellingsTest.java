@@ -44,6 +44,8 @@ final class SpellingsTest {
     "retention.ms, 1.5h, 5400000",
     "retention.ms, -1, -1",
     "retention.ms, 1GB, 1GB",
+    "retention.ms, 1M, 1M",
+    "retention.bytes, 1M, 1048576",
     "log.retention.hours, 2w, 336",
     "log.retention.hours, 90m, 90m",
     "retention.bytes, 1GB, 1073741824",

@@ -9,6 +9,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +25,20 @@ public sealed interface Position {
 
   record End() implements Position {}
 
-  record At(long offset) implements Position {}
+  record At(long offset) implements Position {
+    /// Refuses what `date +%s` prints if no partition is that long. Clamped to the end, it would
+    /// skip or delete every record. A round number is a common way to say "the end", and passes.
+    void refuseIfMistakenTime(Collection<Long> clamped) {
+      boolean looksLikeSeconds =
+          offset > 1_500_000_000L && offset < 2_147_483_647L && offset % 10_000_000 != 0;
+      if (looksLikeSeconds && !clamped.isEmpty() && Collections.max(clamped) < offset) {
+        throw new ClientException.Refused(
+            ErrorCode.OFFSET_OUT_OF_RANGE,
+            "offset %d is past the end of every partition; for a time, write %s; for the end, write 'end'"
+                .formatted(offset, Instant.ofEpochSecond(offset)));
+      }
+    }
+  }
 
   record Last(long records) implements Position {}
 
@@ -61,7 +75,11 @@ public sealed interface Position {
       case Start start -> offsets.start(partitions);
       case End end -> offsets.end(partitions);
       case Since since -> offsets.since(partitions, since.time);
-      case At at -> within(offsets, partitions, (first, last) -> at.offset);
+      case At at -> {
+        Map<TopicPartition, Long> found = within(offsets, partitions, (first, last) -> at.offset);
+        at.refuseIfMistakenTime(found.values());
+        yield found;
+      }
       case Last last -> last(client, offsets, partitions, last.records);
     };
   }

@@ -41,7 +41,9 @@ public final class SettingUnits {
   /// rejects the unconverted value, and names the setting.
   public static String plain(String name, String value) {
     Matcher amount = AMOUNT.matcher(value.strip().toLowerCase(Locale.ROOT));
-    if (!amount.matches()) {
+    // In a time, M may mean months as well as minutes.
+    boolean isAmbiguous = value.strip().endsWith("M") && !SIZE_NAME.matcher(name).matches();
+    if (!amount.matches() || isAmbiguous) {
       return value;
     }
     Long wanted = NAME_ENDINGS.get(name.substring(name.lastIndexOf('.') + 1));

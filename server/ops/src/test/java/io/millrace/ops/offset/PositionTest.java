@@ -2,9 +2,12 @@ package io.millrace.ops.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,5 +36,15 @@ final class PositionTest {
   @ValueSource(strings = {"", "tomorrow", "2026-13-01", "-1x", "+5", "18:00"})
   void whatIsNoPlaceIsRefused(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Position.parse(text, NOW, ZONE));
+  }
+
+  @Test
+  void refusesEpochSecondsThatNoPartitionReaches() {
+    Position.At seconds = new Position.At(1_766_750_401);
+    assertThatThrownBy(() -> seconds.refuseIfMistakenTime(List.of(0L, 40L)))
+        .hasMessageContaining("for a time, write 2025-12-26T12:00:01Z");
+    seconds.refuseIfMistakenTime(List.of(40L, 1_766_750_401L));
+    new Position.At(2_000_000_000).refuseIfMistakenTime(List.of(40L));
+    new Position.At(Integer.MAX_VALUE).refuseIfMistakenTime(List.of(40L));
   }
 }
