@@ -17,10 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Passes records to a program's handlers in their formats, and puts aside those that have failed
-/// for good.
+/// Decodes records for the application's handlers, and dead-letters or skips records that have
+/// failed permanently.
 ///
-/// @param deadLetters null to leave such records out
+/// @param deadLetters the dead-letter topic, or null to skip such records
 record Bridges<K, V>(
     Consuming client, Sources<K, V> sources, String groupId, @Nullable String deadLetters) {
   /// An exception may quote the whole record, and the dead letter has to fit into its topic.
@@ -111,7 +111,7 @@ record Bridges<K, V>(
     headers.add(Header.of("dead-letter-reason", why));
     headers.add(Header.of("dead-letter-time", record.time().toString()));
     headers.add(Header.of("dead-letter-attempts", Integer.toString(HandlerCalls.attempt())));
-    // With its old time, the retention of the dead-letter topic could delete it at once.
+    // Use a new timestamp: with the original one, retention could delete the dead letter at once.
     client
         .forward()
         .accept(deadLetters, NewRecord.of(record.key(), record.value()).withHeaders(headers));

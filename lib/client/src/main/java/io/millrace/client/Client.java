@@ -30,7 +30,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A client of a cluster. It is safe for use by any number of threads, and a program needs one.
+/// The entry point for producing, consuming and administration. A client is thread-safe, so an
+/// application needs only one per cluster.
 ///
 /// ```java
 /// try (Client client = Client.connect("127.0.0.1:9092")) {
@@ -52,11 +53,11 @@ public final class Client implements AutoCloseable {
   @GuardedBy("lock")
   private @Nullable Producer producer;
 
-  /// What has to end before the connections do.
+  /// Closed before the connections are.
   @GuardedBy("lock")
   private final List<Subscription> subscriptions = new ArrayList<>();
 
-  /// Whether no more subscriptions begin. Those that end may still send.
+  /// Whether new subscriptions are rejected. Subscriptions that are closing may still send.
   @GuardedBy("lock")
   private boolean isClosing;
 
@@ -69,9 +70,9 @@ public final class Client implements AutoCloseable {
     this.push = settings.pushesMetrics() ? new MetricsPush(cluster) : null;
   }
 
-  /// A client with the usual settings. It connects when it is first used.
+  /// Creates a client with the default settings. It connects on first use.
   ///
-  /// @param bootstrap addresses of some nodes, such as `host1:9092,host2:9092`
+  /// @param bootstrap the bootstrap servers, such as `host1:9092,host2:9092`
   public static Client connect(String bootstrap) {
     return connect(ClientSettings.of(bootstrap));
   }
@@ -85,17 +86,19 @@ public final class Client implements AutoCloseable {
         settings);
   }
 
-  /// A client that reaches time, threads and sockets through `host`, as in a simulation.
+  /// Creates a client that gets its clock, threads and sockets from `host`, for example in a
+  /// simulation.
   public static Client on(Host host, ClientSettings settings) {
     return new Client(host, settings);
   }
 
-  /// A topic whose keys and values are text.
+  /// Returns a handle for a topic whose keys and values are UTF-8 strings.
   public Topic<String, String> topic(String name) {
     return topic(name, Format.text(), Format.text());
   }
 
-  /// A topic. Nothing is asked or created until it is used.
+  /// Returns a handle for a topic with the given key and value formats. No request is sent and no
+  /// topic is created until the handle is used.
   public <K, V> Topic<K, V> topic(String name, Format<K> keys, Format<V> values) {
     return new Topic<>(
         this::producer,
@@ -105,86 +108,89 @@ public final class Client implements AutoCloseable {
         null);
   }
 
-  /// Reads several topics as one member of a group, each in its own formats. [Topic#consume] reads
-  /// one.
+  /// Consumes several topics as one member of a consumer group. Each topic keeps its own formats.
+  /// For a single topic, use [Topic#consume].
   public <K, V> Consumption<K, V> consume(String groupId, List<Topic<K, V>> topics) {
     return new Consumption<>(
         consuming(), Sources.named(groupId, topics.stream().map(Topic::codec).toList()), groupId);
   }
 
-  /// Reads all topics whose whole name matches a pattern, also those that are created later.
-  /// Internal topics and the subscription's own dead-letter topic are left out.
+  /// Consumes all topics whose entire name matches a pattern, including topics created later.
+  /// Internal topics and the subscription's own dead-letter topic are excluded.
   public <K, V> Consumption<K, V> consumeMatching(
       String groupId, Pattern topics, Format<K> keys, Format<V> values) {
     return new Consumption<>(consuming(), Sources.matching(topics, keys, values), groupId);
   }
 
-  /// The same for keys and values that are text.
+  /// Consumes all topics that match a pattern, with UTF-8 strings as keys and values.
   public Consumption<String, String> consumeMatching(String groupId, Pattern topics) {
     return consumeMatching(groupId, topics, Format.text(), Format.text());
   }
 
-  /// The current value of a metric.
+  /// Returns the current value of a metric.
   public long metric(Metric metric) {
     return cluster.observation().metrics().get(metric);
   }
 
-  /// Transactions under an id that belongs to this program alone. What its last user left open is
-  /// aborted with the first one.
+  /// Returns a transactional producer. No other application may use the same transactional id. The
+  /// first transaction aborts any transaction that the id's previous user left open.
   public Transactions transactions(String transactionalId) {
     return transactions(transactionalId, Transactions.TIMEOUT);
   }
 
-  /// Transactions that the cluster aborts when they are open for longer than `timeout`.
+  /// Returns a transactional producer whose transactions the cluster aborts if they stay open
+  /// longer than `timeout`.
   public Transactions transactions(String transactionalId, Duration timeout) {
     return new Transactions(
         new TransactionalProducer(cluster, settings.produce(), transactionalId, timeout));
   }
 
-  /// Topics, settings and groups, to look at and to change.
+  /// Returns the admin API, which manages topics, settings and consumer groups.
   public Admin admin() {
     return Admin.of(cluster);
   }
 
-  /// The partitions of a topic, with who leads them.
+  /// Returns a topic's partitions and their leaders.
   ///
-  /// @throws ClientException.Refused if there is no such topic
+  /// @throws ClientException.Refused if the topic does not exist
   public TopicView describe(String topic) {
     return cluster.metadata().describe(topic, cluster.patience());
   }
 
-  /// The nodes that serve clients.
+  /// Returns the cluster's brokers.
   public List<Node> nodes() {
     return List.copyOf(cluster.nodes());
   }
 
-  /// Where partitions begin and end for readers of this client: before the first open transaction,
-  /// if they leave out what belongs to it. [Admin#offsets] has the ends of the logs.
+  /// Returns the offset lookup for this client's isolation level. If the client reads only
+  /// committed records, a partition ends at its last stable offset. [Admin#offsets] ignores open
+  /// transactions.
   public Offsets offsets() {
     return new Offsets(cluster, settings.fetch().committedOnly());
   }
 
-  /// The records of any partitions, as bytes. [Topic#read] is the usual way.
+  /// Reads raw records from arbitrary partitions. Most applications use [Topic#read] instead.
   ///
-  /// @param positions where to begin
-  /// @param ends where to stop; partitions that are not here go on for ever
+  /// @param positions the offset to start at in each partition
+  /// @param ends the offset to stop before; a partition without an entry is followed indefinitely
   public RecordStream stream(Map<TopicPartition, Long> positions, Map<TopicPartition, Long> ends) {
     Fetcher fetcher = new Fetcher(cluster, settings.fetch(), Reset.START);
     return new RecordStream(fetcher, cluster.host().clock(), positions, ends);
   }
 
-  /// The offsets at which the last `records` records before `ends` begin, as [Reading#last] finds
-  /// them.
+  /// Returns, for each partition, the offset of the first of the last `records` records before
+  /// `ends`. Records are counted as in [Reading#last].
   public Map<TopicPartition, Long> lastRecords(Map<TopicPartition, Long> ends, long records) {
     return LastRecords.before(cluster, settings.fetch(), ends, records);
   }
 
-  /// The deadline for a wait that begins now.
+  /// Returns the deadline that is `limit` from now.
   public Deadline in(Duration limit) {
     return cluster.host().clock().deadlineIn(limit);
   }
 
-  /// Waits until a node of the cluster answers. Everything else does so, too, and for longer.
+  /// Waits until a broker responds. Calling this is optional: other calls also wait for the
+  /// cluster, with a longer timeout.
   public void awaitCluster(Duration limit) {
     cluster.versions(in(limit));
   }
@@ -230,14 +236,14 @@ public final class Client implements AutoCloseable {
     topic(topic, Format.bytes(), Format.bytes()).send(record);
   }
 
-  /// Waits until everything that was sent so far is acknowledged or has failed.
+  /// Waits until every record sent so far is acknowledged or has failed.
   public void flush() {
     producer().flush();
   }
 
-  /// Ends the subscriptions, sends what still waits, and then ends all connections. Returns when
-  /// that is done, whichever thread has begun it. In a handler or a callback it returns at once,
-  /// and closing goes on in the background.
+  /// Closes the subscriptions, sends the buffered records, and closes all connections. Blocks until
+  /// that is done, even if another thread called it first. Called from a handler or a callback, it
+  /// returns immediately and closing continues in the background.
   @Override
   public void close() {
     List<Subscription> open = endSubscriptions();

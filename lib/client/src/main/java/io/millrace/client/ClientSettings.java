@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of a client. Each has a value that suits most programs.
+/// A client's settings. The defaults suit most applications.
 public final class ClientSettings {
   private final List<Net.Endpoint> bootstrap;
   private String clientId = "millrace";
@@ -46,56 +46,58 @@ public final class ClientSettings {
     this.bootstrap = bootstrap;
   }
 
-  /// Settings for a cluster.
+  /// Returns the default settings for a cluster.
   ///
-  /// @param bootstrap addresses of some of its nodes, such as `host1:9092,host2:9092`
+  /// @param bootstrap the bootstrap servers, such as `host1:9092,host2:9092`
   public static ClientSettings of(String bootstrap) {
     return new ClientSettings(Net.Endpoint.parseAll(bootstrap));
   }
 
-  /// What nodes call this program in their logs, metrics and quotas.
+  /// Sets the client id, which identifies this application in the brokers' logs, metrics and
+  /// quotas.
   public ClientSettings clientId(String id) {
     clientId = id;
     return this;
   }
 
-  /// Where this program runs. Replicas there are read in place of the leader if the cluster is set
-  /// up for it.
+  /// Sets the rack that this application runs in. If the cluster is configured for follower
+  /// fetching, the client reads from replicas in that rack instead of the leader.
   public ClientSettings rack(String name) {
     rack = name;
     return this;
   }
 
-  /// How long a node may take to answer before it counts as gone.
+  /// Sets how long to wait for a response before the broker is considered unreachable.
   public ClientSettings requestTimeout(Duration limit) {
     requestTimeout = limit;
     return this;
   }
 
-  /// How long a record may take until it is acknowledged, with all that is tried for it.
+  /// Sets the maximum time from sending a record to its acknowledgement, including all retries.
   public ClientSettings deliveryTimeout(Duration limit) {
     deliveryTimeout = limit;
     return this;
   }
 
-  /// Whether the first use of a topic may create it, if the cluster allows that. One that was
-  /// deleted comes back when a record is sent to it or somebody begins to read it, and not for
-  /// those who have used it before and go on.
+  /// Sets whether the first use of a topic creates it, provided the cluster allows automatic topic
+  /// creation. A deleted topic is recreated by a new send or a new reader, but not by retries or by
+  /// readers that were already running.
   public ClientSettings createTopics(boolean isAllowed) {
     createsTopics = isAllowed;
     return this;
   }
 
-  /// Who has to have a record before it counts as sent. Anything but `ALL` can lose records, and
-  /// may have them twice or in another order.
+  /// Sets which replicas must have a record before it is acknowledged. With anything but `ALL`,
+  /// records can be lost, duplicated or reordered.
   public ClientSettings acks(Acks who) {
     acks = who;
     return this;
   }
 
-  /// How batches are compressed. Codecs other than gzip need their library on the class path.
+  /// Sets the compression codec for batches. Codecs other than gzip need their library on the class
+  /// path.
   ///
-  /// @throws ClientException.Refused if it is not there
+  /// @throws ClientException.Refused if the library is missing
   public ClientSettings compression(Compression codec) {
     try {
       codec.compress(ByteBuffer.allocate(1), codec.defaultLevel());
@@ -106,56 +108,61 @@ public final class ClientSettings {
     return this;
   }
 
-  /// Up to which size records for a partition share a batch. Larger ones take less work for all.
+  /// Sets the size limit of a batch of records for one partition. Larger batches mean less work for
+  /// the client and the brokers.
   public ClientSettings batchBytes(int size) {
     batchBytes = size;
     return this;
   }
 
-  /// How much may wait to be sent, and about how much is read ahead. Each partition may have a
-  /// batch waiting in any case, so that none is held up by others.
+  /// Sets the size of the send buffer, and the approximate limit for prefetched records. Each
+  /// partition can buffer one batch even when the buffer is full, so that partitions do not block
+  /// each other.
   public ClientSettings bufferBytes(long size) {
     bufferBytes = size;
     return this;
   }
 
-  /// Whether readers leave out what belongs to open and aborted transactions.
+  /// Sets whether readers see only committed records, and none of open or aborted transactions
+  /// (Kafka's `read_committed`).
   public ClientSettings committedOnly(boolean value) {
     committedOnly = value;
     return this;
   }
 
-  /// Encrypts all connections. The nodes need certificates of an authority that the JDK trusts.
+  /// Encrypts all connections with TLS. The brokers' certificates must come from a certificate
+  /// authority that the JDK trusts.
   public ClientSettings tls() {
     return tls(TlsSettings.client());
   }
 
-  /// Encrypts all connections, with certain authorities or a certificate of this program.
+  /// Encrypts all connections with TLS, using specific certificate authorities or a client
+  /// certificate (mTLS).
   public ClientSettings tls(TlsSettings how) {
     security = new ClientSecurity(Optional.of(how), security.credentials());
     return this;
   }
 
-  /// Logs in with a password, which is proven and not sent (SCRAM-SHA-512).
+  /// Authenticates with SASL SCRAM-SHA-512, which does not send the password.
   public ClientSettings login(String user, String password) {
     return login(Credentials.scram(Scram.SHA_512, user, password));
   }
 
-  /// Logs in another way.
+  /// Authenticates with other SASL credentials.
   public ClientSettings login(Credentials how) {
     security = new ClientSecurity(security.tls(), Optional.of(how));
     return this;
   }
 
-  /// Protects connections as settings of Kafka's clients say, such as `security.protocol` and
-  /// `sasl.jaas.config`.
+  /// Configures encryption and authentication from Kafka client properties, such as
+  /// `security.protocol` and `sasl.jaas.config`.
   public ClientSettings security(ClientSecurity how) {
     security = how;
     return this;
   }
 
-  /// How often to look for new partitions of topics that are followed, and for new topics that
-  /// match a pattern.
+  /// Sets how often the client checks for new partitions of the topics it follows, and for new
+  /// topics that match a pattern.
   public ClientSettings discoveryInterval(Duration interval) {
     if (!interval.isPositive()) {
       throw new IllegalArgumentException("discoveryInterval " + interval + " is not positive");
@@ -164,26 +171,27 @@ public final class ClientSettings {
     return this;
   }
 
-  /// Receives every event of the client, such as retries, failed handlers and rebalances.
+  /// Sets a listener that receives every client event, such as retries, handler failures and
+  /// rebalances.
   public ClientSettings listener(ClientListener receiver) {
     listener = receiver;
     return this;
   }
 
-  /// Whether events are logged to the `System.Logger` named `io.millrace.client`. A program that
-  /// reports them in its [#listener] turns that off.
+  /// Sets whether events are logged to the `System.Logger` named `io.millrace.client`. Turn this
+  /// off if your [#listener] reports them.
   public ClientSettings logEvents(boolean value) {
     logsEvents = value;
     return this;
   }
 
-  /// Is called around each send and each call of a handler.
+  /// Sets a tracer, which is called around each send and each handler call.
   public ClientSettings tracer(Tracer hooks) {
     tracer = hooks;
     return this;
   }
 
-  /// Whether the client pushes its metrics to a cluster that asks for them (KIP-714).
+  /// Sets whether the client pushes its metrics to a cluster that requests them (KIP-714).
   public ClientSettings pushMetrics(boolean value) {
     pushesMetrics = value;
     return this;

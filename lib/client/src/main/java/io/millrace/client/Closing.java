@@ -5,8 +5,8 @@ import io.millrace.host.Tasks;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The end of something that several threads may close: the first one does the work, and all of
-/// them return when it is finished.
+/// Lets several threads close the same object: the first does the work, and all return when it is
+/// finished.
 final class Closing {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition finished = lock.newCondition();
@@ -17,9 +17,9 @@ final class Closing {
   @GuardedBy("lock")
   private boolean isFinished;
 
-  /// An interrupt does not cut it short: an interrupted program has to leave its group too.
+  /// Ignores interrupts, because an interrupted application must still leave its group.
   ///
-  /// @param mayWait false on a thread that the work waits for. It then runs on a task of its own
+  /// @param mayWait false if the work waits for the calling thread; it then runs on its own task
   void close(Tasks tasks, boolean mayWait, Runnable work) {
     boolean isFirst;
     lock.lock();

@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the records of a topic into bytes and back.
+/// Serializes and deserializes a topic's records.
 record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
-  /// @param chooser null for the usual partitioner
+  /// @param chooser null for the default partitioner
   Outgoing encode(
       NewRecord<K, V> record, @Nullable PartitionChooser<K, V> chooser, Observation observation) {
     K key = record.key();
@@ -57,7 +57,7 @@ record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
             .toList();
   }
 
-  /// Throws [ClientException.Unreadable] if a format refuses the bytes.
+  /// Throws [ClientException.Unreadable] if a format rejects the bytes.
   StoredRecord<K, V> decode(StoredRecord<byte[], byte[]> raw) {
     byte[] key = raw.key();
     byte[] value = raw.value();

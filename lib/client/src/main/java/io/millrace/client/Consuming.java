@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 
 /// The parts of a client that its subscriptions use.
 ///
-/// @param forward sends a record to a topic, and waits for that
-/// @param register has a subscription end before the connections do. Throws
-///   [io.millrace.client.error.ClientException.Closed] if these are about to end
+/// @param forward sends a record to a topic and waits for the acknowledgement
+/// @param register registers a subscription to be closed before the connections. Throws
+///   [io.millrace.client.error.ClientException.Closed] if the client is already closing
 record Consuming(
     Cluster cluster,
     FetchSettings settings,

@@ -31,12 +31,12 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads topics as a member of a group: the programs that name the same group share their
-/// partitions.
+/// Configures and starts a member of a consumer group. Members with the same group id share the
+/// partitions of their topics.
 ///
-/// Each record goes to a handler, many at a time. There is no loop to be kept running: how long a
-/// handler takes concerns only the records that wait for it. Offsets are committed when handlers
-/// return, and never beyond a record that is not done.
+/// The client passes each record to a handler, and can run many handlers concurrently. There is no
+/// poll loop: a slow handler delays only the records ordered after its own. Offsets are committed
+/// after handlers return, and never past an unfinished record.
 ///
 /// ```java
 /// try (Subscription billing =
@@ -47,31 +47,31 @@ import org.jspecify.annotations.Nullable;
 public final class Consumption<K, V> {
   private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
-  /// A program's code for handling a record.
+  /// Handles one record.
   @FunctionalInterface
   public interface RecordHandler<K, V> {
-    /// Any exception means that the record is not done.
+    /// Handles a record. Any exception counts as a failed attempt.
     void handle(StoredRecord<K, V> record) throws Exception;
   }
 
-  /// A program's code for handling a record in a transaction.
+  /// Handles one record inside a transaction.
   @FunctionalInterface
   public interface TransactionalHandler<K, V> {
-    /// Any exception aborts the transaction.
+    /// Handles a record. Any exception aborts the transaction.
     void handle(StoredRecord<K, V> record, Transaction transaction) throws Exception;
   }
 
-  /// Handles a record, and commits it now, later or never.
+  /// Handles one record, and decides if and when to commit its offset.
   @FunctionalInterface
   public interface ManualHandler<K, V> {
-    /// Any exception means that the record is tried again.
+    /// Handles a record. Any exception causes the record to be retried.
     void handle(StoredRecord<K, V> record, Checkpoint checkpoint) throws Exception;
   }
 
-  /// A program's code for handling several records of one partition, in their order.
+  /// Handles a batch of records from one partition, in offset order.
   @FunctionalInterface
   public interface BatchHandler<K, V> {
-    /// Any exception means that none of the records is done.
+    /// Handles a batch. Any exception counts as a failed attempt for all its records.
     void handle(List<StoredRecord<K, V>> records) throws Exception;
   }
 
@@ -89,7 +89,7 @@ public final class Consumption<K, V> {
   private Duration sessionTimeout = GroupSettings.SESSION_TIMEOUT;
   private Duration handOver = Duration.ofMinutes(1);
 
-  /// Where a new group begins, unless it is at the end; null for the start of the logs.
+  /// The start time for a new group, unless it starts at the end; null for the earliest offset.
   private @Nullable Instant since;
 
   private boolean isFromEnd;
@@ -104,14 +104,14 @@ public final class Consumption<K, V> {
     this.groupId = groupId;
   }
 
-  /// Which records wait for each other; by default those with the same key.
+  /// Sets which records are handled in order. By default, records with the same key are.
   public Consumption<K, V> order(Order which) {
     order = which;
     return this;
   }
 
-  /// How many handlers may run at a time; by default one. They run on virtual threads, so thousands
-  /// are fine.
+  /// Sets the maximum number of concurrent handler calls; the default is one. Handlers run on
+  /// virtual threads, so thousands are fine.
   public Consumption<K, V> concurrency(int most) {
     if (most < 1) {
       throw new IllegalArgumentException("concurrency " + most + " is below 1");
@@ -120,98 +120,103 @@ public final class Consumption<K, V> {
     return this;
   }
 
-  /// What happens when a handler fails; by default the record is tried until it succeeds. After the
-  /// last attempt a record needs a place to go: [#deadLetters] or [#leaveOut].
+  /// Sets the retry policy for failed handler calls. By default a record is retried until it
+  /// succeeds. A limited number of attempts requires [#deadLetters] or [#leaveOut].
   public Consumption<K, V> retry(Retry how) {
     retry = how;
     return this;
   }
 
-  /// Names the failures that another attempt would not help, such as `e -> e instanceof
-  /// ValidationException`. Their records go at once to [#deadLetters] or [#leaveOut]. Several calls
-  /// add up.
+  /// Marks failures as not retriable, for example `e -> e instanceof ValidationException`. Their
+  /// records go straight to [#deadLetters] or [#leaveOut]. If called several times, a failure has
+  /// to match only one predicate.
   public Consumption<K, V> noRetryIf(Predicate<Throwable> failure) {
     isFinal = isFinal == null ? failure : isFinal.or(failure);
     return this;
   }
 
-  /// Is told of partitions that this member gets, before any of their records is handled.
+  /// Sets the callback for partitions assigned to this member. It runs before any of their records
+  /// is handled.
   public Consumption<K, V> onAssigned(PartitionsHandler handler) {
     onAssigned = handler;
     return this;
   }
 
-  /// Is told of partitions that this member gives up, also when it is closed: after their handlers
-  /// have returned, and before their offsets are committed. If it throws, they are not.
+  /// Sets the callback for partitions revoked from this member, including on close. It runs after
+  /// their handlers have returned and before their offsets are committed. If it throws, the offsets
+  /// are not committed.
   public Consumption<K, V> onRevoked(PartitionsHandler handler) {
     onRevoked = handler;
     return this;
   }
 
-  /// Is told of partitions that others may have already, because this member was silent for too
-  /// long or has failed. Nothing of them can be committed. By default [#onRevoked] is told.
+  /// Sets the callback for partitions that may already belong to other members, because this
+  /// member's session timed out or the member failed. Their offsets can no longer be committed.
+  /// Defaults to the [#onRevoked] callback.
   public Consumption<K, V> onLost(PartitionsHandler handler) {
     onLost = handler;
     return this;
   }
 
-  /// Sends records that were tried in vain to another topic, with the time of their failure. Their
-  /// headers say where they come from, their old time, and the reason.
+  /// Sends records whose last attempt has failed to a dead-letter topic, timestamped with the time
+  /// of the failure. Headers carry the record's origin, its original timestamp and the reason.
   public Consumption<K, V> deadLetters(String toTopic) {
     deadLetters = toTopic;
     return this;
   }
 
-  /// Leaves out records that were tried in vain.
+  /// Skips records whose last attempt has failed.
   public Consumption<K, V> leaveOut() {
     leavesOut = true;
     return this;
   }
 
-  /// Commits records before they are handled: none is handled twice, and those that are being
-  /// handled when the program ends are lost. Otherwise every record is handled at least once.
+  /// Commits offsets before their records are handled. No record is handled twice, but records in
+  /// progress when the process dies are lost. The default is at-least-once.
   public Consumption<K, V> atMostOnce() {
     isAtMostOnce = true;
     return this;
   }
 
-  /// A name for this member that stays the same over restarts. If it is back within the session
-  /// timeout it keeps its partitions, and the other members are not disturbed.
+  /// Enables static membership (Kafka's `group.instance.id`) under a name that stays the same
+  /// across restarts. A member that returns within the session timeout keeps its partitions,
+  /// without a rebalance.
   public Consumption<K, V> member(String name) {
     instanceId = name;
     return this;
   }
 
-  /// How long a member may be silent until others get its partitions. It counts only on clusters
-  /// without the consumer protocol (KIP-848); on others the cluster decides, and a warning says so.
+  /// Sets how long the group waits for a heartbeat before it reassigns this member's partitions.
+  /// Applies only to clusters without the consumer protocol (KIP-848). Otherwise the cluster sets
+  /// the timeout, and the client logs a warning.
   public Consumption<K, V> sessionTimeout(Duration limit) {
     sessionTimeout = limit;
     return this;
   }
 
-  /// How long records may be worked on whose partition is taken away.
+  /// Sets how long running handlers get to finish when their partition is revoked.
   public Consumption<K, V> handOver(Duration limit) {
     handOver = limit;
     return this;
   }
 
-  /// Where a new group begins: with the first records that are not older than this. By default with
-  /// the oldest that are left.
+  /// Starts a group without committed offsets at the first records whose timestamp is at or after
+  /// `time`. By default it starts at the earliest offset.
   public Consumption<K, V> from(Instant time) {
     since = time;
     isFromEnd = false;
     return this;
   }
 
-  /// Has a new group begin with what comes from now on. Partitions and topics that are added while
-  /// the subscription runs are read from their beginning.
+  /// Starts a group without committed offsets at the latest offset. Partitions and topics added
+  /// while the subscription runs are read from the beginning.
   public Consumption<K, V> fromEnd() {
     isFromEnd = true;
     return this;
   }
 
-  /// Reads only these partitions of each topic, and leaves membership alone: the group keeps the
-  /// offsets, and this program assigns the partitions itself.
+  /// Assigns these partitions of each topic manually. The client does not join the group, but still
+  /// commits its offsets there.
   public Consumption<K, V> partitions(List<Integer> indexes) {
     if (sources.pattern() != null) {
       throw new IllegalStateException("partitions(...) needs named topics, not a pattern");
@@ -220,15 +225,15 @@ public final class Consumption<K, V> {
     return this;
   }
 
-  /// Joins the group and begins to work.
+  /// Joins the group and starts passing records to `handler`.
   public Subscription start(RecordHandler<K, V> handler) {
     WorkSettings settings = settings(order == null ? Order.KEY : order);
     return begin(parts -> GroupWork.of(parts, settings, bridges().single(handler)));
   }
 
-  /// Joins the group and hands out the records of each partition in batches, one at a time. If a
-  /// batch has had its attempts, its records are handed out one by one, so that only those at fault
-  /// are given up.
+  /// Joins the group and passes each partition's records to `handler` in batches, one batch at a
+  /// time. When a batch runs out of attempts, its records are retried individually, so that only
+  /// the failing ones are dead-lettered or skipped.
   ///
   /// @param maxWait how long a batch with fewer than `maxRecords` waits for more
   public Subscription startBatches(int maxRecords, Duration maxWait, BatchHandler<K, V> handler) {
@@ -240,9 +245,9 @@ public final class Consumption<K, V> {
     return begin(parts -> GroupWork.inBatches(parts, settings, batching));
   }
 
-  /// Joins the group and handles every record exactly once: what the handler sends in the
-  /// transaction counts together with the offset of the record, or neither does. Each partition has
-  /// one handler at a time. What a handler does elsewhere may happen again.
+  /// Joins the group and handles every record exactly once: the records that the handler sends in
+  /// the transaction are committed atomically with the input record's offset. Each partition runs
+  /// one handler at a time. Side effects outside the transaction may be repeated.
   public Subscription startExactlyOnce(TransactionalHandler<K, V> handler) {
     reportIf(
         concurrency != null, "concurrency", "startExactlyOnce runs one handler for each partition");
@@ -254,8 +259,9 @@ public final class Consumption<K, V> {
                 parts, settings, client.produce(), bridges().transactional(handler)));
   }
 
-  /// Joins the group, and commits records only when the program calls [Checkpoint#commit]. A commit
-  /// covers all earlier records, so each partition has one handler at a time, whatever the order.
+  /// Joins the group and commits offsets only when the application calls [Checkpoint#commit]. A
+  /// commit covers all earlier records, so each partition runs one handler at a time, regardless of
+  /// the configured order.
   public Subscription startManual(ManualHandler<K, V> handler) {
     if (isAtMostOnce) {
       throw new IllegalStateException(
@@ -341,7 +347,7 @@ public final class Consumption<K, V> {
         new RebalanceHandlers(onAssigned, onRevoked, onLost == null ? onRevoked : onLost));
   }
 
-  /// Returns when the work has begun. If it cannot, nothing of it is left.
+  /// Starts the subscription, and releases its resources if that fails.
   private Subscription begin(Function<GroupWork.Parts, GroupWork> how) {
     Subscription subscription = new Subscription(client.cluster(), groupId);
     GroupWork work = how.apply(parts(subscription));
@@ -365,7 +371,7 @@ public final class Consumption<K, V> {
       GroupSettings group =
           new GroupSettings(groupId, sources.names(), instanceId, sessionTimeout, handOver);
       Pattern pattern = sources.pattern();
-      // A group that read its own dead letters would never come to an end.
+      // A group that consumed its own dead letters would loop forever.
       String excluded = deadLetters;
       work.join(
           owner ->

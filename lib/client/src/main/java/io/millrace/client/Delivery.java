@@ -2,14 +2,14 @@ package io.millrace.client;
 
 import io.millrace.client.internal.work.HandlerCalls;
 
-/// What a handler can ask about its own call.
+/// Gives a handler information about the current call.
 public final class Delivery {
   private Delivery() {}
 
-  /// The number of this attempt at the record or batch, from 1. It starts again at 1 when the
-  /// partition goes to another member.
+  /// Returns the number of the current attempt at the record or batch, starting at 1. The count
+  /// restarts when the partition moves to another member.
   ///
-  /// @throws IllegalStateException on a thread that runs no handler
+  /// @throws IllegalStateException if the calling thread is not running a handler
   public static int attempt() {
     int attempt = HandlerCalls.attempt();
     if (attempt == 0) {

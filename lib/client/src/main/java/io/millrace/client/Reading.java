@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Reads a topic without a group: nothing is committed, and no group is affected. From the start of
-/// all partitions, unless something else is said.
+/// Reads a topic without a consumer group, so no offsets are committed. By default it reads all
+/// partitions from the earliest offset.
 public final class Reading<K, V> {
   private final Cluster cluster;
   private final FetchSettings settings;
@@ -25,7 +25,7 @@ public final class Reading<K, V> {
   private List<Integer> only = List.of();
 
   private interface Start {
-    /// @param ends where the partitions end for this reader
+    /// @param ends the end offsets at this reader's isolation level
     Map<TopicPartition, Long> of(
         List<TopicPartition> partitions, Supplier<Map<TopicPartition, Long>> ends);
   }
@@ -36,13 +36,13 @@ public final class Reading<K, V> {
     this.codec = codec;
   }
 
-  /// Begins with the first records that are not older than a time.
+  /// Starts at the first records whose timestamp is at or after `time`.
   public Reading<K, V> from(Instant time) {
     start = (partitions, ends) -> wholeLogs().since(partitions, time);
     return this;
   }
 
-  /// Begins at this offset in each partition, or at the end of those that have not come so far.
+  /// Starts at this offset in each partition, or at the end of a partition that has not reached it.
   public Reading<K, V> from(long offset) {
     start =
         (partitions, ends) -> {
@@ -57,20 +57,20 @@ public final class Reading<K, V> {
     return new Offsets(cluster, settings.committedOnly());
   }
 
-  /// Offsets that include open transactions. A start that is cut to the last stable offset would
-  /// deliver earlier records once the transaction ends.
+  /// Returns offsets that include open transactions. A start offset capped at the last stable
+  /// offset would deliver earlier records once the transaction ends.
   private Offsets wholeLogs() {
     return new Offsets(cluster, false);
   }
 
-  /// Begins with the last so many records of each partition. Transaction markers, aborted records
-  /// and offsets that compaction has freed do not count.
+  /// Starts at the last `records` records of each partition. Transaction markers, aborted records
+  /// and gaps left by compaction do not count.
   public Reading<K, V> last(long records) {
     start = (partitions, ends) -> LastRecords.before(cluster, settings, ends.get(), records);
     return this;
   }
 
-  /// Begins with what comes from now on.
+  /// Starts at the latest offset, so only new records are read.
   public Reading<K, V> fromEnd() {
     start = (partitions, ends) -> ends.get();
     return this;
@@ -82,13 +82,13 @@ public final class Reading<K, V> {
     return this;
   }
 
-  /// The records up to where each partition ends now. The loop over them ends by itself.
+  /// Returns the records up to each partition's current end offset. Iteration stops there.
   public Records<K, V> untilEnd() {
     return open(true);
   }
 
-  /// The records, and then those that come, also in partitions that are added. The loop over them
-  /// ends when it is left, or when the result is closed.
+  /// Returns the existing records and then waits for new ones, including those of partitions added
+  /// later. Iteration continues until you leave the loop or close the result.
   public Records<K, V> follow() {
     return open(false);
   }

@@ -9,8 +9,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/// Records that are being read, in order for each partition. For one thread. Closing it, which any
-/// thread may do, ends the reading; a loop that comes to the end does that by itself.
+/// A stream of records, ordered within each partition. Only one thread may read it, but any thread
+/// may close it. An iteration that reaches the end closes it automatically.
 public final class Records<K, V> implements Iterable<StoredRecord<K, V>>, AutoCloseable {
   private final Codec<K, V> codec;
   private final RecordStream stream;
@@ -22,7 +22,7 @@ public final class Records<K, V> implements Iterable<StoredRecord<K, V>>, AutoCl
     this.host = host;
   }
 
-  /// Waits for the next record for as long as `limit`. Returns null if none came.
+  /// Waits up to `limit` for the next record. Returns null if none arrives.
   public @Nullable StoredRecord<K, V> next(Duration limit) {
     return next(host.clock().deadlineIn(limit));
   }

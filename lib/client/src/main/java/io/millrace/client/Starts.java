@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The places where a new group can begin.
+/// The start positions for a group without committed offsets.
 final class Starts {
   private Starts() {}
 
-  /// A start that depends on when it is asked for.
+  /// A start position that depends on when it is resolved.
   private interface Moving extends Start {
     @Override
     default boolean movesWithTime() {
@@ -29,10 +29,10 @@ final class Starts {
     return (Moving) (partitions, deadline) -> offsets.onceUntil(deadline).since(partitions, time);
   }
 
-  /// The end of the partitions that exist now, and the beginning of those that are added: records
-  /// reach a new partition before the group has assigned it.
+  /// Starts existing partitions at their end, and partitions added later at their beginning,
+  /// because a new partition receives records before the group assigns it.
   ///
-  /// @param existing the partition counts of the topics
+  /// @param existing the topics' current partition counts
   static Start end(Offsets offsets, Map<String, Integer> existing) {
     return (Moving)
         (partitions, deadline) -> {

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a group at work. Runs until it is closed, or cannot go on.
+/// A running member of a consumer group. It runs until it is closed or fails.
 public final class Subscription implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
@@ -48,7 +48,7 @@ public final class Subscription implements AutoCloseable {
   }
 
   void failed(@Nullable TopicPartition partition, ClientException reason) {
-    // Before anybody is woken, who may end the process.
+    // Log first: a thread that is woken below may exit the process.
     if (failure() == null) {
       cluster
           .observation()
@@ -70,13 +70,14 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /// Calls no more handlers until [#resume()], also for partitions that are assigned later.
-  /// Handlers that run go on. The member stays in its group for as long as it is paused.
+  /// Stops calling handlers until [#resume()], including for partitions assigned later. Running
+  /// handlers continue. The member stays in its group however long it is paused.
   public void pause() {
     setPaused(null, true);
   }
 
-  /// Like [#pause()], for some partitions. They stay paused if they go and come back.
+  /// Like [#pause()], for specific partitions. They stay paused if they are revoked and assigned
+  /// again.
   public void pause(Collection<TopicPartition> partitions) {
     setPaused(List.copyOf(partitions), true);
   }
@@ -94,18 +95,18 @@ public final class Subscription implements AutoCloseable {
     Objects.requireNonNull(work()).setPaused(partitions, isPaused);
   }
 
-  /// The partitions of this member that are paused.
+  /// Returns the assigned partitions that are paused.
   public List<TopicPartition> paused() {
     return Objects.requireNonNull(work()).paused();
   }
 
-  /// Whether this thread runs one of its handlers.
+  /// Whether the current thread is running one of this subscription's handlers.
   boolean runsOnThisThread() {
     GroupWork group = work();
     return group != null && group.runsOnThisThread();
   }
 
-  /// The partitions that this member has now.
+  /// Returns the partitions currently assigned to this member.
   public List<TopicPartition> partitions() {
     GroupWork group = work();
     return group == null ? List.of() : group.partitions();
@@ -129,7 +130,8 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /// Commits now what is done, rather than within a second.
+  /// Commits the offsets of finished records now, instead of with the next automatic commit, which
+  /// happens every second.
   public void commit() {
     GroupWork group = work();
     if (group != null) {
@@ -137,7 +139,7 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /// Why it cannot go on; null as long as it can.
+  /// Returns the exception that stopped the subscription, or null if it has not failed.
   public @Nullable ClientException failure() {
     lock.lock();
     try {
@@ -147,11 +149,11 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /// Waits until closing is finished: the handlers have returned, their offsets are committed, and
-  /// the group is left.
+  /// Waits until the subscription is closed: its handlers have returned, their offsets are
+  /// committed, and it has left the group.
   ///
-  /// @throws ClientException if it cannot go on. It still has to be closed then
-  /// @throws IllegalStateException in one of its own handlers
+  /// @throws ClientException if the subscription fails. It must still be closed
+  /// @throws IllegalStateException if called from one of its own handlers
   public void join() {
     CallbackScope.checkMayWait("join");
     if (runsOnThisThread()) {
@@ -173,9 +175,9 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /// Lets the handlers that run finish, commits their offsets, and leaves the group. Returns when
-  /// that is done, whichever thread has begun it. In one of its own handlers, or in a callback, it
-  /// returns at once and closing goes on in the background.
+  /// Waits for running handlers, commits their offsets, and leaves the group. Blocks until that is
+  /// done, even if another thread called it first. Called from one of its own handlers or from a
+  /// callback, it returns immediately and closing continues in the background.
   @Override
   public void close() {
     boolean mayWait = !runsOnThisThread() && !CallbackScope.isInside();
@@ -186,7 +188,7 @@ public final class Subscription implements AutoCloseable {
     closing.close(cluster.host().tasks(), mayWait, () -> finish(group));
   }
 
-  /// Begins no further record, before a task of its own has begun to close.
+  /// Stops dispatching records at once, without waiting for the closing task to start.
   void stopHandingOut() {
     Objects.requireNonNull(work()).stopHandingOut();
   }

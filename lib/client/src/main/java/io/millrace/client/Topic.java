@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A topic with the formats of its keys and values. Records of one key go to one partition, the
-/// same as with Kafka's Java client, and stay in their order.
+/// A topic with its key and value formats. Records with the same key go to the same partition, the
+/// one that Kafka's Java client would choose, and stay in order.
 public final class Topic<K, V> {
   private final Supplier<Producer> producer;
   private final Supplier<Consuming> consuming;
@@ -40,14 +40,15 @@ public final class Topic<K, V> {
     return codec.topic();
   }
 
-  /// The same topic with a partitioner of the program's own, for records that name no partition.
+  /// Returns this topic with a custom partitioner, which applies to records without an explicit
+  /// partition.
   public Topic<K, V> partitionedBy(PartitionChooser<K, V> partitioner) {
     return new Topic<>(producer, consuming, observation, codec, partitioner);
   }
 
-  /// Sends a record, and waits until it is acknowledged.
+  /// Sends a record and waits for its acknowledgement.
   ///
-  /// @throws IllegalStateException in a callback of the client, which must not wait
+  /// @throws IllegalStateException if called from a client callback, which must not block
   public Receipt send(@Nullable K key, @Nullable V value) {
     return send(NewRecord.of(key, value));
   }
@@ -57,11 +58,11 @@ public final class Topic<K, V> {
     return producer.get().sendAndWait(name(), encode(record));
   }
 
-  /// Sends a record without waiting for anything: not for the topic to be known, and not for room,
-  /// the lack of which is a [ClientException.BufferFull] in the future.
+  /// Sends a record without ever blocking, whether for metadata or for buffer space. If the buffer
+  /// is full, the future fails with [ClientException.BufferFull].
   ///
-  /// What is chained to the future runs on a thread of the client, which has others to serve. Use
-  /// the `Async` methods for anything that takes time.
+  /// Actions chained to the future run on a shared client thread. Use the `Async` methods for
+  /// anything slow.
   public CompletableFuture<Receipt> sendAsync(@Nullable K key, @Nullable V value) {
     return sendAsync(NewRecord.of(key, value));
   }
@@ -70,10 +71,10 @@ public final class Topic<K, V> {
     return producer.get().send(name(), encode(record));
   }
 
-  /// Like [#sendAsync(NewRecord)], with a callback in place of the future.
+  /// Like [#sendAsync(NewRecord)], with a callback instead of a future.
   ///
-  /// The callback has to return quickly. It runs on a thread of the client, or on the caller's if
-  /// the record fails at once. An exception that it throws is logged.
+  /// The callback must return quickly. It runs on a client thread, or on the calling thread if the
+  /// record fails immediately. An exception from the callback is logged.
   public void sendAsync(NewRecord<K, V> record, SendCallback callback) {
     producer.get().send(name(), encode(record), callback);
   }
@@ -82,8 +83,8 @@ public final class Topic<K, V> {
     sendAsync(NewRecord.of(key, value), callback);
   }
 
-  /// Sends a record without waiting for its receipt. Only if too many records wait already, it
-  /// waits for room: a loop that sends goes as fast as the cluster.
+  /// Sends a record without waiting for its acknowledgement. Blocks only while the buffer is full,
+  /// which slows a sending loop to the speed of the cluster.
   public CompletableFuture<Receipt> post(@Nullable K key, @Nullable V value) {
     return post(NewRecord.of(key, value));
   }
@@ -92,13 +93,13 @@ public final class Topic<K, V> {
     return producer.get().sendWhenRoom(name(), encode(record));
   }
 
-  /// Reads the topic without a group.
+  /// Reads the topic without a consumer group.
   public Reading<K, V> read() {
     Consuming client = consuming.get();
     return new Reading<>(client.cluster(), client.settings(), codec);
   }
 
-  /// Reads the topic as a member of a group.
+  /// Consumes the topic as a member of a consumer group.
   public Consumption<K, V> consume(String groupId) {
     return new Consumption<>(consuming.get(), Sources.named(groupId, List.of(codec)), groupId);
   }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction that is open.
+/// An open transaction.
 public final class Transaction {
   private final TransactionalProducer producer;
   private final Map<TopicPartition, Done> offsets = new TreeMap<>();
@@ -25,8 +25,8 @@ public final class Transaction {
     this.producer = producer;
   }
 
-  /// Sends a record. The receipt need not be waited for: if the record fails, so does the
-  /// transaction.
+  /// Sends a record in this transaction. You need not wait for the receipt: if the record fails, so
+  /// does the transaction.
   @CanIgnoreReturnValue
   public <K, V> CompletableFuture<Receipt> send(
       Topic<K, V> topic, @Nullable K key, @Nullable V value) {
@@ -38,7 +38,8 @@ public final class Transaction {
     return producer.send(topic.name(), topic.encode(record), () -> !hasEnded);
   }
 
-  /// Has a record that was read count as done by a group if the transaction is committed.
+  /// Marks a consumed record as processed: its offset is committed for `group` if the transaction
+  /// commits.
   public void done(String group, StoredRecord<?, ?> record) {
     if (groupId != null && !groupId.equals(group)) {
       throw new IllegalArgumentException(
@@ -51,7 +52,7 @@ public final class Transaction {
         (one, other) -> one.offset() >= other.offset() ? one : other);
   }
 
-  /// Refuses what comes later, which would belong to the next transaction.
+  /// Rejects further calls, which would end up in the next transaction.
   void end() {
     hasEnded = true;
   }

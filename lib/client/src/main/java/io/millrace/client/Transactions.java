@@ -6,9 +6,9 @@ import io.millrace.client.internal.produce.TransactionalProducer;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Transactions under a transactional id: records that count all together, or not at all. One runs
-/// at a time. A program that uses the id of another one takes over from it, which then gets a
-/// [ClientException.Fenced].
+/// A transactional producer: the records of a transaction are committed atomically. It runs one
+/// transaction at a time. A new producer with the same transactional id fences the old one, which
+/// then gets a [ClientException.Fenced].
 ///
 /// ```java
 /// try (Transactions transactions = client.transactions("billing-1")) {
@@ -25,7 +25,7 @@ public final class Transactions implements AutoCloseable {
   /// The body of a transaction.
   @FunctionalInterface
   public interface Work {
-    /// Any exception aborts the transaction, and goes on to the caller.
+    /// Runs the body. Any exception aborts the transaction and propagates to the caller.
     void run(Transaction transaction) throws Exception;
   }
 
@@ -36,8 +36,8 @@ public final class Transactions implements AutoCloseable {
     this.producer = producer;
   }
 
-  /// Runs `work` in a transaction, and returns when it is committed; readers see its records a
-  /// moment later. Work that was aborted for a reason in the cluster can be run again.
+  /// Runs `work` in a transaction and returns once it is committed. Readers see the records shortly
+  /// afterwards. A transaction that was aborted because of a cluster problem can be retried.
   ///
   /// @throws ClientException.Aborted if a record could not be stored
   public void run(Work work) throws Exception {
@@ -68,7 +68,7 @@ public final class Transactions implements AutoCloseable {
     try {
       producer.abort();
     } catch (ClientException e) {
-      // The coordinator aborts it after a while.
+      // The coordinator aborts the transaction when it times out.
       reason.addSuppressed(e);
     }
   }

@@ -1,4 +1,5 @@
-/// Millrace's client: sends records, reads them, and administers a cluster. Start at [Client].
+/// The Millrace client: produces and consumes records, and administers a cluster. Start at
+/// [Client].
 @NullMarked
 package io.millrace.client;
 

@@ -2,15 +2,15 @@ package io.millrace.client.admin;
 
 import java.util.Locale;
 
-/// A rule about who may do what (an ACL).
+/// An ACL, which allows or denies a principal an operation on a resource.
 ///
-/// @param principal who it is about, as `User:alice`; `User:*` is everybody
+/// @param principal such as `User:alice`; `User:*` matches every user
 /// @param operation such as [Operation#READ]
-/// @param resource what it is about
-/// @param name of the resource, or the beginning of names; `*` is all
-/// @param isPrefix whether the name is the beginning of names
-/// @param host the address that it holds for; `*` is all
-/// @param isAllowed whether it allows or denies
+/// @param resource the resource type
+/// @param name the resource name or name prefix; `*` matches every name
+/// @param isPrefix whether `name` is a prefix
+/// @param host the client address that the ACL applies to; `*` matches every address
+/// @param isAllowed true to allow, false to deny
 public record AccessRule(
     String principal,
     Operation operation,
@@ -20,7 +20,7 @@ public record AccessRule(
     String host,
     boolean isAllowed) {
 
-  /// An operation that a rule allows or denies, with its code in the protocol.
+  /// An operation that an ACL allows or denies, with its protocol code.
   public enum Operation {
     ALL(2),
     READ(3),
@@ -48,7 +48,7 @@ public record AccessRule(
     }
   }
 
-  /// The kinds of resources, with the numbers of the protocol.
+  /// A resource type, with its protocol code.
   public enum Resource {
     TOPIC(2),
     GROUP(3),

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Lists the rules about who may do what, adds them and removes them.
+/// Lists, creates and deletes ACLs.
 public final class AccessRules {
   private static final int NEWEST = 3;
   private static final byte ANY = 1;
@@ -30,7 +30,7 @@ public final class AccessRules {
     this.cluster = cluster;
   }
 
-  /// All rules.
+  /// Returns all ACLs.
   public List<AccessRule> list() {
     String what = "listing access rules";
     DescribeAclsResponse response =
@@ -89,7 +89,7 @@ public final class AccessRules {
         "the cluster has a newer " + what + ": " + id);
   }
 
-  /// Adds rules. Nothing happens for those that are there.
+  /// Creates ACLs. Those that already exist are ignored.
   public void add(List<AccessRule> rules) {
     String what = "adding access rules";
     CreateAclsResponse response =
@@ -123,7 +123,7 @@ public final class AccessRules {
         .build();
   }
 
-  /// Removes rules.
+  /// Deletes ACLs.
   public void remove(List<AccessRule> rules) {
     String what = "removing access rules";
     DeleteAclsResponse response =

@@ -3,9 +3,9 @@ package io.millrace.client.admin;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.fetch.Offsets;
 
-/// Looks at a cluster and changes it.
+/// Inspects and administers a cluster.
 ///
-/// @param offsets where partitions begin and end, also for records that are not committed yet
+/// @param offsets looks up start and end offsets, including records of open transactions
 public record Admin(
     Topics topics,
     Settings settings,

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A group with its members.
+/// A group and its members.
 ///
-/// @param assignor who decides which member gets what
+/// @param assignor the name of the partition assignor
 public record GroupDescription(
     String id, String type, String state, String assignor, List<Member> members) {
-  /// Somebody who takes part.
+  /// A group member.
   ///
-  /// @param instanceId the name that outlives its process; null if it has none
-  /// @param awaited what it will get when others have given it up
+  /// @param instanceId the static member's instance id; null for a dynamic member
+  /// @param awaited the partitions that the member gets once other members have released them
   public record Member(
       String id,
       @Nullable String instanceId,

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Lists groups, describes them, moves their offsets and deletes them.
+/// Lists, describes and deletes groups, and resets their offsets.
 public final class Groups {
   private static final int NEWEST_LIST = 5;
   private static final int NEWEST_DESCRIBE = 1;
@@ -42,7 +42,7 @@ public final class Groups {
     this.cluster = cluster;
   }
 
-  /// All groups, by id. Each node is asked for those that it coordinates.
+  /// Returns all groups, sorted by id. Queries every broker for the groups it coordinates.
   public List<GroupSummary> list() {
     Map<String, GroupSummary> groups = new TreeMap<>();
     for (Node node : cluster.nodes()) {
@@ -67,7 +67,7 @@ public final class Groups {
     return List.copyOf(groups.values());
   }
 
-  /// A group with its members.
+  /// Describes a group and its members.
   public GroupDescription describe(String id) {
     String what = "describing group '" + id + "'";
     if (cluster.versions().has(ApiKey.CONSUMER_GROUP_DESCRIBE)) {
@@ -85,7 +85,7 @@ public final class Groups {
                   answer -> ErrorCode.forCode(answer.groups().getFirst().errorCode()))
               .groups()
               .getFirst();
-      // A classic group is not found by this request.
+      // This request does not find classic groups.
       if (group.errorCode() == ErrorCode.NONE.code()) {
         return new GroupDescription(
             id,
@@ -164,7 +164,7 @@ public final class Groups {
             .toList());
   }
 
-  /// What has happened to a group. Nothing is known of that in a cluster of Apache Kafka.
+  /// Returns a group's rebalance history. Apache Kafka does not keep one.
   public GroupHistory history(String id) {
     if (!cluster.versions().has(ApiKey.GROUP_HISTORY)) {
       return GroupHistory.UNKNOWN;
@@ -173,7 +173,7 @@ public final class Groups {
       return askHistory(id);
     } catch (ClientException.Refused e) {
       if (e.code() == ErrorCode.UNSUPPORTED_VERSION) {
-        return GroupHistory.UNKNOWN; // the coordinator is still older
+        return GroupHistory.UNKNOWN; // The coordinator runs an older version.
       }
       throw e;
     }
@@ -210,12 +210,12 @@ public final class Groups {
             .toList());
   }
 
-  /// The committed offsets of a group.
+  /// Returns a group's committed offsets.
   public Map<TopicPartition, Long> offsets(String id) {
     return new GroupOffsets(cluster, id).committed();
   }
 
-  /// Sets the committed offsets of a group. It may have no members meanwhile.
+  /// Sets a group's committed offsets. The group must have no active members.
   public void seek(String id, Map<TopicPartition, Long> offsets) {
     ErrorCode error = new GroupOffsets(cluster, id).commit(offsets, Membership.Member.NONE, null);
     if (error != ErrorCode.NONE) {
@@ -226,7 +226,7 @@ public final class Groups {
     }
   }
 
-  /// Deletes a group with its offsets. It may have no members.
+  /// Deletes a group and its offsets. The group must have no active members.
   public void delete(String id) {
     String what = "deleting group '" + id + "'";
     boolean isThere = exists(id);
@@ -243,7 +243,7 @@ public final class Groups {
             response -> ErrorCode.forCode(response.results().getFirst().errorCode()));
     short error = answer.response().results().getFirst().errorCode();
     if (error == ErrorCode.GROUP_ID_NOT_FOUND.code() && answer.isRepeated() && isThere) {
-      return; // The first attempt has deleted it.
+      return; // An earlier attempt deleted it.
     }
     ClientException.Refused.ensureDone(what, error, null);
   }

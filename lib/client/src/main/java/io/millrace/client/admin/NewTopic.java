@@ -3,11 +3,11 @@ package io.millrace.client.admin;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A topic to be created.
+/// A topic to create.
 ///
-/// @param partitions -1 for what the cluster has as its default
-/// @param replicas the same
-/// @param settings those that differ from the cluster's
+/// @param partitions the partition count; -1 for the cluster's default
+/// @param replicas the replication factor; -1 for the cluster's default
+/// @param settings topic settings that override the cluster's defaults
 public record NewTopic(String name, int partitions, int replicas, Map<String, String> settings) {
   public static NewTopic of(String name) {
     return new NewTopic(name, -1, -1, Map.of());

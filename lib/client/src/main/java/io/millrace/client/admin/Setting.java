@@ -2,13 +2,13 @@ package io.millrace.client.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/// A setting as it is in force.
+/// A setting with its effective value.
 ///
-/// @param value null if it has none, or if it is secret
-/// @param isOwn whether it was given for this very topic, broker or group
+/// @param value null if the setting is unset or sensitive
+/// @param isOwn whether it was set on this topic, broker or group itself, rather than inherited
 public record Setting(
     String name, @Nullable String value, Origin origin, boolean isOwn, boolean isSecret) {
-  /// Where the value comes from.
+  /// The source of a setting's value.
   public enum Origin {
     UNKNOWN(0),
     TOPIC(1),

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The settings of topics, brokers and groups.
+/// Reads and changes the settings of topics, brokers and groups.
 public final class Settings {
   private static final int NEWEST_DESCRIBE = 4;
   private static final int NEWEST_ALTER = 1;
@@ -35,14 +35,14 @@ public final class Settings {
     this.cluster = cluster;
   }
 
-  /// The settings in force on one of the brokers, by name.
+  /// Returns the effective settings of an arbitrary broker, sorted by name.
   public List<Setting> ofAnyBroker() {
     return of(SettingsOf.BROKER, String.valueOf(cluster.nodes().iterator().next().id()));
   }
 
-  /// The settings in force, by name.
+  /// Returns a resource's effective settings, sorted by name.
   ///
-  /// @param name a topic or a group, or the id of a broker; empty for what all brokers have
+  /// @param name a topic name, group id or broker id; empty for the cluster-wide broker defaults
   public List<Setting> of(SettingsOf kind, String name) {
     DescribeConfigsRequest request =
         DescribeConfigsRequest.builder()
@@ -88,7 +88,7 @@ public final class Settings {
     return kind.toString().toLowerCase(Locale.ROOT) + " '" + name + "'";
   }
 
-  /// A broker answers for itself.
+  /// Sends a request about a specific broker to that broker, and others to any broker.
   private <R extends ApiMessage> R ask(
       SettingsOf kind,
       String name,
@@ -115,7 +115,7 @@ public final class Settings {
     return cluster.at(node, what, request, type, error);
   }
 
-  /// Changes settings; one without a value goes back to what is in force without it.
+  /// Changes settings. An empty value deletes the override, so the default applies again.
   public void change(SettingsOf kind, String name, Map<String, Optional<String>> changes) {
     IncrementalAlterConfigsRequest request =
         IncrementalAlterConfigsRequest.builder()

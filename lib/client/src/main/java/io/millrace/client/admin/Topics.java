@@ -43,7 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Lists topics, creates, changes and deletes them.
+/// Lists, creates, changes and deletes topics.
 public final class Topics {
   private static final int NEWEST_METADATA = 13;
   private static final int NEWEST_CREATE = 7;
@@ -61,7 +61,7 @@ public final class Topics {
     this.cluster = cluster;
   }
 
-  /// All topics, by name.
+  /// Returns all topics, sorted by name.
   public List<TopicView> list() {
     MetadataRequest request =
         MetadataRequest.builder().topics(null).allowAutoTopicCreation(false).build();
@@ -108,7 +108,7 @@ public final class Topics {
     if (result.errorCode() == ErrorCode.TOPIC_ALREADY_EXISTS.code()
         && answer.isRepeated()
         && isNew) {
-      return; // The first attempt has made it.
+      return; // An earlier attempt created it.
     }
     ClientException.Refused.ensureDone(what, result.errorCode(), result.errorMessage());
   }
@@ -117,7 +117,7 @@ public final class Topics {
     return (int) cluster.settings().requestTimeout().toMillis();
   }
 
-  /// The topic of a name, if a node knows it.
+  /// Looks up a topic by name; empty if the queried broker does not know it.
   private Optional<TopicView> find(String topic) {
     MetadataRequest request =
         MetadataRequest.builder()
@@ -140,7 +140,7 @@ public final class Topics {
   /// Deletes a topic with all its records.
   public void delete(String topic) {
     String what = "deleting topic '" + topic + "'";
-    // By its id, so that a second attempt cannot delete the next topic of this name.
+    // Delete by id, so that a retry cannot delete a new topic with the same name.
     Uuid id = find(topic).map(TopicView::id).orElse(Uuid.ZERO);
     var answer =
         cluster.changeAtAny(
@@ -167,7 +167,7 @@ public final class Topics {
     boolean isGone =
         error == ErrorCode.UNKNOWN_TOPIC_ID || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (isGone && answer.isRepeated() && !id.isZero()) {
-      return; // The first attempt has deleted it.
+      return; // An earlier attempt deleted it.
     }
     ClientException.Refused.ensureDone(
         what,
@@ -175,7 +175,7 @@ public final class Topics {
         isGone ? "there is no such topic" : result.errorMessage());
   }
 
-  /// Gives a topic more partitions. Records of a key may go to another one from then on.
+  /// Increases a topic's partition count. Afterwards a key may map to a different partition.
   public void grow(String topic, int partitions) {
     CreatePartitionsRequest request =
         CreatePartitionsRequest.builder()
@@ -201,7 +201,7 @@ public final class Topics {
         && answer.isRepeated()
         && isMore
         && count(topic) == partitions) {
-      return; // The first attempt has made them.
+      return; // An earlier attempt created them.
     }
     ClientException.Refused.ensureDone(what, result.errorCode(), result.errorMessage());
   }
@@ -210,7 +210,7 @@ public final class Topics {
     return find(topic).map(view -> view.partitions().size()).orElse(0);
   }
 
-  /// Makes a replica in sync the leader of its partition, and the one that the cluster prefers.
+  /// Makes an in-sync replica the partition's preferred leader, and elects it.
   public void lead(TopicPartition partition, int node) {
     String what = "making node " + node + " the leader of " + partition;
     List<Integer> replicas = replicas(partition);
@@ -307,7 +307,7 @@ public final class Topics {
     }
   }
 
-  /// Returns false if it has to be tried again.
+  /// Makes one attempt. Returns false, after a backoff, if the caller has to retry.
   private boolean isTrimmed(
       TopicPartition partition, String what, DeleteRecordsRequest request, Attempts attempts) {
     String reason = "no leader is known";
@@ -340,7 +340,7 @@ public final class Topics {
     return false;
   }
 
-  /// The bytes that each partition takes on the disks of its replicas, all together.
+  /// Returns each partition's size on disk in bytes, summed over its replicas.
   public Map<TopicPartition, Long> sizes() {
     Map<TopicPartition, Long> sizes = new TreeMap<>();
     List<Node> nodes = new ArrayList<>(cluster.nodes());

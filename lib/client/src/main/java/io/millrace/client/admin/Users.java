@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Lists users who log in with passwords, adds them and removes them.
+/// Lists, creates and deletes SCRAM users.
 public final class Users {
   private final Cluster cluster;
 
@@ -25,7 +25,7 @@ public final class Users {
     this.cluster = cluster;
   }
 
-  /// The users by name, each with the mechanisms by which it can log in.
+  /// Returns each user's SCRAM mechanisms, by user name.
   public Map<String, List<String>> list() {
     String what = "listing users";
     DescribeUserScramCredentialsResponse response =
@@ -52,9 +52,9 @@ public final class Users {
     return users;
   }
 
-  /// Adds a user, or gives it another password, for each SCRAM mechanism. The protocol allows one
-  /// change of a user in a request, so after a failure the call has to be repeated: a mechanism may
-  /// still have the old password.
+  /// Creates a user or changes its password, for every SCRAM mechanism. The protocol allows only
+  /// one change per user in a request, so repeat the call if it fails: a mechanism may still have
+  /// the old password.
   public void set(String user, String password) {
     for (Scram scram : Scram.values()) {
       byte[] salt =
@@ -77,7 +77,7 @@ public final class Users {
     }
   }
 
-  /// Removes a user, one mechanism after the other.
+  /// Deletes a user's credentials, one mechanism at a time.
   public void delete(String user) {
     String what = "deleting user '" + user + "'";
     List<String> known = list().getOrDefault(user, List.of());
@@ -104,7 +104,7 @@ public final class Users {
             response -> ErrorCode.forCode(response.results().getFirst().errorCode()));
     var result = answer.response().results().getFirst();
     if (result.errorCode() == ErrorCode.RESOURCE_NOT_FOUND.code() && answer.isRepeated()) {
-      return; // The user was there. The first attempt has deleted it.
+      return; // The user existed, so an earlier attempt deleted it.
     }
     ClientException.Refused.ensureDone(what, result.errorCode(), result.errorMessage());
   }

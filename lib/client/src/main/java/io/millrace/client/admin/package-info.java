@@ -1,4 +1,4 @@
-/// Looks at a cluster and changes it: topics, settings, groups.
+/// The admin API: inspects and changes topics, settings and groups.
 @NullMarked
 package io.millrace.client.admin;
 

@@ -11,8 +11,7 @@ import io.millrace.security.tls.TlsException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The attempts at one thing. Between them it waits, longer each time and never exactly as long as
-/// other clients do; after the deadline there are none.
+/// Tracks the retries of one operation, with exponential backoff and jitter, until a deadline.
 public final class Attempts {
   private static final long FIRST_WAIT_MS = 20;
   private static final long LONGEST_WAIT_MS = 1000;
@@ -24,7 +23,7 @@ public final class Attempts {
   private int failures;
   private boolean mayHaveHappened;
 
-  /// @param what begins the message if it does not succeed, such as "creating topic x"
+  /// @param what the operation, for error messages, such as "creating topic x"
   Attempts(Host host, Deadline deadline, String what, Trouble trouble) {
     this.trouble = trouble;
     this.host = host;
@@ -32,12 +31,12 @@ public final class Attempts {
     this.what = what;
   }
 
-  /// Notes that a failed attempt may have taken effect.
+  /// Records that a failed attempt may have taken effect.
   public void noteUnknownOutcome() {
     mayHaveHappened = true;
   }
 
-  /// Notes that the last attempt got its answer.
+  /// Records that the last attempt got a response.
   public void succeed() {
     trouble.end();
   }
@@ -46,11 +45,11 @@ public final class Attempts {
     return mayHaveHappened;
   }
 
-  /// Waits before the next attempt.
+  /// Backs off before the next attempt.
   ///
-  /// @param reason why the last one failed
-  /// @throws ClientException.TimedOut if there is no time for another
-  /// @throws ClientException.Refused if the cluster does not let this program in
+  /// @param reason why the last attempt failed
+  /// @throws ClientException.TimedOut if no time is left for another attempt
+  /// @throws ClientException.Refused if authentication or the TLS handshake failed
   /// @throws ClientException.Closed if the client was closed
   public void waitAfter(String reason, @Nullable Throwable cause) {
     ClientException lockout = lockout(what, cause);
@@ -70,9 +69,9 @@ public final class Attempts {
     }
   }
 
-  /// The exception for a failure that means that the client was closed, that the cluster does not
-  /// let this program in, or is not the one that it should be; null for others. To try again would
-  /// not help, and some clusters lock users out for it.
+  /// Returns the exception to throw if the client was closed, authentication failed, or TLS could
+  /// not verify the cluster; null for other failures. Retrying would not help, and some clusters
+  /// lock users out for it.
   static @Nullable ClientException lockout(String what, @Nullable Throwable cause) {
     if (cause instanceof PoolClosedException) {
       return new ClientException.Closed("the client was closed");
@@ -83,7 +82,7 @@ public final class Attempts {
         : null;
   }
 
-  /// How long to wait after so many failures before this one.
+  /// Returns the backoff, given the number of earlier failures.
   public static Duration waitAfter(Host host, int failures) {
     long longest = Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS << Math.min(failures, 10));
     return Duration.ofMillis(longest / 2 + host.entropy().nextInt((int) longest));

@@ -33,18 +33,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Sends single requests to a node that can answer them: any node, the leader of a partition, the
-/// coordinator of a group. Tries again as long as that may help and there is time.
+/// Routes single requests to the right broker: any broker, a partition leader, or a coordinator.
+/// Retries retriable errors until the deadline.
 public final class Cluster implements Closeable {
 
-  /// Large enough for whatever a node sends in one piece.
+  /// Large enough for any response.
   private static final int MAX_RESPONSE = 512 << 20;
 
   private static final int NEWEST_FIND_COORDINATOR = 6;
   private static final int FIRST_WITH_KEYS = 4;
   private static final int NEWEST_METADATA = 13;
 
-  /// A node may hear of a new topic later than the one that named it.
+  /// A broker may learn of a new topic later than the broker that reported its id.
   private static final Duration TOPIC_PATIENCE = Duration.ofSeconds(1);
 
   private final Host host;
@@ -105,7 +105,7 @@ public final class Cluster implements Closeable {
     return supervisor;
   }
 
-  /// The attempts at one call, which are reported if they last.
+  /// Returns the retry state for one call. Persistent failures are reported as events.
   public Attempts attempts(Deadline deadline, String what) {
     CallbackScope.checkMayWait(what);
     return new Attempts(host, deadline, what, observation.trouble(what));
@@ -119,12 +119,12 @@ public final class Cluster implements Closeable {
     return metadata;
   }
 
-  /// The deadline of a request that is sent now.
+  /// Returns the deadline for a request sent now.
   public Deadline requestDeadline() {
     return host.clock().deadlineIn(settings.requestTimeout());
   }
 
-  /// Sends a request once.
+  /// Sends a request without retries.
   public ApiMessage once(Net.Endpoint to, VersionedRequest request) throws IOException {
     return once(to, request, requestDeadline());
   }
@@ -134,21 +134,21 @@ public final class Cluster implements Closeable {
     return pool.call(to, request, deadline);
   }
 
-  /// The limit for a request that may be tried several times.
+  /// Returns the deadline for a request including its retries.
   public Deadline patience() {
     return host.clock().deadlineIn(settings.requestTimeout().multipliedBy(2));
   }
 
-  /// Sends a request to any node, and again while the answer is one that may change.
+  /// Sends a request to any broker, and retries temporary errors.
   ///
-  /// @param what for messages, such as "creating topic x"
-  /// @param error the error in a response, `NONE` if it can be used
+  /// @param what the operation, for error messages, such as "creating topic x"
+  /// @param error extracts the error from a response; `NONE` if the response is usable
   public <R extends ApiMessage> R atAny(
       String what, VersionedRequest request, Class<R> type, Function<R, ErrorCode> error) {
     return changeAtAny(what, request, type, error).response();
   }
 
-  /// Sends a request to a node by its id.
+  /// Sends a request to the broker with this id.
   public <R extends ApiMessage> R at(
       int node,
       String what,
@@ -169,7 +169,7 @@ public final class Cluster implements Closeable {
     return changeAtCoordinator(kind, key, what, request, type, error).response();
   }
 
-  /// Like [#atCoordinator], for a change that cannot be made twice.
+  /// Like [#atCoordinator], for a change that is not idempotent.
   public <R extends ApiMessage> Answer<R> changeAtCoordinator(
       CoordinatorKind kind,
       String key,
@@ -197,13 +197,13 @@ public final class Cluster implements Closeable {
         });
   }
 
-  /// The last answer to a request that changes something.
+  /// The final response to a request that changes something.
   ///
-  /// @param isRepeated whether an earlier attempt may have made the change, and its answer was
-  ///   lost: then a refusal may mean that there is nothing left to do
+  /// @param isRepeated whether an earlier attempt, whose response was lost, may have made the
+  ///   change. An error may then mean that the change is already done
   public record Answer<R extends ApiMessage>(R response, boolean isRepeated) {}
 
-  /// Like [#atAny], for a change that cannot be made twice.
+  /// Like [#atAny], for a change that is not idempotent.
   public <R extends ApiMessage> Answer<R> changeAtAny(
       String what, VersionedRequest request, Class<R> type, Function<R, ErrorCode> error) {
     return retry(what, patience(), request, type, error, this::anyNode);
@@ -249,7 +249,7 @@ public final class Cluster implements Closeable {
     }
   }
 
-  /// Whether the same request may get another answer a moment later.
+  /// Whether retrying the same request may succeed.
   public static boolean isTemporary(ErrorCode code) {
     return switch (code) {
       case COORDINATOR_LOAD_IN_PROGRESS,
@@ -268,7 +268,7 @@ public final class Cluster implements Closeable {
     };
   }
 
-  /// Whether another node is the coordinator by now.
+  /// Whether the error means that the coordinator has moved.
   public static boolean isMoved(ErrorCode code) {
     return code == ErrorCode.NOT_COORDINATOR || code == ErrorCode.COORDINATOR_NOT_AVAILABLE;
   }
@@ -290,7 +290,7 @@ public final class Cluster implements Closeable {
     return known.endpoint();
   }
 
-  /// The node that coordinates a group or a transactional id, as far as is known.
+  /// Returns the coordinator of a group or a transactional id, from the cache if possible.
   public Node coordinator(CoordinatorKind kind, String key) throws IOException {
     Coordinated wanted = new Coordinated(kind, key);
     Node known = coordinators.get(wanted);
@@ -312,7 +312,7 @@ public final class Cluster implements Closeable {
     return found;
   }
 
-  /// Asks one node after the other until one answers. Each has the whole request timeout.
+  /// Tries the brokers in turn until one responds. Each gets the full request timeout.
   private ApiMessage firstAnswer(VersionedRequest request) throws IOException {
     IOException failure = null;
     for (Net.Endpoint node : everyNode()) {
@@ -357,7 +357,7 @@ public final class Cluster implements Closeable {
     coordinators.remove(new Coordinated(kind, key));
   }
 
-  /// The nodes of the cluster, as one of them says now.
+  /// Fetches the current list of brokers.
   public Collection<Node> nodes() {
     MetadataResponse response =
         atAny(
@@ -368,10 +368,10 @@ public final class Cluster implements Closeable {
     return metadata.noteNodes(response).values();
   }
 
-  /// The partition counts of topics, as one node says now. Topics that it does not know, or that
-  /// this client may not see, are left out. None is created or followed.
+  /// Fetches the current partition counts from one broker. Omits topics that the broker does not
+  /// know or that this client is not authorized to describe. Neither creates nor tracks the topics.
   ///
-  /// @param names null for all topics but the internal ones
+  /// @param names null for all non-internal topics
   public SortedMap<String, Integer> partitionCounts(@Nullable Collection<String> names) {
     MetadataRequest request =
         MetadataRequest.builder()
@@ -400,14 +400,15 @@ public final class Cluster implements Closeable {
     return counts;
   }
 
-  /// Whether a node has described nothing, for a reason that passes or is its own.
+  /// Maps a top-level error of a metadata response to a retriable one, since it is temporary or
+  /// specific to that broker.
   public static ErrorCode wholeError(MetadataResponse answer) {
     return answer.errorCode() == ErrorCode.NONE.code()
         ? ErrorCode.NONE
         : ErrorCode.BROKER_NOT_AVAILABLE;
   }
 
-  /// What any node of the cluster supports.
+  /// Returns the API versions that an arbitrary broker supports.
   public SupportedVersions versions() {
     return versions(patience());
   }
@@ -429,7 +430,7 @@ public final class Cluster implements Closeable {
     return settings.bootstrap().stream().map(String::valueOf).collect(Collectors.joining(", "));
   }
 
-  /// The node that leads a partition; null if none is known, and then it is asked for.
+  /// Returns a partition's leader. If it is unknown, requests a metadata refresh and returns null.
   public @Nullable Node leader(TopicPartition partition) {
     Node leader = metadata.view().leader(partition);
     if (leader == null) {
@@ -439,9 +440,9 @@ public final class Cluster implements Closeable {
     return leader;
   }
 
-  /// The name of a topic by its id. Asks for it if need be.
+  /// Resolves a topic id to its name, fetching metadata if necessary.
   ///
-  /// @throws ClientException.TimedOut if no node knows it yet, or any more
+  /// @throws ClientException.TimedOut if no broker knows the id
   public String topicName(Uuid id) {
     TopicView known = metadata.view().topic(id);
     if (known != null) {
@@ -481,15 +482,15 @@ public final class Cluster implements Closeable {
     }
   }
 
-  /// Waits until it is sure that a partition is there, whether somebody leads it or not.
+  /// Waits until the partition is known to exist, with or without a leader.
   ///
-  /// @throws ClientException.Refused if it is not
+  /// @throws ClientException.Refused if it does not exist
   public void check(TopicPartition partition) {
     TopicPartition unused =
         metadata.describe(partition.topic(), patience()).named(partition.partition());
   }
 
-  /// Waits a moment before something is tried again in the background.
+  /// Returns the backoff before a background retry.
   public Duration pause(int failures) {
     return Attempts.waitAfter(host, failures);
   }

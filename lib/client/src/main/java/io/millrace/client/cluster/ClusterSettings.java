@@ -6,14 +6,14 @@ import io.millrace.security.ClientSecurity;
 import java.time.Duration;
 import java.util.List;
 
-/// How to reach a cluster.
+/// The settings for connecting to a cluster.
 ///
-/// @param bootstrap nodes to ask first, and again when no other is left
-/// @param clientId what nodes call this program in their logs and quotas
-/// @param requestTimeout how long to wait for the answer to a request
-/// @param createsTopics whether a topic may be created by its first use, if the cluster allows it
-/// @param security how connections are encrypted, and who this program is
-/// @param discoveryInterval how often to look for new partitions and topics while they are followed
+/// @param bootstrap the brokers to contact first, and again when no known broker is reachable
+/// @param clientId identifies this application in the brokers' logs and quotas
+/// @param requestTimeout how long to wait for a response
+/// @param createsTopics whether the first use of a topic creates it, if the cluster allows that
+/// @param security the encryption and authentication settings
+/// @param discoveryInterval how often to check for new partitions and topics while following them
 public record ClusterSettings(
     List<Net.Endpoint> bootstrap,
     String clientId,

@@ -9,9 +9,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A snapshot of the client's metadata of a cluster. Immutable.
+/// An immutable snapshot of the client's cluster metadata.
 ///
-/// @param topics by name, those that somebody has asked for
+/// @param topics the topics that the client has requested, by name
 public record ClusterView(
     @Nullable String clusterId,
     int controller,
@@ -32,27 +32,27 @@ public record ClusterView(
     return null;
   }
 
-  /// The addresses of the nodes, in a list that the caller may change.
+  /// Returns the brokers' addresses in a new, mutable list.
   List<Net.Endpoint> endpoints() {
     List<Net.Endpoint> all = new ArrayList<>();
     nodes.values().forEach(node -> all.add(node.endpoint()));
     return all;
   }
 
-  /// The id of a topic; zero if it is not known.
+  /// Returns a topic's id, or zero if it is unknown.
   public Uuid topicId(String name) {
     TopicView topic = topics.get(name);
     return topic == null ? Uuid.ZERO : topic.id();
   }
 
-  /// The node that leads a partition; null if none is known.
+  /// Returns a partition's leader, or null if it is unknown.
   public @Nullable Node leader(TopicPartition partition) {
     TopicView topic = topics.get(partition.topic());
     return topic == null ? null : nodes.get(topic.partition(partition.partition()).leader());
   }
 
-  /// This view with what another one says. A leader of an older epoch does not come back: nodes
-  /// hear of changes at different times.
+  /// Returns this view merged with an update. A leader with an older epoch is ignored, because
+  /// brokers learn of changes at different times.
   ClusterView with(ClusterView news) {
     NavigableMap<String, TopicView> merged = new TreeMap<>(topics);
     news.topics.forEach((name, topic) -> merged.merge(name, topic, ClusterView::newer));
@@ -72,17 +72,18 @@ public record ClusterView(
     return new TopicView(now.name(), now.id(), now.isInternal(), List.copyOf(partitions));
   }
 
-  /// This view without a topic.
+  /// Returns this view without a topic.
   ClusterView without(String name) {
     NavigableMap<String, TopicView> rest = new TreeMap<>(topics);
     rest.remove(name);
     return new ClusterView(clusterId, controller, nodes, rest);
   }
 
-  /// This view with a leader that a node has named while it refused a request (KIP-951).
+  /// Returns this view with a leader hint from an error response (KIP-951).
   ///
-  /// @param id of the topic that was asked for. Another one may have its name by now, whose epochs
-  ///   start over: with one of the old topic, no later leader would be believed.
+  /// @param id the id of the requested topic. The topic may have been recreated since, which
+  ///   restarts its epochs; an epoch of the old topic would then make every later leader look
+  ///   stale.
   ClusterView withLeader(TopicPartition partition, Uuid id, int leader, int epoch) {
     TopicView topic = topics.get(partition.topic());
     if (topic == null

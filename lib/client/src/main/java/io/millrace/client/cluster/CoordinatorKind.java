@@ -1,6 +1,6 @@
 package io.millrace.client.cluster;
 
-/// The kind of a coordinator: for groups or for transactions.
+/// The coordinator type: group or transaction.
 public enum CoordinatorKind {
   GROUP(0),
   TRANSACTION(1);

@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Tells a topic that is slow to appear from one that does not exist. Metadata responses have the
-/// same error for both. But a node has the settings of a topic before its partitions are ready, and
-/// its own settings say whether it creates topics on first use.
+/// Distinguishes a topic that is still being created from one that does not exist. Metadata
+/// responses have the same error for both. But a broker knows a topic's settings before its
+/// partitions are ready, and the broker's own settings show whether it creates topics
+/// automatically.
 final class ExpectedTopics {
   private static final int NEWEST = 4;
   private static final byte TOPIC = 2;
@@ -29,10 +30,10 @@ final class ExpectedTopics {
 
   private ExpectedTopics() {}
 
-  /// Returns the missing topics that exist or are being created. If the node does not say, as to a
-  /// client that may not describe settings, these are none.
+  /// Returns the missing topics that exist or are being created. Returns none if the broker does
+  /// not reveal that, for example because the client lacks permission to describe settings.
   ///
-  /// @param requested the topics that the node was allowed to create
+  /// @param requested the topics that the broker was allowed to create
   static Set<String> among(
       List<String> missing,
       List<String> requested,
@@ -57,7 +58,7 @@ final class ExpectedTopics {
     } catch (UnsupportedApiException e) {
       return Set.of();
     } catch (IOException e) {
-      // The node is gone, so the next one decides.
+      // The broker is unreachable, so let the next one decide.
       return new TreeSet<>(missing);
     }
     Set<String> expected = new TreeSet<>();

@@ -34,25 +34,25 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the metadata of a cluster: which nodes there are, and who leads the partitions of the
-/// topics that this client uses.
+/// Keeps the cluster metadata up to date: the brokers, and the partition leaders of the topics that
+/// this client uses.
 ///
-/// One task refreshes the metadata on demand, and every few minutes. If no node that is known
-/// answers, it begins again with the bootstrap addresses (KIP-899).
+/// One task refreshes the metadata on demand and every few minutes. If no known broker responds, it
+/// falls back to the bootstrap addresses (KIP-899).
 ///
-/// A request for a topic may create it. Only the first use of a topic allows that: continued use
-/// must not bring a deleted topic back.
+/// A metadata request can create a topic. Only the first use of a topic allows that, because
+/// continued use must not recreate a deleted topic.
 public final class Metadata implements Closeable {
   private static final int NEWEST = 13;
   private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
-  /// A topic that was just created is not known to every node at once.
+  /// A new topic takes time to propagate to every broker.
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /// If asking for a topic creates it, that takes a while.
+  /// Automatic topic creation takes longer.
   private static final Duration PATIENCE_FOR_CREATION = Duration.ofSeconds(5);
 
-  /// For how long after its last use nodes are asked for a topic that is not there.
+  /// How long after its last use a missing topic stays in metadata requests.
   private static final Duration MEMORY = Duration.ofSeconds(10);
 
   private final Host host;
@@ -66,39 +66,39 @@ public final class Metadata implements Closeable {
   /// Replaced under the lock, read without it.
   private volatile ClusterView view = ClusterView.EMPTY;
 
-  /// The topics that somebody uses, each with up to when it is asked for if it is not there.
+  /// The topics in use, each with the time at which to stop requesting it if it is missing.
   @GuardedBy("lock")
   private final NavigableMap<String, Deadline> wanted = new TreeMap<>();
 
-  /// The topics that somebody has begun to use, until a node describes them. The cluster may create
-  /// them.
+  /// Newly used topics that no broker has described yet. The cluster may create them.
   @GuardedBy("lock")
   private final TreeSet<String> begun = new TreeSet<>();
 
-  /// Why a topic cannot be described.
+  /// The metadata errors, by topic.
   @GuardedBy("lock")
   private final NavigableMap<String, TopicTrouble> troubles = new TreeMap<>();
 
   @GuardedBy("lock")
   private boolean isNeeded = true;
 
-  /// Whether somebody waits who did not when the last answer came.
+  /// Whether a caller has started waiting since the last response.
   @GuardedBy("lock")
   private boolean isUrgent;
 
-  /// How often the nodes were asked.
+  /// The number of refreshes started.
   @GuardedBy("lock")
   private long asked;
 
-  /// The number of the last question that was answered.
+  /// The number of the last completed refresh.
   @GuardedBy("lock")
   private long answered;
 
-  /// Why the client is closed; null while it is not.
+  /// The reason the client is closed; null while it is open.
   @GuardedBy("lock")
   private @Nullable ClientException closed;
 
-  /// How many users wait for new partitions or replicas, which no failed request tells of.
+  /// The number of callers watching for new partitions or replica changes, which no failed request
+  /// would reveal.
   @GuardedBy("lock")
   private int watchers;
 
@@ -130,17 +130,17 @@ public final class Metadata implements Closeable {
     return view;
   }
 
-  /// Has `listener` run after every change. It must return quickly.
+  /// Registers a listener that runs after every change. It must return quickly.
   public void onChange(Runnable listener) {
     listeners.add(listener);
   }
 
-  /// Ends [#onChange].
+  /// Removes a listener registered with [#onChange].
   public void ignore(Runnable listener) {
     listeners.remove(listener);
   }
 
-  /// Refreshes the metadata every `discoveryInterval`, until [#unwatch] is called as often.
+  /// Refreshes the metadata every `discoveryInterval`, until a matching call of [#unwatch].
   public void watch() {
     countWatchers(1);
   }
@@ -159,7 +159,7 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Asks for news, because something was not as expected.
+  /// Requests a refresh, because the metadata appears to be stale.
   public void refresh() {
     lock.lock();
     try {
@@ -170,7 +170,7 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Follows a topic from now on. Returns what is known of it, null if nothing is yet.
+  /// Starts tracking a topic. Returns its cached metadata, or null if there is none yet.
   public @Nullable TopicView follow(String topic) {
     TopicView known = view.topic(topic);
     if (known != null) {
@@ -185,8 +185,8 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// The same for somebody who begins to use the topic. If it is not there, the cluster may create
-  /// it.
+  /// Starts tracking a topic on its first use, and allows the cluster to create it if it is
+  /// missing.
   public @Nullable TopicView use(String topic) {
     TopicView known = view.topic(topic);
     if (known != null) {
@@ -209,7 +209,7 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Gives a topic that was refused another chance.
+  /// Requests a topic's metadata, and clears a final error so that the topic is tried again.
   @GuardedBy("lock")
   private void begin(String topic, boolean mayCreate) {
     want(topic);
@@ -230,7 +230,7 @@ public final class Metadata implements Closeable {
     changed.signalAll();
   }
 
-  /// Why a topic cannot be used; null as long as it may still turn up.
+  /// Returns why a topic cannot be used, or null while it may still appear.
   public @Nullable ClientException refusal(String topic) {
     lock.lock();
     try {
@@ -250,7 +250,7 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Why no topic can be used.
+  /// Returns the failure that affects all topics, if there is one.
   @GuardedBy("lock")
   private @Nullable ClientException lockout(String topic) {
     return closed != null ? closed : Attempts.lockout(named(topic), lastFailure);
@@ -260,8 +260,8 @@ public final class Metadata implements Closeable {
     return "topic '" + topic + "'";
   }
 
-  /// Waits for the description of a topic that somebody begins to use, as it is now. If it is not
-  /// there, the cluster may create it. If no node says soon how it is now, what is known has to do.
+  /// Waits for fresh metadata on the first use of a topic, and allows the cluster to create it if
+  /// it is missing. Falls back to the cached metadata if no broker responds soon.
   public TopicView await(String topic, Deadline deadline) {
     return await(topic, true, host.clock().deadlineIn(PATIENCE), deadline);
   }
@@ -276,7 +276,7 @@ public final class Metadata implements Closeable {
     return await(topic, false, Deadline.NEVER, deadline);
   }
 
-  /// @param soon from when on the cached view will do
+  /// @param soon the time after which cached metadata is good enough
   private TopicView await(String topic, boolean mayCreate, Deadline soon, Deadline deadline) {
     CallbackScope.checkMayWait("describing " + named(topic));
     lock.lock();
@@ -311,9 +311,9 @@ public final class Metadata implements Closeable {
     return lastFailure == null ? "no answer yet" : String.valueOf(lastFailure.getMessage());
   }
 
-  /// Takes in a leader that a node has named while it refused a request.
+  /// Applies a leader hint from an error response.
   ///
-  /// @param topic the id of the topic that was asked for
+  /// @param topic the id of the requested topic
   public void note(TopicPartition partition, Uuid topic, int leader, int epoch) {
     lock.lock();
     try {
@@ -325,7 +325,7 @@ public final class Metadata implements Closeable {
     listeners.forEach(Runnable::run);
   }
 
-  /// The body of the task that asks for news.
+  /// The loop of the refresh task.
   private void follow() throws InterruptedException {
     int failures = 0;
     while (awaitNeed()) {
@@ -367,9 +367,10 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Waits before nodes are asked again, at most until their answer decides about a topic.
+  /// Backs off before the next refresh, but no longer than until a response could make a topic's
+  /// error final.
   ///
-  /// @param endsIfUrgent whether who comes meanwhile has to wait for that, too
+  /// @param endsIfUrgent whether a new waiting caller ends the backoff
   private void pause(Duration wait, boolean endsIfUrgent) throws InterruptedException {
     Deadline end = host.clock().deadlineIn(wait);
     lock.lock();
@@ -398,7 +399,7 @@ public final class Metadata implements Closeable {
     listeners.forEach(Runnable::run);
   }
 
-  /// Asks for all topics that are used. Returns false if there should be better news soon.
+  /// Fetches metadata for all topics in use. Returns false if another refresh is needed soon.
   private boolean ask() throws IOException {
     List<String> toCreate;
     List<String> others;
@@ -447,8 +448,7 @@ public final class Metadata implements Closeable {
     throw failure == null ? new IOException("no node to ask") : failure;
   }
 
-  /// The nodes that are known, each time beginning with another, and after them the bootstrap
-  /// addresses.
+  /// Returns the known brokers in rotating order, followed by the bootstrap addresses.
   private List<Net.Endpoint> candidates() {
     List<Net.Endpoint> all = view.endpoints();
     if (!all.isEmpty()) {
@@ -461,8 +461,8 @@ public final class Metadata implements Closeable {
     return all;
   }
 
-  /// Whether so few nodes are less than half of the bootstrap addresses. A node that is behind may
-  /// know neither the other nodes nor their topics, and must not be the only one that is asked.
+  /// Whether `nodes` is less than half the number of bootstrap addresses. A lagging broker may know
+  /// neither the other brokers nor their topics, so it must not be the only one queried.
   private boolean isMinority(int nodes) {
     return 2 * nodes < settings.bootstrap().size();
   }
@@ -490,14 +490,14 @@ public final class Metadata implements Closeable {
     return nodes;
   }
 
-  /// A request for the nodes of the cluster, without topics.
+  /// Returns a metadata request for the brokers only.
   static VersionedRequest nodesRequest() {
     MetadataRequest request =
         MetadataRequest.builder().topics(List.of()).allowAutoTopicCreation(false).build();
     return VersionedRequest.of(ApiKey.METADATA, NEWEST, request);
   }
 
-  /// Takes in the nodes of a response that somebody else has asked for. Returns them.
+  /// Updates and returns the brokers from the response to another component's request.
   NavigableMap<Integer, Node> noteNodes(MetadataResponse response) {
     NavigableMap<Integer, Node> nodes = nodes(response);
     lock.lock();
@@ -509,10 +509,10 @@ public final class Metadata implements Closeable {
     return nodes;
   }
 
-  /// Returns false if there should be better news soon.
+  /// Applies a response. Returns false if another refresh is needed soon.
   ///
   /// @param created the topics that the cluster was allowed to create
-  /// @param number of the question that is answered now; 0 if the answer is not complete yet
+  /// @param number the refresh that this response completes; 0 if another response follows
   private boolean take(Answer answer, List<String> created, long number) {
     MetadataResponse response = answer.response;
     NavigableMap<Integer, Node> nodes = nodes(response);
@@ -531,7 +531,7 @@ public final class Metadata implements Closeable {
         new ClusterView(response.clusterId(), response.controllerId(), nodes, topics);
     List<String> doubted = aboutToBeFinal(failed);
     if (!doubted.isEmpty()) {
-      // A topic that is on its way is like one without a leader: it is waited for.
+      // Wait for a topic that is being created, as for one without a leader.
       ExpectedTopics.among(doubted, created, answer.node, nodes, pool, requestDeadline())
           .forEach(topic -> failed.put(topic, ErrorCode.LEADER_NOT_AVAILABLE));
     }
@@ -552,7 +552,7 @@ public final class Metadata implements Closeable {
     return failed.isEmpty() && topics.values().stream().noneMatch(Metadata::lacksLeader);
   }
 
-  /// The missing topics for which the patience is over, and which are not refused yet.
+  /// Returns the missing topics whose grace period is over but whose error is not final yet.
   private List<String> aboutToBeFinal(Map<String, ErrorCode> failed) {
     lock.lock();
     try {
@@ -596,8 +596,8 @@ public final class Metadata implements Closeable {
     return merged;
   }
 
-  /// Notes that a topic cannot be described. If that lasts, and nobody uses it, it is not asked for
-  /// any more.
+  /// Records a topic's metadata error. Stops requesting the topic once the error is final and the
+  /// topic is unused.
   @GuardedBy("lock")
   private void note(String topic, ErrorCode error, Net.Endpoint witness, int nodes) {
     TopicTrouble problem = troubles.get(topic);

@@ -3,5 +3,5 @@ package io.millrace.client.cluster;
 import io.millrace.host.Net;
 import org.jspecify.annotations.Nullable;
 
-/// A node that serves clients.
+/// A broker, with its address and rack.
 public record Node(int id, Net.Endpoint endpoint, @Nullable String rack) {}

@@ -12,13 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Ends the wait for a node that the cluster has given up. A machine that loses its power closes no
-/// connections, so requests to it would wait for the whole request timeout.
+/// Stops waiting for a broker that the cluster has dropped. A machine that loses power does not
+/// close its connections, so requests to it would wait for the full request timeout.
 ///
-/// While a node owes a response, another one is asked whether it still belongs to the cluster. A
-/// node that is merely slow does, and keeps all of its time.
+/// While a response is overdue, the client asks another broker whether the silent one is still in
+/// the cluster. A broker that is merely slow still is, and gets the full timeout.
 final class SilentNodes implements Closeable {
-  /// Longer than a fetch waits for records.
+  /// Longer than a fetch request's maximum wait.
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private static final Duration LOOK = Duration.ofMillis(500);
@@ -41,7 +41,7 @@ final class SilentNodes implements Closeable {
     List<Net.Endpoint> known = new ArrayList<>();
     while (!stop.await(LOOK)) {
       List<Net.Endpoint> current = metadata.view().endpoints();
-      // A bootstrap address need not be that of a node, so its absence says nothing.
+      // A bootstrap address need not be a broker's, so its absence from the metadata means nothing.
       known.removeIf(node -> current.contains(node) || !pool.isConnectedTo(node));
       known.addAll(current);
       List<Net.Endpoint> silent = new ArrayList<>(pool.silentFor(SILENCE));
@@ -61,7 +61,7 @@ final class SilentNodes implements Closeable {
           (MetadataResponse)
               pool.call(witness, Metadata.nodesRequest(), host.clock().deadlineIn(SILENCE));
     } catch (IOException e) {
-      return; // The next look asks another node.
+      return; // The next check uses another broker.
     }
     if (Cluster.wholeError(answer) != ErrorCode.NONE || answer.brokers().isEmpty()) {
       return;

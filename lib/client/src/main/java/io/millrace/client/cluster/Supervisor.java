@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Starts the tasks of a client. The tasks handle the exceptions of the program's code and of the
-/// network themselves. Any other one would leave records or partitions without a task for good, so
-/// it stops the client: everything that waits or comes later gets the reason.
+/// Starts a client's tasks. The tasks handle network errors and exceptions from application code
+/// themselves. Any other exception would permanently leave records or partitions without a task, so
+/// it stops the client: all pending and later calls fail with it.
 public final class Supervisor implements Tasks {
   private final Tasks tasks;
   private final Events events;
@@ -54,12 +54,12 @@ public final class Supervisor implements Tasks {
     }
   }
 
-  /// Why the client has stopped; null if it has not.
+  /// Returns why the client has stopped, or null if it has not.
   public @Nullable ClientException failure() {
     return failure.get();
   }
 
-  /// Tells `owner` if the client stops, or has stopped. It may be told twice.
+  /// Notifies `owner` when the client stops, or at once if it already has. May notify it twice.
   public void onFailure(Consumer<ClientException> owner) {
     owners.add(owner);
     ClientException reason = failure.get();
@@ -68,7 +68,7 @@ public final class Supervisor implements Tasks {
     }
   }
 
-  /// Ends [#onFailure].
+  /// Removes a listener registered with [#onFailure].
   public void ignore(Consumer<ClientException> owner) {
     owners.remove(owner);
   }

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/// An error that nodes give for a topic, and whether it is certain. A node that is behind, or cut
-/// off from the others, calls a new topic missing. So an error that may pass has to last for a
-/// while, and most nodes have to give it. Guarded by the lock of [Metadata].
+/// A topic's metadata error, and whether it is final. A lagging or partitioned broker reports a new
+/// topic as missing. So a retriable error becomes final only after it has persisted and a majority
+/// of brokers have returned it. Guarded by the lock of [Metadata].
 final class TopicTrouble {
-  /// So many nodes are enough in a cluster of any size.
+  /// This many brokers suffice in a cluster of any size.
   private static final int MAX_WITNESSES = 3;
 
-  /// After so much longer, the nodes that the client reaches are enough.
+  /// After this additional time, the reachable brokers suffice.
   private static final Duration WAIT_FOR_WITNESSES = Duration.ofSeconds(10);
 
   private final ErrorCode code;
@@ -24,7 +24,7 @@ final class TopicTrouble {
   private final Set<Net.Endpoint> witnesses = new HashSet<>();
   private boolean isFinal;
 
-  /// @param patience for how long an error that can be retried may be a matter of time
+  /// @param patience how long a retriable error is assumed to be temporary
   TopicTrouble(ErrorCode code, Duration patience, Clock clock) {
     this.code = code;
     this.isFinal = !code.isRetriable();
@@ -36,7 +36,7 @@ final class TopicTrouble {
     return code;
   }
 
-  /// From when on an answer can make the error final.
+  /// Returns the time after which a response can make the error final.
   Deadline until() {
     return until;
   }
@@ -45,11 +45,11 @@ final class TopicTrouble {
     return isFinal;
   }
 
-  /// Notes that one of `nodes` has given the error just now.
+  /// Records that one of the `nodes` brokers has just returned the error.
   void confirm(Net.Endpoint witness, int nodes, Clock clock) {
     witnesses.add(witness);
     boolean areEnough = witnesses.size() >= Math.min(MAX_WITNESSES, nodes / 2 + 1);
-    // Other errors that can be retried are about a topic that exists, however long they last.
+    // Other retriable errors imply that the topic exists, so they never become final.
     isFinal |=
         code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && clock.isPast(areEnough ? until : latest);
   }

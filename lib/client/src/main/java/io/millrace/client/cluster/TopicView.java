@@ -9,28 +9,28 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A topic as the cluster described it last.
+/// A topic's most recent metadata.
 ///
-/// @param id changes when a topic is deleted and recreated under its name
-/// @param partitions by index
+/// @param id the topic id, which changes when the topic is deleted and recreated
+/// @param partitions the partitions, ordered by index
 public record TopicView(String name, Uuid id, boolean isInternal, List<Partition> partitions) {
-  /// The leader and the replicas of a partition.
+  /// A partition's leader and replicas.
   ///
-  /// @param leader the id of the node that leads, -1 if there is none
-  /// @param leaderEpoch grows with every leader
+  /// @param leader the leader's broker id; -1 if there is no leader
+  /// @param leaderEpoch increases with every leader change
   public record Partition(
       int leader, int leaderEpoch, List<Integer> replicas, List<Integer> inSync) {
     static final Partition UNKNOWN = new Partition(-1, -1, List.of(), List.of());
   }
 
-  /// The partition of this index; one without a leader if it is not there.
+  /// Returns the partition with this index, or a leaderless placeholder if it does not exist.
   public Partition partition(int index) {
     return index >= 0 && index < partitions.size() ? partitions.get(index) : Partition.UNKNOWN;
   }
 
-  /// The partition of this index, by which others know it.
+  /// Returns the `TopicPartition` for this index.
   ///
-  /// @throws ClientException.Refused if it is not there
+  /// @throws ClientException.Refused if the partition does not exist
   public TopicPartition named(int index) {
     if (index < 0 || index >= partitions.size()) {
       throw noPartition(index);
@@ -45,7 +45,7 @@ public record TopicView(String name, Uuid id, boolean isInternal, List<Partition
             .formatted(name, partitions.size() - 1, index));
   }
 
-  /// The topic in a response to Metadata.
+  /// Converts a topic of a Metadata response.
   public static TopicView of(MetadataResponse.MetadataResponseTopic topic) {
     SortedMap<Integer, Partition> partitions = new TreeMap<>();
     topic

@@ -1,4 +1,4 @@
-/// A client's metadata of a cluster, and the routing of requests to nodes.
+/// The client's cluster metadata, and the routing of requests to brokers.
 @NullMarked
 package io.millrace.client.cluster;
 

@@ -4,10 +4,11 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// A failure of an operation of the client. The client has already retried transient failures until
-/// its timeout, so a program needs no retries of its own for network faults or restarts.
+/// A client operation has failed. The client has already retried transient failures until its
+/// timeout, so applications need no retries of their own for network faults or broker restarts.
 ///
-/// The kinds are what a program can act upon. Each message says what failed and what helps.
+/// Each subclass is a case that an application can handle differently. The message says what failed
+/// and how to fix it.
 public abstract sealed class ClientException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -15,8 +16,8 @@ public abstract sealed class ClientException extends RuntimeException {
     super(message, cause);
   }
 
-  /// The cluster refused it and would refuse it again: a record is too large, a topic is not there,
-  /// a setting is wrong.
+  /// The cluster rejected the operation, and retrying will not help: for example, a record is too
+  /// large, a topic does not exist, or a setting is invalid.
   public static final class Refused extends ClientException {
     private static final long serialVersionUID = 1L;
 
@@ -27,13 +28,13 @@ public abstract sealed class ClientException extends RuntimeException {
       this.code = code;
     }
 
-    /// Says what was refused, and the cluster's reason.
+    /// Creates an exception that names the rejected operation and the cluster's reason.
     public static Refused because(String what, ErrorCode code, @Nullable String reason) {
       String why = reason == null || reason.isEmpty() ? code.message() : reason;
       return new Refused(code, what + ": " + why + " (" + code + ")");
     }
 
-    /// Throws it if a response has an error.
+    /// Throws this exception if `errorCode` is an error.
     public static void ensureDone(String what, short errorCode, @Nullable String reason) {
       ErrorCode error = ErrorCode.forCode(errorCode);
       if (error != ErrorCode.NONE) {
@@ -46,7 +47,7 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// It did not succeed in the time it was given.
+  /// The operation did not succeed before its timeout.
   public static final class TimedOut extends ClientException {
     private static final long serialVersionUID = 1L;
 
@@ -57,14 +58,14 @@ public abstract sealed class ClientException extends RuntimeException {
       this.mayHaveHappened = mayHaveHappened;
     }
 
-    /// Whether it may have taken effect all the same, because an answer was lost.
+    /// Returns whether the operation may have taken effect anyway, because a response was lost.
     public boolean mayHaveHappened() {
       return mayHaveHappened;
     }
   }
 
-  /// Another program uses the same transactional id, or the same name in a group, and has taken
-  /// over. This one has to stop.
+  /// Another client has taken over the same transactional id or group instance id. This one must
+  /// stop.
   public static final class Fenced extends ClientException {
     private static final long serialVersionUID = 1L;
 
@@ -73,7 +74,7 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// A transaction was aborted, and nothing of it counts. It can be retried.
+  /// A transaction was aborted, so none of it took effect. It can be retried.
   public static final class Aborted extends ClientException {
     private static final long serialVersionUID = 1L;
 
@@ -82,7 +83,7 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// More records wait to be sent than the client may keep.
+  /// The send buffer is full.
   public static final class BufferFull extends ClientException {
     private static final long serialVersionUID = 1L;
 
@@ -91,10 +92,10 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// A record cannot be read: its bytes are damaged, or not what the format expects.
+  /// A record cannot be read, because it is corrupt or its format cannot decode it.
   ///
-  /// Whoever reads without a group asks for the next record to leave it out. A group has to be
-  /// moved on, with [io.millrace.client.admin.Groups#seek] to [#next].
+  /// A reader without a group skips the record by requesting the next one. A group's offset must be
+  /// moved to [#next] with [io.millrace.client.admin.Groups#seek].
   public static final class Unreadable extends ClientException {
     private static final long serialVersionUID = 1L;
 
@@ -103,8 +104,8 @@ public abstract sealed class ClientException extends RuntimeException {
     private final long offset;
     private final long next;
 
-    /// @param offset the first that cannot be read
-    /// @param next where reading can go on
+    /// @param offset the first unreadable offset
+    /// @param next the offset at which reading can resume
     public Unreadable(
         TopicPartition partition,
         long offset,
@@ -124,12 +125,12 @@ public abstract sealed class ClientException extends RuntimeException {
       return new TopicPartition(topic, partition);
     }
 
-    /// The first offset that cannot be read.
+    /// Returns the first unreadable offset.
     public long offset() {
       return offset;
     }
 
-    /// Where reading can go on.
+    /// Returns the offset at which reading can resume.
     public long next() {
       return next;
     }
@@ -148,7 +149,7 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// The thread was interrupted while it waited. It stays interrupted.
+  /// The thread was interrupted while waiting. Its interrupt status stays set.
   public static final class Interrupted extends ClientException {
     private static final long serialVersionUID = 1L;
 

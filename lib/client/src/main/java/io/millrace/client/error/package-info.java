@@ -1,4 +1,4 @@
-/// The exceptions that the client throws to programs.
+/// The exceptions that the client throws.
 @NullMarked
 package io.millrace.client.error;
 

@@ -1,10 +1,10 @@
 package io.millrace.client.fetch;
 
-/// The records of a partition that a reader has yet to read.
+/// The records of a partition that a reader has not read yet.
 ///
-/// @param end after the last record that can be read
-/// @param stable the same for readers of committed records, which an open transaction holds back
-/// @param timeMs of the next record, in milliseconds since 1970; -1 if there is none, or it has no
-///   time
-/// @param recordsPerBatch in the next batches, on average; 0 if there are none
+/// @param end the offset after the last readable record
+/// @param stable the last stable offset, which is the end for readers of committed records
+/// @param timeMs the next record's timestamp in epoch milliseconds; -1 if there is no next record
+///   or it has no timestamp
+/// @param recordsPerBatch the average number of records in the next batches; 0 if there are none
 public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {}

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Batches that came with one answer.
+/// One partition's batches from one fetch response.
 ///
-/// @param from the offset that was asked for; a batch may begin before it
+/// @param from the fetch offset; the first batch may begin before it
 /// @param next the offset after the last batch
-/// @param damage why nothing between `from` and `next` can be read; null if it can
+/// @param damage why the offsets from `from` to `next` are unreadable; null if they are readable
 public record Chunk(
     PartitionFeed feed,
     ByteBuffer bytes,
@@ -17,12 +17,12 @@ public record Chunk(
     long from,
     long next,
     @Nullable String damage) {
-  /// No records, because those in between were deleted before they were read.
+  /// Returns an empty chunk for records that were deleted before they were read.
   public static Chunk gap(PartitionFeed feed, long from, long next) {
     return new Chunk(feed, ByteBuffer.allocate(0), List.of(), from, next, null);
   }
 
-  /// No records, because their bytes are damaged.
+  /// Returns an empty chunk for corrupt records.
   static Chunk damaged(PartitionFeed feed, long from, Intact.Damage damage) {
     return new Chunk(
         feed, ByteBuffer.allocate(0), List.of(), from, damage.next(), damage.problem());
@@ -32,12 +32,12 @@ public record Chunk(
     return !bytes.hasRemaining() && damage == null;
   }
 
-  /// The records, one after the other.
+  /// Returns a reader for the records.
   public ChunkReader records() {
     return new ChunkReader(this);
   }
 
-  /// Has more read in place of this.
+  /// Releases this chunk's share of the prefetch buffer, so that more can be fetched.
   public void release() {
     feed.release(bytes.remaining());
   }

@@ -23,21 +23,21 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the records of a [Chunk] for programs. Skips records that were not asked for, records of
-/// aborted transactions, and markers.
+/// Decodes the records of a [Chunk]. Skips records before the fetch offset, records of aborted
+/// transactions, and transaction markers.
 public final class ChunkReader implements AutoCloseable {
   private final TopicPartition partition;
   private final long next;
 
-  /// The next offset that is wanted.
+  /// The next offset to return.
   private long from;
 
   private final BatchCursor batch;
 
-  /// Why there are no records, until somebody is told.
+  /// The chunk's corruption; null once it has been thrown.
   private @Nullable String damage;
 
-  /// Not every node sends them in order.
+  /// Sorted here, because not every broker sends them in order.
   private final PriorityQueue<AbortedTransaction> aborted =
       new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
 
@@ -54,9 +54,9 @@ public final class ChunkReader implements AutoCloseable {
     this.aborted.addAll(chunk.aborted());
   }
 
-  /// The next record; null after the last one.
+  /// Returns the next record, or null after the last one.
   ///
-  /// @throws ClientException.Unreadable if the bytes are damaged. The next call goes on after them
+  /// @throws ClientException.Unreadable if the data is corrupt. The next call resumes after it
   public @Nullable StoredRecord<byte[], byte[]> next() {
     if (stuck != null) {
       throw stuck;
@@ -97,7 +97,7 @@ public final class ChunkReader implements AutoCloseable {
     }
   }
 
-  /// The records are intact, so reading does not go on after them.
+  /// The records are valid, so the reader must not skip them: every later call fails too.
   private ClientException missingCodec() {
     close();
     ClientException refusal =
@@ -107,14 +107,14 @@ public final class ChunkReader implements AutoCloseable {
     return refusal;
   }
 
-  /// Leaves out the rest of the batch.
+  /// Skips the rest of the batch.
   private ClientException unreadable(String problem, Throwable cause) {
     close();
     return new ClientException.Unreadable(
         partition, Math.max(from, batch.baseOffset()), batch.nextOffset(), problem, cause);
   }
 
-  /// Moves to the next batch with data.
+  /// Advances to the next data batch.
   private boolean nextBatch() {
     while (batch.next()) {
       while (!aborted.isEmpty() && aborted.element().firstOffset() <= batch.lastOffset()) {

@@ -19,24 +19,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers what a node knows of the partitions that are read from it, so that a request names
-/// only what has changed (KIP-227).
+/// The client's side of an incremental fetch session (KIP-227). Tracks what the broker already
+/// knows, so that a request lists only the partitions that have changed.
 final class FetchSession {
   private static final int FIRST_EPOCH = 0;
 
   private int id;
   private int epoch = FIRST_EPOCH;
 
-  /// What each partition was last asked for.
+  /// The last fetch parameters of each partition.
   private final Map<TopicPartition, Asked> asked = new TreeMap<>();
 
-  /// What the last request has named, because it was new or had changed.
+  /// The new or changed partitions that the last request listed.
   private List<Asked> named = List.of();
 
   private final Map<Uuid, String> names = new HashMap<>();
 
-  /// @param leaderEpoch by which the leader notices that the client knows another one
-  /// @param maxBytes how much may come with one answer
+  /// @param leaderEpoch lets the leader detect that the client's metadata differs from its own
+  /// @param maxBytes the partition's size limit for one response
   private record Asked(
       PartitionFeed feed, PartitionFeed.Place place, int leaderEpoch, int maxBytes) {
     static Asked of(PartitionFeed feed, ClusterView cluster) {
@@ -49,8 +49,8 @@ final class FetchSession {
       return new Asked(feed, place, leaderEpoch, feed.enough());
     }
 
-    /// Whether the node knows all of it from a request before. Another reader of the partition has
-    /// to hear of its own that the topic is there.
+    /// Whether an earlier request already gave the broker these parameters. A new feed for the same
+    /// partition is always listed, because it needs its own confirmation that the topic exists.
     boolean isKnownBy(@Nullable Asked before) {
       return before != null
           && before.feed.equals(feed)
@@ -72,7 +72,7 @@ final class FetchSession {
     }
   }
 
-  /// Adds to a request what is to be read.
+  /// Adds the session and the partitions to a request.
   FetchRequest.Builder add(
       FetchRequest.Builder request, List<PartitionFeed> feeds, ClusterView cluster) {
     List<Asked> wanted = new ArrayList<>();
@@ -110,8 +110,8 @@ final class FetchSession {
         .build();
   }
 
-  /// The partitions that the last request has named, and that still wait for its answer. For the
-  /// caller to change.
+  /// Returns a mutable list of the feeds that the last request listed and whose position has not
+  /// changed since.
   List<PartitionFeed> named() {
     List<PartitionFeed> feeds = new ArrayList<>();
     for (Asked each : named) {
@@ -122,8 +122,8 @@ final class FetchSession {
     return feeds;
   }
 
-  /// Who asked for a partition; null if the answer is no longer of use, because the reader has gone
-  /// on elsewhere or another one has begun.
+  /// Returns the feed that requested a partition, or null if the response is obsolete because the
+  /// feed has moved or was replaced.
   @Nullable PartitionFeed feed(TopicPartition partition) {
     Asked last = asked.get(partition);
     return last == null || last.feed.isClosed() || !last.feed.place().equals(last.place)
@@ -158,13 +158,13 @@ final class FetchSession {
                 .build());
   }
 
-  /// The name of a topic in an answer.
+  /// Returns the name of a topic in a response.
   String name(FetchResponse.FetchableTopicResponse topic) {
     return topic.topic().isEmpty() ? names.getOrDefault(topic.topicId(), "") : topic.topic();
   }
 
-  /// Takes note of an answer. Returns false if the node has lost the session: all is named again
-  /// with the next request.
+  /// Updates the session from a response. Returns false if the broker has lost the session; the
+  /// next request is then a full fetch.
   boolean accept(FetchResponse response) {
     if (response.errorCode() != ErrorCode.NONE.code()) {
       reset();
@@ -175,7 +175,7 @@ final class FetchSession {
     return true;
   }
 
-  /// Begins a new session.
+  /// Starts a new session.
   void reset() {
     id = 0;
     epoch = FIRST_EPOCH;

@@ -1,9 +1,10 @@
 package io.millrace.client.fetch;
 
-/// How records are read.
+/// The settings for fetching.
 ///
-/// @param committedOnly whether to leave out what belongs to open and aborted transactions
-/// @param bufferBytes about how much is read ahead for all partitions together. When so much is
-///   held, each partition still gets a batch at a time
-/// @param rack where this program runs, to read from a replica nearby; empty to ask leaders only
+/// @param committedOnly whether to skip records of open and aborted transactions
+/// @param bufferBytes the approximate prefetch limit for all partitions together. When it is
+///   reached, each partition still gets one batch at a time
+/// @param rack the client's rack, for fetching from a nearby replica; empty to fetch only from
+///   leaders
 public record FetchSettings(boolean committedOnly, long bufferBytes, String rack) {}

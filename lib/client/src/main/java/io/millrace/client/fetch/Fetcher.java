@@ -22,15 +22,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads any number of partitions and passes their records on. Start here.
+/// Fetches any number of partitions and delivers their records. Start reading the package here.
 ///
-/// Each partition is a [PartitionFeed], which a [NodeFetcher] reads as long as its node leads.
+/// Each partition has a [PartitionFeed], which is served by the [NodeFetcher] of its current
+/// leader.
 public final class Fetcher implements Closeable {
-  /// How often a node is asked for what cannot be read. Something may have gone wrong on the way,
-  /// and clusters may have another replica.
+  /// How often corrupt data is fetched before it is reported. It may have been corrupted in
+  /// transit, or another replica may have a good copy.
   private static final int ATTEMPTS = 3;
 
-  /// For how long a replica that the leader has named is read (KIP-392).
+  /// How long to fetch from the preferred read replica that the leader has chosen (KIP-392).
   private static final Duration REPLICA_LEASE = Duration.ofMinutes(5);
 
   private final Cluster cluster;
@@ -40,7 +41,7 @@ public final class Fetcher implements Closeable {
   private final Map<Integer, NodeFetcher> nodes = new ConcurrentHashMap<>();
   private final ReadAhead ahead;
 
-  /// Partitions without room are asked for when their topic was recreated.
+  /// A partition with a full buffer must be fetched again if its topic was recreated.
   private final Runnable onMetadata = this::wake;
 
   private final Consumer<ClientException> onFailure = this::breakDown;
@@ -62,7 +63,8 @@ public final class Fetcher implements Closeable {
     open.forEach(feed -> feed.sink().fail(reason));
   }
 
-  /// A replica that falls out of sync gives no error, only no records. The metadata tell.
+  /// A replica that falls out of the ISR returns neither records nor an error. Only the metadata
+  /// shows it.
   private void watchReplicas() {
     if (!isClosed && !isWatching.getAndSet(true)) {
       cluster.metadata().watch();
@@ -73,23 +75,23 @@ public final class Fetcher implements Closeable {
     return cluster;
   }
 
-  /// Has every node look again which partitions to ask for.
+  /// Makes every node fetcher re-evaluate which partitions to fetch.
   private void wake() {
     nodes.values().forEach(NodeFetcher::wake);
   }
 
-  /// Begins to read partitions, each from an offset.
+  /// Starts fetching partitions at the given offsets.
   ///
-  /// @param sinks who takes the records of a partition
+  /// @param sinks provides the receiver of each partition's records
   public List<PartitionFeed> start(
       Map<TopicPartition, Long> positions, Function<TopicPartition, Sink> sinks) {
     return start(positions, Map.of(), sinks);
   }
 
-  /// The same with leader epochs.
+  /// Starts fetching partitions at the given offsets, with truncation detection.
   ///
-  /// @param epochs the leader epochs of the records before the positions, as far as they are known.
-  ///   By them a leader notices that its log has lost these records (KIP-320)
+  /// @param epochs the leader epochs of the records before the positions, where known. They let the
+  ///   leader detect that these records were truncated (KIP-320)
   public List<PartitionFeed> start(
       Map<TopicPartition, Long> positions,
       Map<TopicPartition, Integer> epochs,
@@ -105,7 +107,7 @@ public final class Fetcher implements Closeable {
     return feeds;
   }
 
-  /// Reads a partition no more. What was passed on stays valid.
+  /// Stops fetching a partition. Chunks already delivered stay valid.
   public void stop(PartitionFeed feed) {
     open.remove(feed);
     feed.close();
@@ -140,7 +142,8 @@ public final class Fetcher implements Closeable {
         });
   }
 
-  /// Whether a partition is read no more, as when the client was closed, or is not let in any more.
+  /// Notifies the sink if the topic was deleted or cannot be used, as after the client was closed
+  /// or authentication failed. Returns whether fetching has ended.
   private boolean isOver(PartitionFeed feed) {
     if (feed.isClosed()) {
       return true;
@@ -198,7 +201,7 @@ public final class Fetcher implements Closeable {
     @Override
     public void refused(PartitionFeed feed, ErrorCode error) {
       if (error == ErrorCode.OFFSET_OUT_OF_RANGE && feed.preferredNode() >= 0) {
-        // A follower may lack what its leader has (KIP-392).
+        // A follower may lag behind its leader (KIP-392).
         feed.preferLeader();
         placeLater(List.of(feed));
       } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {

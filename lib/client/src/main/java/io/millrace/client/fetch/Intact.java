@@ -6,23 +6,24 @@ import io.millrace.protocol.record.RecordBatches;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The readable part of a fetch response: its batches up to the first one that is not whole.
+/// The valid prefix of a partition's fetched data: its batches up to the first incomplete or
+/// corrupt one.
 ///
-/// The header of a batch says where reading goes on, and no checksum covers its offset and its
-/// length. So these are compared with what is known, and with the other batches.
+/// A batch header determines the next fetch offset, but the checksum covers neither its base offset
+/// nor its length. So both are checked against the known offsets and the other batches.
 ///
-/// @param next the offset after the last of them; where reading was if there is none
-/// @param epoch that of the last of them; -1 if there is none
-/// @param damage what is wrong with the first batch; null if that is whole
+/// @param next the offset after the last valid batch; the fetch offset if there is none
+/// @param epoch the leader epoch of the last valid batch; -1 if there is none
+/// @param damage what is wrong with the first batch; null if it is valid
 record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
-  /// @param next where reading can go on
+  /// @param next the offset at which reading can resume
   record Damage(String problem, long next) {}
 
-  /// Where reading is.
+  /// The fetch position.
   ///
   /// @param from the next offset
-  /// @param isBetween whether all before it was read, so that a batch begins there
-  /// @param end the end of the partition when the node was about to read; -1 if it does not say
+  /// @param isBetween whether the preceding batch was read, so that `from` is a batch boundary
+  /// @param end the partition's end offset just before the broker read; -1 if not reported
   record Place(long from, boolean isBetween, long end) {}
 
   static Intact of(ByteBuffer bytes, Place place) {
@@ -40,7 +41,7 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
       }
     }
     if (size > 0) {
-      // The last one may be there in part. If it is damaged, the next answer begins with it.
+      // The last batch may be partial. If it is corrupt, the next response starts with it.
       return new Intact(bytes.slice(bytes.position(), size), now.from, epoch, null);
     }
     if (problem == null) {
@@ -57,12 +58,12 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
         ByteBuffer.allocate(0), place.from, -1, new Damage(problem, nextIntact(bytes, place)));
   }
 
-  /// Why a batch cannot come next; null if it can.
+  /// Returns why a batch cannot be the next one, or null if it can.
   private static @Nullable String problem(BatchCursor batch, Place place) {
     if (!batch.isCrcValid()) {
       return "has a batch without the checksum of its bytes";
     }
-    // Records that came after the node has looked where the partition ends are in the batch itself.
+    // Allow for records appended after the broker sampled the end offset: they are in this batch.
     long span = batch.lastOffsetDelta() + 1L;
     boolean isPossible =
         batch.nextOffset() > place.from
@@ -72,7 +73,7 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
     return isPossible ? null : "has a batch with the wrong offset " + batch.baseOffset();
   }
 
-  /// Whether a batch that leaves out offsets does not leave enough for the one behind it.
+  /// Whether a batch skips offsets and thereby overlaps the valid batch after it.
   private static boolean isContradicted(BatchCursor batch, Place place) {
     if (batch.baseOffset() <= place.from) {
       return false;
@@ -84,11 +85,11 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
         && behind.isCrcValid();
   }
 
-  /// Looks for another batch that is whole. If there is none, the next offset has to be tried: the
-  /// node may find what comes after the damage by its index.
+  /// Returns the offset of the next valid batch. If there is none, returns the next offset: the
+  /// broker's index may lead past the corruption.
   private static long nextIntact(ByteBuffer bytes, Place place) {
     BatchCursor batch = RecordBatches.over(bytes);
-    // If the length is right, this finds it. What looks like a batch may be the content of one.
+    // Try the length field first, because a scan can mistake a batch's payload for a batch.
     if (batch.next() && isIntact(batch, batch.position() + batch.sizeInBytes(), place)) {
       return batch.baseOffset();
     }

@@ -28,30 +28,30 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Reads all partitions that one node is asked for, with one request after the other. A request
-/// waits at the node until there is something to read.
+/// Fetches all partitions served by one broker, one request at a time. The broker holds a request
+/// until records are available.
 final class NodeFetcher implements Closeable {
   private static final int NEWEST = 17;
   private static final Duration LONG_WAIT = Duration.ofMillis(500);
 
-  /// Partitions without room are not in a request. They should not have to wait for it for long.
+  /// Used while partitions with a full buffer are omitted, so that they can rejoin soon.
   private static final Duration SHORT_WAIT = Duration.ofMillis(20);
 
-  /// Is told what a node does not answer.
+  /// Takes over the partitions that this broker cannot serve.
   interface Owner {
-    /// The node refused to read on.
+    /// The broker returned an error for the partition.
     void refused(PartitionFeed feed, ErrorCode error);
 
-    /// What the node has sent begins with something that cannot be read.
+    /// The fetched data starts with a corrupt batch.
     void damaged(PartitionFeed feed, Intact.Damage damage);
 
-    /// Another replica should be asked.
+    /// The broker chose a preferred read replica.
     void prefer(PartitionFeed feed, int node);
 
-    /// The leader should be asked again.
+    /// The partition should be fetched from its leader again.
     void leave(PartitionFeed feed);
 
-    /// The node cannot be reached.
+    /// The broker is unreachable.
     ///
     /// @param cause null if this fetcher was closed
     void unreachable(List<PartitionFeed> feeds, @Nullable IOException cause);
@@ -72,7 +72,7 @@ final class NodeFetcher implements Closeable {
   @GuardedBy("lock")
   private boolean isClosed;
 
-  /// Used by the reading task, closed by anybody.
+  /// Used by the fetch task; any thread may close it.
   private volatile @Nullable ApiConnection connection;
 
   NodeFetcher(Cluster cluster, Node node, FetchSettings settings, ReadAhead ahead, Owner owner) {
@@ -88,8 +88,8 @@ final class NodeFetcher implements Closeable {
     return node;
   }
 
-  /// Returns false if this is closed. A feed that was closed while it waited for a leader is left
-  /// out, for another one may read its partition by now.
+  /// Returns false if this fetcher is closed. Skips feeds that were closed while waiting for a
+  /// leader, because a new feed may have taken over the partition.
   boolean add(List<PartitionFeed> more) {
     lock.lock();
     try {
@@ -108,7 +108,7 @@ final class NodeFetcher implements Closeable {
     }
   }
 
-  /// Looks again which partitions have room.
+  /// Re-evaluates which partitions have buffer space.
   void wake() {
     lock.lock();
     try {
@@ -130,7 +130,7 @@ final class NodeFetcher implements Closeable {
         } else if (refusals++ > 0) {
           String reason = ErrorCode.forCode(response.errorCode()).toString();
           wanted.forEach(feed -> feed.trouble(cluster.observation()).retry(reason, null));
-          // More than a lost session, which the next request would have mended.
+          // Back off: if only the session had been lost, the second request would have succeeded.
           cluster.host().clock().sleep(cluster.pause(refusals));
         }
         if (response.throttleTimeMs() > 0) {
@@ -149,8 +149,8 @@ final class NodeFetcher implements Closeable {
     owner.unreachable(takeAll(), null);
   }
 
-  /// Gives back the partitions that are read here in place of their leaders, if this node is out of
-  /// sync or its time is over.
+  /// Returns follower-fetched partitions to their leaders if this broker has left the ISR or its
+  /// lease has expired.
   private void leaveStaleReplica(List<PartitionFeed> wanted) {
     for (PartitionFeed feed : wanted) {
       if (feed.preferredNode() == node.id()
@@ -166,7 +166,7 @@ final class NodeFetcher implements Closeable {
     return topic == null || topic.partition(partition.partition()).inSync().contains(node.id());
   }
 
-  /// Waits until a partition can be read. Returns none once this is closed.
+  /// Waits until there are partitions to fetch. Returns an empty list once closed.
   private List<PartitionFeed> await() throws InterruptedException {
     lock.lock();
     try {
@@ -242,7 +242,7 @@ final class NodeFetcher implements Closeable {
         }
       }
     }
-    // Partitions without news are not in the answer, but the node has found them.
+    // The response omits unchanged partitions, which still confirms that they exist.
     for (PartitionFeed feed : named) {
       feed.endTrouble();
       if (feed.confirm()) {
@@ -274,7 +274,7 @@ final class NodeFetcher implements Closeable {
       return;
     }
     if (data.divergingEpoch().endOffset() >= 0) {
-      // What was read last is not in the log any more: another leader has other records there.
+      // The log was truncated: the new leader has different records at the offsets read last.
       long from = feed.position();
       long to = Math.min(from, data.divergingEpoch().endOffset());
       feed.moveTo(to, data.divergingEpoch().epoch());
@@ -324,8 +324,8 @@ final class NodeFetcher implements Closeable {
         epoch(feed, intact.epoch()));
   }
 
-  /// The epoch that a batch names, for the next request. If its header is damaged there, no leader
-  /// has had it yet, and the node would take the reader for one of another log.
+  /// Returns the batch's leader epoch for the next request, or -1 if it exceeds the current epoch.
+  /// Such an epoch may be corrupt, and would make the broker report a diverged log.
   private int epoch(PartitionFeed feed, int named) {
     TopicPartition partition = feed.partition();
     TopicView topic = cluster.metadata().view().topic(partition.topic());
@@ -356,7 +356,7 @@ final class NodeFetcher implements Closeable {
     }
   }
 
-  /// Ends the reading at once.
+  /// Stops fetching immediately.
   @Override
   public void close() {
     lock.lock();

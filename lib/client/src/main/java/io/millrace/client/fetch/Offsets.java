@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Asks leaders for offsets: where partitions begin and end, and where a time is in them.
+/// Looks up the start offsets, end offsets and offsets by timestamp of partitions at their leaders.
 public final class Offsets {
   private static final int NEWEST = 10;
   private static final int NEWEST_BACKLOG = 0;
@@ -44,10 +44,10 @@ public final class Offsets {
   private final Cluster cluster;
   private final boolean committedOnly;
 
-  /// Until when leaders may answer the only question; null to ask until all have.
+  /// The deadline for a single attempt; null to retry until all leaders have responded.
   private final @Nullable Deadline limit;
 
-  /// @param committedOnly whether a partition ends before the first open transaction
+  /// @param committedOnly whether a partition ends at its last stable offset
   public Offsets(Cluster cluster, boolean committedOnly) {
     this(cluster, committedOnly, null);
   }
@@ -58,30 +58,31 @@ public final class Offsets {
     this.limit = limit;
   }
 
-  /// The same, with one question to each leader: partitions whose leaders do not answer it by the
-  /// deadline are left out.
+  /// Returns a lookup that sends only one request to each leader. Its results omit partitions whose
+  /// leaders do not respond by the deadline.
   public Offsets onceUntil(Deadline deadline) {
     return new Offsets(cluster, committedOnly, deadline);
   }
 
-  /// The offset of the oldest record in each partition.
+  /// Returns the offset of the oldest record in each partition.
   public Map<TopicPartition, Long> start(Collection<TopicPartition> partitions) {
     return at(partitions, START);
   }
 
-  /// The offset after the newest record in each partition.
+  /// Returns the offset after the newest record in each partition.
   public Map<TopicPartition, Long> end(Collection<TopicPartition> partitions) {
     return at(partitions, END);
   }
 
-  /// The offset up to which readers of committed records get in each partition.
+  /// Returns each partition's last stable offset, the end for readers of committed records.
   public Map<TopicPartition, Long> stable(Collection<TopicPartition> partitions) {
     return new Offsets(cluster, true).end(partitions);
   }
 
-  /// The offset of the first record that is not older than a time; the end if there is none.
+  /// Returns each partition's first offset with a timestamp at or after `time`, or its end offset
+  /// if there is none.
   public Map<TopicPartition, Long> since(Collection<TopicPartition> partitions, Instant time) {
-    // The ends come first: records that arrive between the two questions must not be skipped.
+    // Get the end offsets first, so that records arriving between the two requests are not skipped.
     Map<TopicPartition, Long> ends = end(partitions);
     Map<TopicPartition, Long> found = at(ends.keySet(), Math.max(0, time.toEpochMilli()));
     found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
@@ -92,8 +93,8 @@ public final class Offsets {
     return fromLeaders(partitions, (leader, some, found) -> ask(leader, some, timestamp, found));
   }
 
-  /// What waits for a reader from these offsets on. Empty if the cluster cannot say, as Apache
-  /// Kafka cannot.
+  /// Returns each partition's backlog from the given offset. Empty if the cluster does not support
+  /// this request; Apache Kafka does not.
   public Optional<Map<TopicPartition, Backlog>> backlog(Map<TopicPartition, Long> positions) {
     if (!cluster.versions().has(ApiKey.DESCRIBE_BACKLOG)) {
       return Optional.empty();
@@ -105,19 +106,19 @@ public final class Offsets {
               (leader, some, found) -> askBacklog(leader, some, positions, found)));
     } catch (ClientException.Refused e) {
       if (e.code() == ErrorCode.UNSUPPORTED_VERSION) {
-        return Optional.empty(); // some nodes are still older
+        return Optional.empty(); // Some brokers run an older version.
       }
       throw e;
     }
   }
 
-  /// The node to ask, and the deadline for its answer.
+  /// The broker to query, and the deadline for its response.
   private record Leader(Node node, Deadline deadline) {}
 
-  /// A question to a leader.
+  /// A request to a leader.
   @FunctionalInterface
   private interface Question<T> {
-    /// Adds what the leader says of its partitions. Returns why others are missing.
+    /// Adds the leader's results to `found`. Returns the error for the missing partitions.
     String ask(Leader leader, List<TopicPartition> partitions, Map<TopicPartition, T> found)
         throws IOException;
   }
@@ -166,7 +167,8 @@ public final class Offsets {
     }
   }
 
-  /// The deadline of the next question. One that is not answered leaves time for the others.
+  /// Returns the deadline for the next request, so that an unresponsive leader leaves time for the
+  /// others.
   private Deadline deadline(int questions) {
     Deadline longest = cluster.requestDeadline();
     if (limit == null || limit.isNever()) {
@@ -184,7 +186,7 @@ public final class Offsets {
     return Integer.compare(a.id(), b.id());
   }
 
-  /// Adds the offsets that a leader names. Returns why others are missing.
+  /// Adds the leader's offsets to `found`. Returns the error for the missing partitions.
   private String ask(
       Leader leader,
       List<TopicPartition> partitions,
@@ -229,7 +231,7 @@ public final class Offsets {
     return reason;
   }
 
-  /// Throws an exception for an error that does not pass.
+  /// Returns the error if it is retriable or `NONE`, and throws otherwise.
   private static ErrorCode checked(TopicPartition partition, short code) {
     ErrorCode error = ErrorCode.forCode(code);
     if (error == ErrorCode.NONE

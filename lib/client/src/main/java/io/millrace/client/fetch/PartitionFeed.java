@@ -9,7 +9,7 @@ import io.millrace.protocol.Uuid;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A partition that is read: where it goes on, and how much was read ahead.
+/// The fetch state of a partition: its position, and how much is prefetched.
 public final class PartitionFeed {
   private final TopicPartition partition;
 
@@ -20,46 +20,46 @@ public final class PartitionFeed {
   @GuardedBy("lock")
   private Place place;
 
-  /// Whether a node has answered for the topic of this id.
+  /// Whether a broker has confirmed the current topic id.
   @GuardedBy("lock")
   private boolean isConfirmed;
 
-  /// Where reading was in a topic that seems to be deleted, as long as no node has answered for the
-  /// one that has its name now. Nodes hear of changes at different times, so it may come back.
+  /// The position in a topic that appears to have been replaced, until a broker confirms the new
+  /// topic id. Brokers learn of changes at different times, so the old id may reappear.
   @GuardedBy("lock")
   private @Nullable Place before;
 
   @GuardedBy("lock")
   private long held;
 
-  /// Run when there is room again.
+  /// Runs when buffer space is available again.
   @GuardedBy("lock")
   private @Nullable Runnable onRoom;
 
-  /// How often a node has sent something that cannot be read, since it last could.
+  /// The number of consecutive responses with corrupt data.
   @GuardedBy("lock")
   private int damages;
 
-  /// A replica to read from in place of the leader, -1 for none.
+  /// The preferred read replica; -1 to fetch from the leader.
   private volatile int preferredNode = -1;
 
-  /// When the leader is asked again which replica to read.
+  /// When to ask the leader again for a preferred read replica.
   private volatile Deadline preferredUntil = Deadline.NEVER;
 
   /// Whether no batch was read yet, so that the position may be inside one.
   private volatile boolean isAtStart = true;
 
-  /// The end of the partition for this reader at the last fetch; -1 before the first.
+  /// The end offset for this reader at the last fetch; -1 before the first.
   private volatile long end = -1;
 
   private volatile @Nullable Trouble trouble;
 
   private volatile boolean isClosed;
 
-  /// Where reading goes on.
+  /// The fetch position.
   ///
-  /// @param topic the id of the topic, zero as long as it is not known
-  /// @param epoch that of the last batch, by which a leader notices that its log is another one
+  /// @param topic the topic id; zero while unknown
+  /// @param epoch the last batch's leader epoch, which lets the leader detect log divergence
   record Place(Uuid topic, long position, int epoch) {}
 
   PartitionFeed(TopicPartition partition, long position, ReadAhead ahead, Sink sink) {
@@ -73,12 +73,12 @@ public final class PartitionFeed {
     return partition;
   }
 
-  /// The next offset to be read.
+  /// Returns the next offset to fetch.
   public long position() {
     return place().position;
   }
 
-  /// The id of the topic that is read; zero as long as it is not known.
+  /// Returns the id of the topic being fetched; zero while unknown.
   public Uuid topic() {
     return place().topic;
   }
@@ -92,9 +92,9 @@ public final class PartitionFeed {
     }
   }
 
-  /// Reads the topic that has the name now.
+  /// Switches to the topic that currently has this name.
   ///
-  /// @param topic its id; zero if none is known
+  /// @param topic its id; zero if unknown
   void follow(Uuid topic) {
     lock.lock();
     try {
@@ -117,8 +117,8 @@ public final class PartitionFeed {
     }
   }
 
-  /// Notes that a node has answered for the topic. Returns whether it has taken the place of a
-  /// deleted one.
+  /// Records that a broker has confirmed the topic id. Returns whether the topic replaced a deleted
+  /// one.
   boolean confirm() {
     lock.lock();
     try {
@@ -139,7 +139,7 @@ public final class PartitionFeed {
     return isClosed;
   }
 
-  /// What is still held counts no more: not all of it is given back.
+  /// Releases all buffered bytes now, because not every chunk will be released.
   void close() {
     long rest;
     lock.lock();
@@ -155,7 +155,7 @@ public final class PartitionFeed {
     ahead.end(rest);
   }
 
-  /// How many bytes may come with one answer.
+  /// Returns the partition's size limit for one response.
   int enough() {
     return ahead.ofPartition();
   }
@@ -177,7 +177,7 @@ public final class PartitionFeed {
     return preferredUntil;
   }
 
-  /// The end of the partition at the last fetch; -1 before the first.
+  /// Returns the partition's end offset at the last fetch; -1 before the first.
   public long end() {
     return end;
   }
@@ -186,7 +186,7 @@ public final class PartitionFeed {
     end = offset;
   }
 
-  /// Whether a batch begins at the position.
+  /// Whether the position is a batch boundary.
   boolean isBetweenBatches() {
     return !isAtStart && place().epoch >= 0;
   }
@@ -207,7 +207,7 @@ public final class PartitionFeed {
     }
   }
 
-  /// Goes on elsewhere, because the offset is not there.
+  /// Moves the position, because the current offset does not exist.
   void moveTo(long offset, int leaderEpoch) {
     lock.lock();
     try {
@@ -217,7 +217,7 @@ public final class PartitionFeed {
     }
   }
 
-  /// Counts an answer that cannot be read. Returns how many there were in a row.
+  /// Counts a response with corrupt data. Returns the number of consecutive ones.
   int countDamage() {
     lock.lock();
     try {
@@ -227,7 +227,7 @@ public final class PartitionFeed {
     }
   }
 
-  /// Passes records on.
+  /// Advances the position and passes the chunk to the sink.
   void deliver(Chunk chunk, int leaderEpoch) {
     lock.lock();
     try {
@@ -245,7 +245,8 @@ public final class PartitionFeed {
     sink.take(chunk);
   }
 
-  /// Whether more should be read now. If not, `whenRoom` is run as soon as it should.
+  /// Returns whether there is buffer space to fetch more. If not, registers `whenRoom` to run as
+  /// soon as there is.
   boolean hasRoom(Runnable whenRoom) {
     lock.lock();
     try {
@@ -259,8 +260,8 @@ public final class PartitionFeed {
     }
   }
 
-  /// If the topic seems to have been recreated, a node is asked in any case: the records of the old
-  /// one may be held until that is known.
+  /// A topic that appears to be recreated is always fetched, because the old topic's records may
+  /// stay buffered until that is confirmed.
   @GuardedBy("lock")
   private boolean hasRoom() {
     return held == 0 || before != null || (held < enough() && ahead.hasRoom());

@@ -3,16 +3,16 @@ package io.millrace.client.fetch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// How much a [Fetcher] has read ahead for all its partitions, and how much more it may.
+/// The prefetch budget that all partitions of a [Fetcher] share.
 final class ReadAhead {
-  /// The least and the most that is read ahead of a partition. With less, large batches would come
-  /// one by one.
+  /// The minimum and maximum prefetch per partition. With less, large batches would arrive one by
+  /// one.
   private static final int LEAST = 256 << 10;
 
   private static final int MOST = 1 << 20;
 
-  /// What a partition of which nothing is held may have although the others have used up all: a
-  /// slow reader should hold up only itself.
+  /// The prefetch for a partition with an empty buffer when others have used up the budget, so that
+  /// a slow reader stalls only itself.
   private static final int ALWAYS = 16 << 10;
 
   private static final int MAX_AT_ONCE = 50 << 20;
@@ -20,12 +20,12 @@ final class ReadAhead {
   private final long limit;
   private final Runnable onRoom;
 
-  /// How many partitions are read.
+  /// The number of partitions being fetched.
   private final AtomicInteger partitions = new AtomicInteger();
 
   private final AtomicLong held = new AtomicLong();
 
-  /// @param onRoom run when there is room again
+  /// @param onRoom runs when buffer space is available again
   ReadAhead(long limit, Runnable onRoom) {
     this.limit = limit;
     this.onRoom = onRoom;
@@ -35,7 +35,7 @@ final class ReadAhead {
     partitions.addAndGet(count);
   }
 
-  /// A partition is read no more.
+  /// Removes a partition and releases its buffered bytes.
   void end(long bytes) {
     partitions.decrementAndGet();
     release(bytes);
@@ -45,12 +45,12 @@ final class ReadAhead {
     return held.get() < limit;
   }
 
-  /// How much may be read ahead of a partition, and come with one answer.
+  /// Returns a partition's prefetch limit, which is also its size limit for one response.
   int ofPartition() {
     return hasRoom() ? Math.clamp(limit / Math.max(1, partitions.get()), LEAST, MOST) : ALWAYS;
   }
 
-  /// How much may come with one answer in all.
+  /// Returns the size limit for a whole response.
   int atOnce() {
     return Math.clamp(limit - held.get(), LEAST, MAX_AT_ONCE);
   }

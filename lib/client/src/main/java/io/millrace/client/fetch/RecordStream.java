@@ -18,18 +18,18 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The records of some partitions in one stream, in order for each partition.
+/// Merges the records of several partitions into one stream, ordered within each partition.
 public final class RecordStream implements AutoCloseable {
   private final Fetcher fetcher;
   private final Clock clock;
 
-  /// Where partitions end for this stream. Those that are not here never end.
+  /// The end offsets. Partitions without an entry are followed indefinitely.
   private final Map<TopicPartition, Long> ends;
 
   private final Map<TopicPartition, PartitionFeed> open = new ConcurrentSkipListMap<>();
   private final Inbox inbox = new Inbox();
 
-  /// Held while partitions are added, and while the stream is closed.
+  /// Held while adding partitions and while closing.
   private final ReentrantLock growing = new ReentrantLock();
 
   /// The partition counts of the topics whose new partitions are read too.
@@ -42,7 +42,7 @@ public final class RecordStream implements AutoCloseable {
   private final Runnable onMetadata = this::addNewPartitions;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// Partitions in which reading went on beyond the end.
+  /// Partitions whose position has jumped to or past their end offset.
   @GuardedBy("lock")
   private final Set<TopicPartition> trimmed = new HashSet<>();
 
@@ -52,8 +52,8 @@ public final class RecordStream implements AutoCloseable {
   private @Nullable Chunk current;
   private @Nullable ChunkReader reader;
 
-  /// @param positions where to begin in each partition
-  /// @param ends where to stop
+  /// @param positions the offset to start at in each partition
+  /// @param ends the offset to stop before
   public RecordStream(
       Fetcher fetcher,
       Clock clock,
@@ -73,7 +73,7 @@ public final class RecordStream implements AutoCloseable {
   }
 
   private void start(Map<TopicPartition, Long> positions) {
-    // With the lock, since chunks of partitions that are not open are dropped.
+    // Hold the lock, because chunks are dropped until their partition is in `open`.
     lock.lock();
     try {
       for (PartitionFeed feed : fetcher.start(positions, partition -> inbox)) {
@@ -84,9 +84,9 @@ public final class RecordStream implements AutoCloseable {
     }
   }
 
-  /// Also reads the partitions that are added to a topic, each from its beginning.
+  /// Also reads partitions that are later added to a topic, each from its beginning.
   ///
-  /// @param topic as it was when the positions were chosen
+  /// @param topic the metadata from which the start positions were chosen
   public void followNewPartitions(TopicView topic) {
     growing.lock();
     try {
@@ -152,7 +152,7 @@ public final class RecordStream implements AutoCloseable {
       gone(feed);
     }
 
-    /// What was to be read up to an end is not there any more.
+    /// Ends a bounded partition, because its remaining records no longer exist.
     @Override
     public void gone(PartitionFeed feed) {
       if (ends.containsKey(feed.partition())) {
@@ -183,7 +183,7 @@ public final class RecordStream implements AutoCloseable {
     }
   }
 
-  /// Waits for the next record. Returns null if there will be none, or none until the deadline.
+  /// Waits for the next record. Returns null at the end of the stream or at the deadline.
   public @Nullable StoredRecord<byte[], byte[]> next(Deadline deadline) {
     while (true) {
       ChunkReader records = reader;
@@ -244,7 +244,7 @@ public final class RecordStream implements AutoCloseable {
     }
   }
 
-  /// Partitions whose last records were deleted before they were read have come to their ends.
+  /// Ends the partitions whose last records were deleted before they were read.
   @GuardedBy("lock")
   private void endTrimmed() {
     for (TopicPartition partition : trimmed) {
@@ -256,17 +256,17 @@ public final class RecordStream implements AutoCloseable {
     trimmed.clear();
   }
 
-  /// Whether all partitions were read to their ends.
+  /// Returns whether all partitions have been read to their end offsets.
   public boolean isAtEnd() {
     return open.isEmpty();
   }
 
-  /// The partitions that are still read.
+  /// Returns the partitions that are still being read.
   public List<TopicPartition> partitions() {
     return List.copyOf(open.keySet());
   }
 
-  /// May be called by another thread, to end a wait for records.
+  /// Stops fetching. Another thread may call this to end a wait for records.
   @Override
   public void close() {
     growing.lock();

@@ -1,12 +1,12 @@
 package io.millrace.client.fetch;
 
-/// Where to go on if an offset is not there: nothing was committed yet, or it was deleted
-/// meanwhile.
+/// Where to resume if an offset is unavailable, because none was committed or its record was
+/// deleted (Kafka's `auto.offset.reset`).
 public enum Reset {
-  /// With the oldest record that is left.
+  /// Resume at the earliest offset.
   START,
-  /// With the next one that comes.
+  /// Resume at the latest offset.
   END,
-  /// Nowhere: that is an error.
+  /// Fail with an error.
   FAIL
 }

@@ -2,23 +2,23 @@ package io.millrace.client.fetch;
 
 import io.millrace.client.error.ClientException;
 
-/// Takes what was read of a partition. Called by the task that reads, so it must not wait.
+/// Receives a partition's fetched data. Called on the fetch task, so it must not block.
 public interface Sink {
-  /// Takes records. Reading goes on while little is held; [Chunk#release] gives it back.
+  /// Receives records. Fetching continues while there is buffer space, which [Chunk#release] frees.
   void take(Chunk chunk);
 
-  /// Reading goes on at `to` in place of `from`, unless the feed is closed: later if records were
-  /// deleted before they were read, and earlier if the log has lost its end.
+  /// The position has moved from `from` to `to`: forward if records were deleted before they were
+  /// read, backward if the log was truncated. Fetching continues unless the feed is closed.
   default void moved(PartitionFeed feed, long from, long to) {}
 
-  /// The topic was deleted and recreated. Reading goes on at the beginning of the new one, unless
+  /// The topic was deleted and recreated. Fetching resumes at the beginning of the new topic unless
   /// the feed is closed.
   default void renewed(PartitionFeed feed) {}
 
-  /// The topic was deleted. Reading goes on if one of its name is made, unless the feed is closed.
-  /// May be told several times.
+  /// The topic was deleted. Fetching resumes if it is recreated, unless the feed is closed. May be
+  /// called several times.
   default void gone(PartitionFeed feed) {}
 
-  /// Nothing more comes.
+  /// Fetching has failed permanently.
   void fail(ClientException reason);
 }

@@ -1,4 +1,4 @@
-/// Reads records from the leaders of partitions.
+/// Fetches records from partition leaders.
 @NullMarked
 package io.millrace.client.fetch;
 

@@ -2,8 +2,7 @@ package io.millrace.client.observe;
 
 import java.util.Locale;
 
-/// A number that a client keeps about itself, over all its topics and subscriptions. Later versions
-/// may add more.
+/// A client metric, aggregated over all topics and subscriptions. Later versions may add more.
 public enum Metric {
   RECORDS_SENT(true, "Records that were acknowledged."),
   BYTES_SENT(true, "Bytes of batches that were acknowledged, before compression."),
@@ -32,12 +31,12 @@ public enum Metric {
     this.description = description;
   }
 
-  /// A name for monitoring systems, such as `millrace.client.records.sent`.
+  /// Returns the name for monitoring systems, such as `millrace.client.records.sent`.
   public String metricName() {
     return "millrace.client." + name().toLowerCase(Locale.ROOT).replace('_', '.');
   }
 
-  /// Whether it only grows. The others are gauges.
+  /// Returns true for a counter and false for a gauge.
   public boolean isCounter() {
     return isCounter;
   }

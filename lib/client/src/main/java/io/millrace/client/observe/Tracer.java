@@ -5,24 +5,24 @@ import io.millrace.client.record.StoredRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Hooks around sending and handling, for distributed tracing. An exception of a tracer is logged,
-/// and the record goes on.
+/// Hooks around sends and handler calls, for distributed tracing. An exception from a tracer is
+/// logged and does not affect the record.
 public interface Tracer {
-  /// One send, or one call of a handler.
+  /// One send or one handler call.
   @FunctionalInterface
   interface Span {
     Span NONE = failure -> {};
 
     /// Ends the span.
     ///
-    /// @param failure null after a success
+    /// @param failure null on success
     void end(@Nullable Throwable failure);
   }
 
-  /// Called on the sender's thread. The span ends when the record is acknowledged or has failed, on
-  /// a thread of the client.
+  /// Called on the sending thread. The span ends on a client thread when the record is acknowledged
+  /// or fails.
   ///
-  /// @param headers those of the record. Changes to the list are sent with it
+  /// @param headers the record's headers. Changes to the list are sent with the record
   default Span sending(String topic, List<Header> headers) {
     return Span.NONE;
   }
@@ -30,7 +30,7 @@ public interface Tracer {
   /// Called on the handler's thread before each attempt. The span ends on the same thread, so it
   /// may hold a scope.
   ///
-  /// @param records one record, or those of a batch
+  /// @param records a single record, or the records of a batch
   default Span handling(String group, List<StoredRecord<byte[], byte[]>> records) {
     return Span.NONE;
   }

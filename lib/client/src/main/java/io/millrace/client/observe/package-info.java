@@ -1,4 +1,4 @@
-/// What a program can see of its client: events, metrics and traces.
+/// Client observability: events, metrics and tracing.
 @NullMarked
 package io.millrace.client.observe;
 

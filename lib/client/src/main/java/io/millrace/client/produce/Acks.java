@@ -1,12 +1,12 @@
 package io.millrace.client.produce;
 
-/// The replicas that must have a record before it counts as sent.
+/// The replicas that must have a record before it is acknowledged (Kafka's `acks`).
 public enum Acks {
-  /// Nobody: records can be lost without a word, and receipts have no offset.
+  /// No acknowledgement: records can be lost silently, and receipts have no offset.
   NONE(0),
-  /// The leader of the partition. What it has not passed on is lost with it.
+  /// Only the partition leader. If it fails, records that are not yet replicated are lost.
   LEADER(1),
-  /// All replicas that are in sync.
+  /// All in-sync replicas.
   ALL(-1);
 
   private final short id;

@@ -1,4 +1,4 @@
-/// The choices of a program that sends records.
+/// Options for producing records.
 @NullMarked
 package io.millrace.client.produce;
 

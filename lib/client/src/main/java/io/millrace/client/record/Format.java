@@ -4,15 +4,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
-/// How keys or values become bytes, and bytes become keys or values. A missing key or value never
-/// gets here.
+/// Serializes and deserializes keys or values. It is never called for a null key or value.
 public interface Format<T> {
   byte[] encode(T value);
 
-  /// Throws any `RuntimeException` for bytes that are not in this format.
+  /// Deserializes a key or value. May throw any `RuntimeException` for invalid bytes.
   T decode(byte[] bytes);
 
-  /// A format made of two functions, such as those of a library for JSON.
+  /// Creates a format from two functions, such as those of a JSON library.
   static <T> Format<T> of(Function<T, byte[]> encoder, Function<byte[], T> decoder) {
     return new Format<>() {
       @Override
@@ -52,7 +51,7 @@ public interface Format<T> {
     }
   }
 
-  /// UTF-8.
+  /// Returns the format for UTF-8 strings.
   static Format<String> text() {
     return of(
         text -> text.getBytes(StandardCharsets.UTF_8),
@@ -63,7 +62,7 @@ public interface Format<T> {
     return of(bytes -> bytes, bytes -> bytes);
   }
 
-  /// Eight bytes, the highest first, as Kafka's own format has them.
+  /// Returns the format for 8-byte big-endian longs, compatible with Kafka's `LongSerializer`.
   static Format<Long> longs() {
     return of(
         value -> ByteBuffer.allocate(Long.BYTES).putLong(value).array(),

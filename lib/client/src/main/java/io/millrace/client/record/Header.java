@@ -3,15 +3,15 @@ package io.millrace.client.record;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// A header of a record. Several may have the same name.
-@SuppressWarnings("ArrayRecordComponent") // the bytes are the value, and nobody compares headers
+/// A record header. A record may have several headers with the same name.
+@SuppressWarnings("ArrayRecordComponent") // headers are never compared
 public record Header(String name, byte @Nullable [] value) {
-  /// A header with a text.
+  /// Creates a header with a UTF-8 value.
   public static Header of(String name, String value) {
     return new Header(name, value.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// The value as text; null if it has none.
+  /// Returns the value as a UTF-8 string, or null if the value is null.
   public @Nullable String text() {
     return value == null ? null : new String(value, StandardCharsets.UTF_8);
   }

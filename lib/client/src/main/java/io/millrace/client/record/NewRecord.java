@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A record to be sent. Key and value may be missing: a key without a value deletes what a
-/// compacted topic has for it.
+/// A record to send. Key and value may be null. A null value is a tombstone, which deletes the key
+/// from a compacted topic.
 ///
-/// @param partition where it has to go; null to leave that to its key
-/// @param time when it happened; null for now
+/// @param partition the target partition; null to leave the choice to the partitioner
+/// @param time the timestamp; null for the current time
 public record NewRecord<K, V>(
     @Nullable K key,
     @Nullable V value,
@@ -30,7 +30,7 @@ public record NewRecord<K, V>(
     return withHeaders(all);
   }
 
-  /// With these headers in place of the others.
+  /// Returns a copy with all headers replaced.
   public NewRecord<K, V> withHeaders(List<Header> all) {
     return new NewRecord<>(key, value, List.copyOf(all), partition, time);
   }

@@ -1,9 +1,9 @@
 package io.millrace.client.record;
 
-/// A program's own partitioner.
+/// A custom partitioner.
 @FunctionalInterface
 public interface PartitionChooser<K, V> {
-  /// Returns the partition of a record, from 0 to `partitions - 1`. It may be called on a thread of
-  /// the client, and has to return quickly. An exception fails the record.
+  /// Returns a record's partition, from 0 to `partitions - 1`. It may run on a client thread and
+  /// must return quickly. An exception fails the record.
   int partition(NewRecord<K, V> record, int partitions);
 }

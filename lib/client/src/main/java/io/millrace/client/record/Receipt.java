@@ -1,8 +1,8 @@
 package io.millrace.client.record;
 
-/// The place that a record got in its topic.
+/// The partition and offset at which a record was stored.
 ///
-/// @param offset -1 if the cluster was not asked to acknowledge it
+/// @param offset -1 if no acknowledgement was requested
 public record Receipt(String topic, int partition, long offset) {
   @Override
   public String toString() {

@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A record that was read.
+/// A record read from a topic.
 ///
-/// @param leaderEpoch of the leader that took it, -1 if that is not known
-/// @param timeMs milliseconds since 1970
-/// @param key null if it has none
-/// @param value null if it has none, which deletes the key from a compacted topic
+/// @param leaderEpoch the epoch of the leader that appended it; -1 if unknown
+/// @param timeMs the timestamp in epoch milliseconds
+/// @param key null if the record has no key
+/// @param value null for a tombstone, which deletes the key from a compacted topic
 public record StoredRecord<K, V>(
     String topic,
     int partition,
@@ -23,7 +23,7 @@ public record StoredRecord<K, V>(
     return Instant.ofEpochMilli(timeMs);
   }
 
-  /// The text of the last header of this name; null if there is none.
+  /// Returns the value of the last header with this name as a string, or null if there is none.
   public @Nullable String header(String name) {
     String found = null;
     for (Header header : headers) {
@@ -34,7 +34,7 @@ public record StoredRecord<K, V>(
     return found;
   }
 
-  /// Where it is: `topic-partition@offset`.
+  /// Returns the record's location as `topic-partition@offset`.
   public String place() {
     return topic + "-" + partition + "@" + offset;
   }

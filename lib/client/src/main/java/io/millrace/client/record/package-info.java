@@ -1,4 +1,4 @@
-/// Records as programs write and read them.
+/// The records that applications send and read, and their formats.
 @NullMarked
 package io.millrace.client.record;
 

@@ -1,11 +1,11 @@
 package io.millrace.client.work;
 
-/// Which records wait for each other.
+/// Which records are handled in order, one after the other.
 public enum Order {
-  /// Those with the same key. Records without a key wait for nobody.
+  /// Records with the same key. Records without a key are unordered.
   KEY,
-  /// All of a partition.
+  /// All records of a partition.
   PARTITION,
-  /// None.
+  /// No ordering.
   NONE
 }

@@ -2,20 +2,20 @@ package io.millrace.client.work;
 
 import java.time.Duration;
 
-/// How often a record is handed out again after its handler has failed, and after which pauses.
+/// The retry policy for failed handler calls: the backoff and the number of attempts.
 ///
-/// @param attempts how often it is tried in all; 0 for as often as it takes
+/// @param attempts the maximum number of attempts, including the first; 0 for no limit
 public record Retry(Duration first, Duration longest, int attempts) {
-  /// Until it succeeds, with pauses from 0.1 s to a minute. Nothing is left out, and the records
-  /// that have to wait for this one do so.
+  /// Retries until the handler succeeds, with a backoff from 100 ms to one minute. No record is
+  /// skipped, and records ordered after the failing one wait.
   public static final Retry FOREVER = new Retry(Duration.ofMillis(100), Duration.ofMinutes(1), 0);
 
-  /// Pauses that double each time.
+  /// Returns a policy without an attempt limit, whose backoff doubles from `first` to `longest`.
   public static Retry exponential(Duration first, Duration longest) {
     return new Retry(first, longest, 0);
   }
 
-  /// The same pauses, and an end after so many attempts.
+  /// Returns this policy limited to `count` attempts in total.
   public Retry times(int count) {
     return new Retry(first, longest, count);
   }

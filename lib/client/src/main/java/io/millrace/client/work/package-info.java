@@ -1,4 +1,4 @@
-/// The choices of a program that handles records in a consumer group.
+/// Options for handling records in a consumer group.
 @NullMarked
 package io.millrace.client.work;
 

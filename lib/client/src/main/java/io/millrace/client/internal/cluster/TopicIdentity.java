@@ -2,9 +2,9 @@ package io.millrace.client.internal.cluster;
 
 import io.millrace.protocol.Uuid;
 
-/// Which topic is meant. While one takes the place of another, both have the same name.
+/// A topic's name and id. The name alone is ambiguous while a topic is being recreated.
 ///
-/// @param id zero if it is not known
+/// @param id zero if unknown
 public record TopicIdentity(String name, Uuid id) implements Comparable<TopicIdentity> {
   @Override
   public int compareTo(TopicIdentity other) {

@@ -14,14 +14,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// Finds where the last records of partitions begin. Offsets do not count records: transaction
-/// markers, aborted records and compaction leave gaps. So this reads backwards, in growing windows.
+/// Finds the start offset of the last N records of partitions. Offsets cannot simply be subtracted,
+/// because transaction markers, aborted records and compaction leave gaps. So this reads backwards
+/// in growing windows.
 public final class LastRecords {
-  /// A window that is larger than the number of missing records is at most this large, because the
-  /// offsets of that many records are kept.
+  /// The maximum size of a window that exceeds the number of missing records. It is bounded because
+  /// the search keeps record offsets in memory.
   private static final long MAX_SPARSE_WINDOW = 1 << 20;
 
-  /// The search in one partition. The window is from `from` to before `to`.
+  /// The search state of one partition. The window is `from` (inclusive) to `to` (exclusive).
   private static final class Search {
     final long logStart;
     final ArrayDeque<Long> newest = new ArrayDeque<>();
@@ -41,7 +42,7 @@ public final class LastRecords {
       return to - from > missing;
     }
 
-    /// Whether all that is left of the log is wanted, however many records it has.
+    /// Whether the rest of the log is needed in full, so it need not be counted.
     boolean takesRest() {
       return missing == 0 || (from <= logStart && !isSparse());
     }
@@ -77,8 +78,8 @@ public final class LastRecords {
 
   private LastRecords() {}
 
-  /// Returns, for each partition, an offset between which and the end there are `count` records for
-  /// this reader, or the start of the log if it has fewer.
+  /// Returns each partition's offset from which this reader gets `count` records up to the end, or
+  /// the log start offset if there are fewer.
   public static Map<TopicPartition, Long> before(
       Cluster cluster, FetchSettings settings, Map<TopicPartition, Long> ends, long count) {
     if (count < 0) {
@@ -125,7 +126,7 @@ public final class LastRecords {
                 null);
           }
         } catch (ClientException.Unreadable e) {
-          // The reader meets the damage again, and reports it.
+          // The actual reader hits the same corruption and reports it.
         }
       }
     }

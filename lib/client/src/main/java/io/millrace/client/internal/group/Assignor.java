@@ -6,21 +6,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 
-/// Decides in a classic group who gets which partitions. The leader of the group runs it, which may
-/// be this program or any other client.
+/// Assigns partitions to the members of a classic group. It runs on the group leader, which may be
+/// this client or any other.
 interface Assignor {
-  /// A member that takes part.
+  /// A member to assign partitions to.
   ///
-  /// @param owned what it had until now
-  /// @param generation in which it got that
+  /// @param owned the member's current partitions
+  /// @param generation the generation in which it got them
   record Candidate(String id, Set<String> topics, Set<TopicPartition> owned, int generation) {}
 
-  /// The name by which members agree on it.
+  /// Returns the protocol name by which members agree on the assignor.
   String name();
 
-  /// Returns the partitions of every member.
+  /// Returns each member's partitions.
   ///
-  /// @param partitions how many partitions each topic has
+  /// @param partitions the partition count of each topic
   Map<String, Set<TopicPartition>> assign(
       List<Candidate> members, SortedMap<String, Integer> partitions);
 }

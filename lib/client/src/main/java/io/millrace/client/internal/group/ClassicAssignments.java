@@ -4,11 +4,11 @@ import io.millrace.protocol.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.Set;
 
-/// Reads what the leader of a classic group has given to a member.
+/// Decodes a member's assignment in a classic group.
 public final class ClassicAssignments {
   private ClassicAssignments() {}
 
-  /// None if it is empty, or from a program that uses groups for something else.
+  /// Returns no partitions if the assignment is empty or does not use the consumer protocol type.
   public static Set<TopicPartition> partitions(ByteBuffer assignment) {
     try {
       return ClassicProtocol.partitions(assignment);

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The requests of a [ClassicMember] to its coordinator. Each is sent once.
+/// Sends a [ClassicMember]'s requests to its coordinator, without retries.
 final class ClassicCalls {
   private static final int NEWEST_JOIN = 9;
   private static final int NEWEST_SYNC = 5;
@@ -57,7 +57,7 @@ final class ClassicCalls {
         call(VersionedRequest.of(ApiKey.JOIN_GROUP, NEWEST_JOIN, request), rebalanceDeadline());
   }
 
-  /// @param assignments of all members if this one leads the group
+  /// @param assignments all members' assignments, if this member is the group leader
   SyncGroupResponse sync(JoinGroupResponse joined, List<SyncGroupRequestAssignment> assignments)
       throws IOException {
     SyncGroupRequest request =
@@ -74,7 +74,7 @@ final class ClassicCalls {
         call(VersionedRequest.of(ApiKey.SYNC_GROUP, NEWEST_SYNC, request), rebalanceDeadline());
   }
 
-  /// How many partitions of each topic the members have now.
+  /// Returns the number of currently assigned partitions of each topic.
   SortedMap<String, Integer> assignedPartitionCounts() throws IOException {
     DescribeGroupsRequest request =
         DescribeGroupsRequest.builder().groups(List.of(settings.groupId())).build();
@@ -91,7 +91,7 @@ final class ClassicCalls {
     return counts;
   }
 
-  /// The answer comes when all members have joined, or their time is over.
+  /// The response arrives once all members have joined or the rebalance timeout has expired.
   private Deadline rebalanceDeadline() {
     return cluster
         .host()

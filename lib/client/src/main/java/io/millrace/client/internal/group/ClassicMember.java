@@ -28,10 +28,11 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A member in the classic protocol, for clusters without the newer one.
+/// A member that uses the classic group protocol, for clusters without the consumer protocol.
 ///
-/// It joins cooperatively, so that only partitions that move are stopped. If the group has members
-/// that cannot do that, it gives up everything before each rebalance, as they do.
+/// It rebalances cooperatively, so that only partitions that move are stopped. If other members do
+/// not support that, it falls back to eager rebalancing and revokes all partitions before each
+/// rebalance.
 public final class ClassicMember implements Membership {
   private static final Duration HEARTBEAT = Duration.ofSeconds(3);
   private static final List<Assignor> COOPERATIVE = List.of(new StickyAssignor(true));
@@ -56,20 +57,21 @@ public final class ClassicMember implements Membership {
   @GuardedBy("lock")
   private boolean needsRebalance = true;
 
-  /// Whether this member waits for the others. It is known to be there then, and a heartbeat would
-  /// only hear of the rebalance that goes on.
+  /// Whether this member is waiting for a rebalance to complete. It sends no heartbeats then: the
+  /// coordinator knows it is alive, and would only report the ongoing rebalance.
   @GuardedBy("lock")
   private boolean isJoining;
 
-  /// Whether partitions are being given up. If that is cut short, what is done is not committed.
+  /// Whether partitions are being revoked. Interrupting that would leave finished records
+  /// uncommitted.
   @GuardedBy("lock")
   private boolean isHandingOver;
 
-  /// How many partitions the topics had when this member gave them out; empty if it has not.
+  /// The partition counts when this member computed the assignment; empty if it did not.
   @GuardedBy("lock")
   private SortedMap<String, Integer> given = new TreeMap<>();
 
-  /// Whether the coordinator does not know this member any more.
+  /// Whether the coordinator has removed this member.
   @GuardedBy("lock")
   private boolean isLost;
 
@@ -84,7 +86,7 @@ public final class ClassicMember implements Membership {
   private final Trouble trouble;
   private volatile List<String> topics;
 
-  /// The topics that the last join has named.
+  /// The topics in the last JoinGroup request.
   private volatile List<String> joinedTopics = List.of();
 
   public ClassicMember(Cluster cluster, GroupSettings settings, Owner owner) {
@@ -93,7 +95,7 @@ public final class ClassicMember implements Membership {
     this.owner = owner;
     this.topics = settings.topics();
     this.trouble = cluster.observation().trouble(settings.subject());
-    // The leader of the group has to notice new partitions.
+    // The group leader must detect new partitions.
     cluster.metadata().watch();
     this.calls = new ClassicCalls(cluster, settings);
     settings.topics().forEach(cluster.metadata()::use);
@@ -125,7 +127,7 @@ public final class ClassicMember implements Membership {
     return assignors.equals(COOPERATIVE);
   }
 
-  /// The body of the task that takes part in rebalances.
+  /// The loop of the rebalance task.
   private void follow() throws InterruptedException {
     int failures = 0;
     while (awaitRebalance()) {
@@ -185,7 +187,7 @@ public final class ClassicMember implements Membership {
     try {
       isJoining = now;
       if (now) {
-        // To join is the answer to whatever was heard until now, but for a loss.
+        // This join satisfies all earlier rebalance requests, unless the membership was lost.
         needsRebalance = isLost;
       }
       changed.signalAll();
@@ -240,7 +242,7 @@ public final class ClassicMember implements Membership {
     }
   }
 
-  /// Joins and takes over the assignment. Returns false if that has to be tried again.
+  /// Joins the group and applies the assignment. Returns false if that must be retried.
   private boolean rebalance() throws IOException {
     JoinGroupResponse joined = join();
     ErrorCode error = ErrorCode.forCode(joined.errorCode());
@@ -277,6 +279,8 @@ public final class ClassicMember implements Membership {
     }
   }
 
+  /// Handles a response's error code. Returns whether the request succeeded.
+  ///
   /// @throws ClientException if the error ends the membership
   private boolean isUsable(ErrorCode error, String what) {
     switch (error) {
@@ -336,8 +340,8 @@ public final class ClassicMember implements Membership {
     boolean isLeader = joined.leader().equals(joined.memberId()) && !joined.skipAssignment();
     remember(new TreeMap<>());
     if (joined.skipAssignment()) {
-      // A static leader that comes back gives out nothing, but still has to notice new partitions,
-      // also those that were added while it was away (KIP-814).
+      // A returning static leader computes no assignment, but must still detect new partitions,
+      // including those added while it was away (KIP-814).
       SortedMap<String, Integer> counts = calls.assignedPartitionCounts();
       candidates(joined)
           .forEach(each -> each.topics().forEach(topic -> counts.putIfAbsent(topic, 0)));
@@ -387,7 +391,7 @@ public final class ClassicMember implements Membership {
     }
   }
 
-  /// A topic that is not there yet has no partitions for now.
+  /// Returns 0 for a topic that does not exist yet.
   private int partitionCount(String topic) {
     Deadline soon = cluster.host().clock().deadlineIn(cluster.settings().requestTimeout());
     try {
@@ -408,12 +412,12 @@ public final class ClassicMember implements Membership {
       owner.assigned(added);
     }
     if (isCooperative() && !taken.isEmpty()) {
-      // They can be given to others now.
+      // Rejoin, so that the revoked partitions can be assigned to other members.
       rebalanceAgain();
     }
   }
 
-  /// The body of the task that sends heartbeats.
+  /// The loop of the heartbeat task.
   private void beat() throws InterruptedException {
     Deadline next = cluster.host().clock().deadlineIn(HEARTBEAT);
     while (awaitBeat(next)) {
@@ -441,7 +445,7 @@ public final class ClassicMember implements Membership {
     }
   }
 
-  /// Whether the answer to a heartbeat still concerns this member.
+  /// Whether a heartbeat response still applies to this member's current state.
   private boolean isNews(Member asked) {
     lock.lock();
     try {
@@ -451,7 +455,7 @@ public final class ClassicMember implements Membership {
     }
   }
 
-  /// Whether there are other partitions than this member has given out.
+  /// Whether a partition count has changed since this member computed the assignment.
   private boolean hasNewPartitions() {
     SortedMap<String, Integer> before;
     lock.lock();
@@ -475,7 +479,7 @@ public final class ClassicMember implements Membership {
     }
   }
 
-  /// Waits for the next heartbeat, which only somebody who has joined sends.
+  /// Waits until the next heartbeat is due. Only a member that has joined sends heartbeats.
   private boolean awaitBeat(Deadline next) throws InterruptedException {
     lock.lock();
     try {
@@ -493,8 +497,8 @@ public final class ClassicMember implements Membership {
     return generation < 0 || isJoining;
   }
 
-  /// Ends both tasks, once no partitions are being given up. Until then, heartbeats go on: a member
-  /// that was removed cannot commit what it has done.
+  /// Stops both tasks once no revocation is in progress. Heartbeats continue until then, because a
+  /// removed member cannot commit its offsets.
   private void end() throws InterruptedException {
     lock.lock();
     try {
@@ -524,7 +528,7 @@ public final class ClassicMember implements Membership {
         calls.leave(member);
       }
     } catch (IOException | ClientException e) {
-      // The coordinator notices it by the silence.
+      // The coordinator removes the member when its session times out.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

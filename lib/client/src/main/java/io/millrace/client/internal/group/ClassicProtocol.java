@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The subscriptions and assignments that members of a classic group exchange. The coordinator
-/// passes them on unread. Each begins with a version.
+/// Encodes and decodes the subscriptions and assignments of a classic group. They are opaque to the
+/// coordinator, and each starts with a version.
 final class ClassicProtocol {
   private static final short VERSION = 3;
   private static final int VERSION_BYTES = 2;
@@ -42,7 +42,8 @@ final class ClassicProtocol {
     return writer.toByteBuffer();
   }
 
-  /// What Kafka's sticky assignor reads, when another client leads the group.
+  /// Returns the user data that Kafka's sticky assignor expects when another client is the group
+  /// leader.
   private static ByteBuffer userData(Set<TopicPartition> owned, int generation) {
     MessageWriter writer = new MessageWriter();
     List<Map.Entry<String, List<Integer>>> topics = ByTopic.indexes(owned, Map::entry);
@@ -86,7 +87,8 @@ final class ClassicProtocol {
     return writer.toByteBuffer();
   }
 
-  /// The partitions in an assignment; none if it is empty, as for a member that was left out.
+  /// Returns an assignment's partitions; none if it is empty, as for a member that the leader
+  /// omitted.
   static Set<TopicPartition> partitions(ByteBuffer assignment) {
     Set<TopicPartition> partitions = new TreeSet<>();
     if (assignment.remaining() < VERSION_BYTES) {
@@ -103,7 +105,7 @@ final class ClassicProtocol {
     return partitions;
   }
 
-  /// Newer versions only add to the end, so they can be read as the newest that is known.
+  /// Newer versions only append fields, so they can be read as the newest known version.
   private static short version(ByteBuffer data, short newest) {
     return (short) Math.min(newest, data.getShort(data.position()));
   }

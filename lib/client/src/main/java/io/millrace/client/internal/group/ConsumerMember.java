@@ -29,11 +29,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A member in the protocol of KIP-848. The coordinator decides who has which partitions; members
-/// send heartbeats, give up what is taken from them, and say what they have.
+/// A member that uses the consumer group protocol (KIP-848). The coordinator computes the
+/// assignment; members send heartbeats, release revoked partitions, and report the partitions they
+/// own.
 ///
-/// Two tasks: one sends heartbeats, whatever else happens, the other takes over assignments, which
-/// may take as long as the records that are being worked on.
+/// One task sends heartbeats. A second one applies assignments, which can take as long as the
+/// running handlers do.
 public final class ConsumerMember implements Membership {
   private static final int NEWEST = 1;
   private static final int LEAVE = -1;
@@ -52,19 +53,19 @@ public final class ConsumerMember implements Membership {
   @GuardedBy("lock")
   private int epoch = NOT_JOINED;
 
-  /// What this member works on.
+  /// The partitions that this member owns.
   @GuardedBy("lock")
   private final Set<TopicPartition> owned = new TreeSet<>();
 
-  /// What it has to work on; null if there is no news.
+  /// The target assignment; null if it has not changed.
   @GuardedBy("lock")
   private @Nullable List<Part> target;
 
-  /// Whether the coordinator has to hear what is owned.
+  /// Whether the next heartbeat must report the owned partitions.
   @GuardedBy("lock")
   private boolean mustReport = true;
 
-  /// Whether the partitions belong to others since the coordinator has removed this member.
+  /// Whether the partitions are lost because the coordinator removed this member.
   @GuardedBy("lock")
   private boolean isLost;
 
@@ -75,18 +76,18 @@ public final class ConsumerMember implements Membership {
   @GuardedBy("lock")
   private boolean hasAsked;
 
-  /// Whether no more assignments are taken over.
+  /// Whether assignments are no longer applied.
   @GuardedBy("lock")
   private boolean isClosing;
 
-  /// Whether no more heartbeats are sent either.
+  /// Whether heartbeats have stopped too.
   @GuardedBy("lock")
   private boolean isClosed;
 
   @GuardedBy("lock")
   private List<String> topics;
 
-  /// Whether the coordinator has to hear of other topics.
+  /// Whether the next heartbeat must report a changed subscription.
   @GuardedBy("lock")
   private boolean mustSubscribe;
 
@@ -155,7 +156,7 @@ public final class ConsumerMember implements Membership {
     }
   }
 
-  /// The body of the task that sends heartbeats.
+  /// The loop of the heartbeat task.
   private void beat() throws InterruptedException {
     int failures = 0;
     boolean isFull = true;
@@ -196,7 +197,7 @@ public final class ConsumerMember implements Membership {
     }
   }
 
-  /// Waits for the next heartbeat. Returns false once this member is closed.
+  /// Waits until the next heartbeat is due. Returns false once this member is closed.
   private boolean awaitBeat(Deadline next) throws InterruptedException {
     lock.lock();
     try {
@@ -218,7 +219,7 @@ public final class ConsumerMember implements Membership {
             VersionedRequest.of(ApiKey.CONSUMER_GROUP_HEARTBEAT, NEWEST, request));
   }
 
-  /// @param isFull whether to say everything, because the coordinator may not know it
+  /// @param isFull whether to send all fields, because the coordinator may not know them
   private ConsumerGroupHeartbeatRequest request(boolean isFull) {
     lock.lock();
     try {
@@ -316,7 +317,7 @@ public final class ConsumerMember implements Membership {
     return false;
   }
 
-  /// Ends both tasks.
+  /// Stops both tasks.
   private void end() {
     stopFollowing();
     stopBeating();
@@ -342,7 +343,7 @@ public final class ConsumerMember implements Membership {
     }
   }
 
-  /// The body of the task that takes over assignments.
+  /// The loop of the task that applies assignments.
   private void follow() throws InterruptedException {
     int failures = 0;
     Trouble assignment = cluster.observation().trouble("the assignment of " + settings.subject());
@@ -368,11 +369,11 @@ public final class ConsumerMember implements Membership {
     }
   }
 
-  /// The changes that the task which applies assignments has not seen yet.
+  /// The changes that the assignment task has not applied yet.
   ///
-  /// @param before what this member worked on
-  /// @param isLost whether that belongs to others by now
-  /// @param target what it has to work on; null if that has not changed
+  /// @param before the partitions that this member owned
+  /// @param isLost whether those partitions were lost
+  /// @param target the target assignment; null if it has not changed
   private record News(Set<TopicPartition> before, boolean isLost, @Nullable List<Part> target) {}
 
   private News takeNews() {
@@ -390,7 +391,7 @@ public final class ConsumerMember implements Membership {
     }
   }
 
-  /// Has an assignment taken over later, unless there is a newer one.
+  /// Requeues an assignment, unless a newer one has arrived.
   private void putBack(News news) {
     lock.lock();
     try {
@@ -455,7 +456,7 @@ public final class ConsumerMember implements Membership {
   public void close() {
     stopFollowing();
     try {
-      // It may be giving up partitions. To commit what is done, this has to stay a member.
+      // A revocation may be in progress, and its commit requires a valid membership.
       following.join();
       stopBeating();
       beating.join();
@@ -463,7 +464,7 @@ public final class ConsumerMember implements Membership {
         send(request(false));
       }
     } catch (IOException | ClientException e) {
-      // The coordinator notices it by the silence.
+      // The coordinator removes the member when its session times out.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -471,7 +472,8 @@ public final class ConsumerMember implements Membership {
     }
   }
 
-  /// Returns false if the coordinator cannot know this member.
+  /// Sets the leave epoch. Returns false if no heartbeat was ever sent, so there is nothing to
+  /// leave.
   private boolean prepareToLeave() {
     lock.lock();
     try {

@@ -3,7 +3,7 @@ package io.millrace.client.internal.group;
 import io.millrace.protocol.TopicPartition;
 import java.util.Set;
 
-/// Partitions that a program has chosen itself. The group only keeps their offsets.
+/// A manual assignment. The group is used only to store offsets.
 public final class FixedPartitions implements Membership {
   public FixedPartitions(Set<TopicPartition> partitions, Owner owner) {
     owner.assigned(partitions);

@@ -12,11 +12,12 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A member in the newest protocol that the cluster lets it use.
+/// A member that uses the newest group protocol that the cluster allows.
 ///
-/// A cluster may know the newer protocol and have it switched off. Only joining tells that.
+/// A cluster may support the consumer protocol but have it disabled, which only an attempt to join
+/// reveals.
 public final class GroupMember implements Membership {
-  /// The feature by which a cluster says that groups may use the newer protocol.
+  /// The feature that enables the consumer protocol in a cluster.
   private static final String GROUP_VERSION = "group.version";
 
   private final Cluster cluster;
@@ -25,7 +26,7 @@ public final class GroupMember implements Membership {
   private final ReentrantLock lock = new ReentrantLock();
   private final Membership first;
 
-  /// What took the place of the first, when that was not allowed.
+  /// The classic member that replaced the first if the consumer protocol was rejected.
   @GuardedBy("lock")
   private @Nullable Membership second;
 

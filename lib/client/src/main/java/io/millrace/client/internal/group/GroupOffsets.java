@@ -31,12 +31,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The committed offsets of a group: the next record to be read in each partition.
+/// Commits and fetches a group's offsets. A committed offset is the next one to read.
 public final class GroupOffsets {
   private static final int NEWEST_COMMIT = 10;
   private static final int LAST_COMMIT_WITH_NAMES = 9;
 
-  /// The newest version in which topics have their names.
+  /// The last version that identifies topics by name.
   private static final int NEWEST_FETCH = 9;
 
   private static final int FIRST_WITH_GROUPS = 8;
@@ -53,10 +53,10 @@ public final class GroupOffsets {
     return groupId;
   }
 
-  /// Commits offsets, whatever topics have the names now. Returns why the group does not take them
-  /// from this member; `NONE` if it does.
+  /// Commits offsets by topic name. Returns the membership error if the coordinator rejects this
+  /// member, and otherwise `NONE`.
   ///
-  /// @throws ClientException if it is refused for another reason, or no node answers
+  /// @throws ClientException if the commit fails for another reason, or no broker responds
   public ErrorCode commit(
       Map<TopicPartition, Long> offsets, Member member, @Nullable String instanceId) {
     Map<TopicPartition, Done> done = new TreeMap<>();
@@ -64,8 +64,8 @@ public final class GroupOffsets {
     return commitRead(done, member, instanceId);
   }
 
-  /// Commits how far topics were read. Clusters that know their ids in commits refuse what is about
-  /// a deleted one.
+  /// Commits offsets with their topic ids and leader epochs. Clusters that support topic ids in
+  /// commits reject offsets of a deleted topic.
   public ErrorCode commitRead(
       Map<TopicPartition, Done> offsets, Member member, @Nullable String instanceId) {
     if (offsets.isEmpty()) {
@@ -125,7 +125,7 @@ public final class GroupOffsets {
         .orElse(ErrorCode.NONE);
   }
 
-  /// Whether the coordinator sees this member differently than it does itself.
+  /// Whether the error means that this member's id or epoch is not current.
   static boolean isAboutMembership(ErrorCode error) {
     return switch (error) {
       case STALE_MEMBER_EPOCH,
@@ -139,12 +139,12 @@ public final class GroupOffsets {
     };
   }
 
-  /// The committed offsets of these partitions; those without one are left out.
+  /// Returns the committed offsets of these partitions, omitting partitions without one.
   public Map<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
     return withoutEpochs(committedWithEpochs(partitions));
   }
 
-  /// The same, with the leader epochs that were committed.
+  /// Returns the committed offsets of these partitions with their leader epochs.
   public Map<TopicPartition, Done> committedWithEpochs(Collection<TopicPartition> partitions) {
     return fetch(topics(partitions));
   }
@@ -162,13 +162,13 @@ public final class GroupOffsets {
             OffsetFetchRequestTopics.builder().name(name).partitionIndexes(indexes).build());
   }
 
-  /// All committed offsets.
+  /// Returns all committed offsets.
   public Map<TopicPartition, Long> committed() {
     return withoutEpochs(fetch(null));
   }
 
-  /// Those of the partitions with an offset in a transaction that has not ended yet. Where to begin
-  /// with them depends on how it ends.
+  /// Returns the partitions with an unstable offset, one that is part of an open transaction. Their
+  /// start offset depends on its outcome.
   public Set<TopicPartition> undecided(Collection<TopicPartition> partitions) {
     OffsetFetchResponse response =
         ask(topics(partitions), answer -> ErrorCode.forCode(group(answer).errorCode()));
@@ -206,7 +206,7 @@ public final class GroupOffsets {
             topics,
             answer -> {
               ErrorCode error = error(answer);
-              // The offsets of a transaction that has not ended yet.
+              // Retry until the transaction that holds these offsets has ended.
               return error == ErrorCode.UNSTABLE_OFFSET_COMMIT
                   ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
                   : error;

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a program takes part in a group.
+/// The settings of a group member.
 ///
-/// @param instanceId a name that outlives the process, so that a restart moves no partitions; null
-///   for none
-/// @param handOver how long a partition that is taken away may be worked on
+/// @param instanceId the instance id for static membership, so that a restart moves no partitions;
+///   null for a dynamic member
+/// @param handOver how long handlers get to finish when their partition is revoked
 public record GroupSettings(
     String groupId,
     List<String> topics,
@@ -22,13 +22,12 @@ public record GroupSettings(
     return new GroupSettings(groupId, others, instanceId, sessionTimeout, handOver);
   }
 
-  /// The group, for messages.
+  /// Names the group in messages.
   String subject() {
     return "group '" + groupId + "'";
   }
 
-  /// The time that the group is told. It has to be longer than the work: after that, its result is
-  /// still to be committed.
+  /// Returns the rebalance timeout. It exceeds `handOver`, to leave time for the final commit.
   Duration announcedHandOver(Cluster cluster) {
     return handOver.plus(cluster.settings().requestTimeout());
   }

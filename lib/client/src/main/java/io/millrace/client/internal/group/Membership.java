@@ -5,40 +5,41 @@ import io.millrace.protocol.TopicPartition;
 import java.util.List;
 import java.util.Set;
 
-/// This program's part in a group. Tells the owner which partitions are its own.
+/// This client's membership in a group. Notifies its owner of assignment changes.
 public interface Membership extends AutoCloseable {
-  /// Works on the partitions that the group gives it. The calls come one after the other.
+  /// Processes the assigned partitions. Its methods are called sequentially.
   interface Owner {
     void assigned(Set<TopicPartition> partitions);
 
-    /// Others wait for these partitions. Returns when no handler works on them any more.
+    /// Releases partitions that other members are waiting for. Returns once their handlers have
+    /// finished.
     void revoked(Set<TopicPartition> partitions);
 
-    /// Others may have these partitions already, so nothing of them can be committed.
+    /// Other members may already own these partitions, so their offsets cannot be committed.
     void lost(Set<TopicPartition> partitions);
 
-    /// The membership has ended for good.
+    /// The membership has failed permanently.
     void failed(ClientException reason);
   }
 
-  /// By what the coordinator knows this member, for commits.
+  /// Returns the member id and epoch to use for commits.
   Member member();
 
-  /// Something was refused because the group has moved on: asks for news.
+  /// Requests an update after a request was rejected for a stale epoch.
   void refresh();
 
-  /// Changes the topics that this member wants. Does not wait.
+  /// Changes the subscribed topics. Does not block.
   default void subscribe(List<String> topics) {
     throw new UnsupportedOperationException("the topics of this member are fixed");
   }
 
-  /// Leaves the group. The partitions have been given up before.
+  /// Leaves the group. The caller has already released the partitions.
   @Override
   void close();
 
-  /// A member as the coordinator knows it.
+  /// A member's id and epoch.
   ///
-  /// @param epoch the generation in a classic group; -1 for somebody who is no member
+  /// @param epoch the member epoch, or the generation in a classic group; -1 for a non-member
   record Member(String id, int epoch) {
     public static final Member NONE = new Member("", -1);
   }

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Divides each topic into ranges, one for each member. Members get the same partitions of topics
-/// that have equally many.
+/// Splits each topic into one range of partitions per member. For topics with equal partition
+/// counts, a member gets the same partition numbers.
 final class RangeAssignor implements Assignor {
   @Override
   public String name() {

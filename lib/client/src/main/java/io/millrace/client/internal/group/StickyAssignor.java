@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Gives members equally many partitions, and leaves them what they have as far as that goes.
+/// Balances partitions evenly across members, and preserves existing assignments where possible.
 ///
-/// The cooperative form (KIP-429) takes a partition from one member first and gives it to the next
-/// with another rebalance, so that no member has to stop meanwhile.
+/// The cooperative variant (KIP-429) revokes a partition in one rebalance and reassigns it in the
+/// next, so that members keep processing their other partitions.
 final class StickyAssignor implements Assignor {
   private final boolean isCooperative;
 
@@ -52,7 +52,7 @@ final class StickyAssignor implements Assignor {
           }
         });
     while (moveOne(byId, result)) {
-      // Until no member has two more than another that could take one.
+      // Repeat until no member has two partitions more than another that could take one.
     }
     if (isCooperative) {
       result.forEach(
@@ -71,7 +71,7 @@ final class StickyAssignor implements Assignor {
     result.computeIfAbsent(id, key -> new TreeSet<>()).add(partition);
   }
 
-  /// Who has each partition now. If two say so, the one who got it later is right.
+  /// Returns each partition's current owner. If two members claim it, the later generation wins.
   private static Map<TopicPartition, Candidate> owners(
       List<Candidate> members, SortedMap<String, Integer> partitions) {
     Map<TopicPartition, Candidate> owners = new TreeMap<>();
@@ -86,7 +86,7 @@ final class StickyAssignor implements Assignor {
     return owners;
   }
 
-  /// The member with the fewest partitions that reads a topic.
+  /// Returns the topic's subscriber with the fewest partitions.
   private static @Nullable String least(
       Map<String, Candidate> members, Map<String, Set<TopicPartition>> result, String topic) {
     return members.values().stream()
@@ -100,7 +100,7 @@ final class StickyAssignor implements Assignor {
     return result.getOrDefault(id, Set.of()).size();
   }
 
-  /// Moves a partition from a member with many to one with few. Returns false if that helps nobody.
+  /// Moves one partition to a less loaded member. Returns false if no move improves the balance.
   private static boolean moveOne(
       Map<String, Candidate> members, Map<String, Set<TopicPartition>> result) {
     List<String> byLoad = new ArrayList<>(members.keySet());

@@ -15,10 +15,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A member that keeps an eye on its topics. It follows those that match a pattern as they come,
-/// and reports topics that are not there: a group has no error for them, only no partitions.
+/// A member that monitors its topics. It subscribes to new topics that match a pattern, and reports
+/// missing topics, for which the group protocol returns no error, only an empty assignment.
 public final class Subscriber implements Membership {
-  /// Listing all topics takes at most a hundredth of the time, however many there are.
+  /// Limits listing all topics to 1% of the time, however many there are.
   private static final int PAUSE_FACTOR = 100;
 
   private final Cluster cluster;
@@ -28,7 +28,7 @@ public final class Subscriber implements Membership {
   private final Trouble missing;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// Null as long as no topic has matched.
+  /// Null until a topic matches.
   private volatile @Nullable Membership member;
 
   private Subscriber(Cluster cluster, GroupSettings settings, Owner owner) {
@@ -39,7 +39,7 @@ public final class Subscriber implements Membership {
     this.missing = cluster.observation().trouble("the topics of " + settings.subject());
   }
 
-  /// Joins with the topics that `settings` name.
+  /// Joins the group with the topics in `settings`.
   public static Subscriber named(Cluster cluster, GroupSettings settings, Owner owner) {
     Subscriber subscriber = new Subscriber(cluster, settings, owner);
     subscriber.use(settings.topics());
@@ -47,9 +47,9 @@ public final class Subscriber implements Membership {
     return subscriber;
   }
 
-  /// Joins as soon as a topic matches.
+  /// Joins the group as soon as a topic matches.
   ///
-  /// @param pattern says in messages what `matches` looks for
+  /// @param pattern describes `matches` in messages
   public static Subscriber matching(
       Cluster cluster,
       GroupSettings settings,
@@ -67,7 +67,7 @@ public final class Subscriber implements Membership {
     return subscriber;
   }
 
-  /// @param check returns false if it is not needed any more
+  /// @param check returns false to stop repeating
   private void repeat(BooleanSupplier check) {
     Clock clock = cluster.host().clock();
     Duration interval = cluster.settings().discoveryInterval();
@@ -114,8 +114,8 @@ public final class Subscriber implements Membership {
     return !absent.isEmpty();
   }
 
-  /// Topics are only dropped when others are added. A node that is behind leaves out new ones, and
-  /// a deleted topic has no partitions to assign anyway.
+  /// Drops topics only when others are added. A lagging broker omits new topics, and a deleted
+  /// topic has no partitions to assign anyway.
   private void discover(SortedSet<String> subscribed, String pattern, Predicate<String> matches) {
     List<String> found = cluster.partitionCounts(null).keySet().stream().filter(matches).toList();
     if (found.isEmpty()) {

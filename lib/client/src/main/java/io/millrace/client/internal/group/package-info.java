@@ -1,4 +1,4 @@
-/// Membership of groups, in both protocols, and committed offsets.
+/// Group membership in the classic and consumer protocols, and committed offsets.
 @NullMarked
 package io.millrace.client.internal.group;
 

@@ -1,7 +1,7 @@
 package io.millrace.client.internal.observe;
 
-/// Marks the threads of the client while they run a program's callback. The client needs them for
-/// acknowledgements, so a callback that waited for the client would wait for itself.
+/// Marks client threads while they run an application callback. These threads process
+/// acknowledgements, so a callback that made a blocking client call would deadlock.
 public final class CallbackScope {
   private static final ThreadLocal<Boolean> IS_INSIDE = new ThreadLocal<>();
 
@@ -24,9 +24,9 @@ public final class CallbackScope {
     return IS_INSIDE.get() != null;
   }
 
-  /// Refuses a call that would wait for its own thread.
+  /// Rejects a blocking call that would deadlock.
   ///
-  /// @param call what would wait, such as `send`
+  /// @param call the blocking operation, such as `send`
   /// @throws IllegalStateException inside a callback
   public static void checkMayWait(String call) {
     if (isInside()) {

@@ -8,8 +8,8 @@ import io.millrace.host.Clock;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the events of a client to its listener, and to the log at a bounded rate. Callers hold no
-/// lock that the listener could need.
+/// Passes a client's events to its listener, and logs them with a rate limit. Callers must not hold
+/// a lock that the listener could need.
 public final class Events {
   private static final String LOGGER = "io.millrace.client";
 
@@ -30,7 +30,7 @@ public final class Events {
     return report(kind, level(kind), subject, text, cause);
   }
 
-  /// Reports what is routine, or what the program hears of in another way.
+  /// Reports an event at `DEBUG`, because it is routine or reaches the application in another way.
   public void reportQuietly(Kind kind, String subject, String text, @Nullable Throwable cause) {
     report(kind, Level.DEBUG, subject, text, cause);
   }
@@ -56,7 +56,7 @@ public final class Events {
     ClientEvent event =
         new ClientEvent(kind, permit == null ? Level.DEBUG : wanted, subject, message, cause);
     if (observers.logsEvents()) {
-      // The stack of a failed connection says nothing that the message does not.
+      // A connection failure's stack trace adds nothing to its message.
       boolean hasUsefulStack = kind != Kind.RETRYING && kind != Kind.SEND_FAILED;
       log(
           event.level(),
@@ -85,7 +85,8 @@ public final class Events {
     }
   }
 
-  /// Messages quote exceptions, and those quote records, which must not forge log lines.
+  /// Replaces control characters: messages can quote record contents, which must not forge log
+  /// lines.
   private static void log(Level level, String message, @Nullable Throwable cause) {
     System.Logger logger = System.getLogger(LOGGER);
     if (logger.isLoggable(level)) {

@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which events are logged: each cause once for a subject, and again after a minute. A
-/// cause that hits many subjects, such as all partitions of a broker, has ten lines a minute.
+/// Rate-limits the log: each cause is logged once a minute per subject. A cause that affects many
+/// subjects, such as all partitions of a broker, gets ten lines a minute.
 final class LogLimiter {
   static final int MAX_SUBJECTS = 10;
 
   private static final Duration WINDOW = Duration.ofMinutes(1);
   private static final int MAX_CAUSES = 256;
 
-  /// @param repetitions how many events of this cause were not logged since the last line
-  /// @param isFirst whether this cause was never logged, so that its stack trace is of use
+  /// @param repetitions the number of events of this cause suppressed since the last line
+  /// @param isFirst whether this is the cause's first line, so its stack trace is useful
   record Permit(long repetitions, boolean isFirst) {}
 
   private static final class Cause {
@@ -38,7 +38,7 @@ final class LogLimiter {
     this.clock = clock;
   }
 
-  /// Returns null if the event is not to be logged.
+  /// Returns null if the event is suppressed.
   @Nullable Permit admit(String causeName, String subject) {
     lock.lock();
     try {

@@ -9,12 +9,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/// The current values of the metrics of a client.
+/// The current values of a client's metrics.
 public final class MetricValues {
   private final Map<Metric, LongAdder> counters = new EnumMap<>(Metric.class);
   private final List<Gauge> gauges = new CopyOnWriteArrayList<>();
 
-  /// A part of the value of a gauge. The parts of all producers and subscriptions are added up.
+  /// One contribution to a gauge. Those of all producers and subscriptions are summed.
   public final class Gauge implements AutoCloseable {
     private final Metric metric;
     private final LongSupplier value;

@@ -21,7 +21,7 @@ public record Observation(
     return new Trouble(this, subject);
   }
 
-  /// Begins a span. Neither that nor its end throws.
+  /// Starts a span. Neither starting nor ending it throws.
   public Tracer.Span trace(Function<Tracer, Tracer.Span> begin) {
     if (tracer == null) {
       return Tracer.Span.NONE;

@@ -4,7 +4,7 @@ import io.millrace.client.observe.ClientListener;
 import io.millrace.client.observe.Tracer;
 import org.jspecify.annotations.Nullable;
 
-/// Who is told of what a client does.
+/// The receivers of a client's events and spans.
 ///
 /// @param logsEvents whether events go to the `System.Logger` named `io.millrace.client`
 public record Observers(

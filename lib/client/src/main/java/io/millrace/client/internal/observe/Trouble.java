@@ -5,15 +5,15 @@ import io.millrace.client.observe.Metric;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The retries of one activity, such as sending to a partition. A change of leader takes a few of
-/// them, so they become a warning only when they last.
+/// Tracks the retries of one activity, such as sending to a partition. A leader change causes a few
+/// retries, so they become a warning only if they persist.
 public final class Trouble {
   private static final Duration ROUTINE = Duration.ofSeconds(3);
 
   private final Observation observation;
   private final String subject;
 
-  /// When the failures in a row began, on the monotonic clock; null after a success.
+  /// The monotonic time of the first consecutive failure; null after a success.
   private volatile @Nullable Long sinceNanos;
 
   private volatile boolean wasLogged;
@@ -23,7 +23,7 @@ public final class Trouble {
     this.subject = subject;
   }
 
-  /// Notes a failure after which the activity is tried again.
+  /// Records a failure that will be retried.
   public void retry(String reason, @Nullable Throwable cause) {
     observation.metrics().add(Metric.RETRIES, 1);
     Long since = sinceNanos;
@@ -45,7 +45,7 @@ public final class Trouble {
     retry(String.valueOf(cause.getMessage()), cause);
   }
 
-  /// Notes a success. It costs one read if there was no failure.
+  /// Records a success. Costs one volatile read if there was no failure.
   public void end() {
     Long since = sinceNanos;
     if (since == null) {

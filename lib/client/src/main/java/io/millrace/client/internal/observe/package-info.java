@@ -1,4 +1,4 @@
-/// Reports events, and keeps the metrics of a client.
+/// Reports a client's events and holds its metrics.
 @NullMarked
 package io.millrace.client.internal.observe;
 

@@ -13,21 +13,20 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Reports the results of records to their senders, outside the locks of the queues. A flush waits
-/// for these reports, too: the program may exit after it, which would cut off the handling of its
-/// receipts.
+/// Completes the futures of records outside the queues' locks. A flush also waits for these
+/// completions, because the application may exit afterwards and cut its callbacks short.
 final class Announcements {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
 
-  /// Who is telling something, each by a number of its own.
+  /// The threads that are completing futures, by ticket number.
   @GuardedBy("lock")
   private final Map<Long, Thread> running = new LinkedHashMap<>();
 
   @GuardedBy("lock")
   private long count;
 
-  /// Makes a change, and runs the news that it has.
+  /// Applies a change, and then runs the completions that it returns.
   void of(Supplier<List<Runnable>> change) {
     long number = begin();
     try {
@@ -60,8 +59,8 @@ final class Announcements {
     }
   }
 
-  /// Waits until everybody has been told what is known by now. Returns at once for somebody who is
-  /// being told, as others may do the same.
+  /// Waits for all completions that have started so far. Returns immediately when called from a
+  /// completion, because two of them could wait for each other.
   void await(Clock clock, Deadline deadline) {
     long last;
     lock.lock();
@@ -102,7 +101,7 @@ final class Announcements {
     }
   }
 
-  /// An interrupt does not end the wait: an interrupted program has to end its producer, too.
+  /// Ignores interrupts, because an interrupted application must still close its producer.
   private void awaitUntil(BooleanSupplier isOver, Clock clock, Deadline deadline) {
     boolean isInterrupted = false;
     lock.lock();

@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Records that go to a partition together. Open while records may be added; then its bytes are
-/// fixed, but for who sends it. Guarded by its [PartitionQueue], and its sender's while it is sent.
+/// A record batch for one partition. Records can be added while it is open; afterwards only its
+/// producer id, epoch and sequence number can change. Guarded by its [PartitionQueue], and owned by
+/// the sender while in flight.
 final class Batch {
   static final int NO_SEQUENCE = -1;
 
@@ -31,16 +32,16 @@ final class Batch {
 
   final Deadline deadline;
 
-  /// What it takes of the buffer.
+  /// The buffer space that the batch uses.
   long memory;
 
-  /// The number of its first record, once it has one.
+  /// The sequence number of the first record, once assigned.
   int sequence = NO_SEQUENCE;
 
-  /// When it was sent last, in relation to the others of its partition.
+  /// The order in which the partition's batches were last sent.
   long turn;
 
-  /// Whether an answer was lost, so that the cluster may have it.
+  /// Whether a response was lost, so the batch may have been stored.
   boolean mayBeStored;
 
   Batch(Compression compression, boolean isTransactional, int expectedBytes, Deadline deadline) {
@@ -50,8 +51,8 @@ final class Batch {
     this.builder = new RecordBatchBuilder(expectedBytes);
   }
 
-  /// Whether records may be added. Once it has a number they may not, for the next batch has the
-  /// number after its last record.
+  /// Whether records can be added. A sequence number closes the batch, because the next batch's
+  /// sequence number follows this one's last record.
   boolean isOpen() {
     return builder != null && sequence == NO_SEQUENCE;
   }
@@ -77,7 +78,7 @@ final class Batch {
     return content == null ? null : ByteBuffer.wrap(content);
   }
 
-  /// The bytes to send, in the name of `producer`.
+  /// Returns the encoded batch, with the id and epoch of `producer`.
   ByteBuffer bytes(ProducerId producer) {
     if (builder != null) {
       bytes =
@@ -102,7 +103,7 @@ final class Batch {
     return bytes;
   }
 
-  /// This batch in two halves, which have the same sequence numbers together.
+  /// Splits the batch into two halves that together cover the same sequence numbers.
   List<Batch> halves() {
     int half = count() / 2;
     Set<Integer> first = new HashSet<>();
@@ -119,7 +120,7 @@ final class Batch {
     return List.of(head, tail);
   }
 
-  /// A batch with the records of these numbers.
+  /// Returns a batch with only the records at these indexes.
   Batch only(Set<Integer> wanted) {
     if (bytes == null) {
       throw new IllegalStateException("the batch was never sent");
@@ -149,19 +150,19 @@ final class Batch {
     return source == null ? null : ByteBuffer.allocate(source.remaining()).put(source).flip();
   }
 
-  /// Who waits for its records.
+  /// Returns the records' futures.
   List<CompletableFuture<Receipt>> receipts() {
     return receipts;
   }
 
-  /// The record of this number, for whoever waits for it.
+  /// Returns the future of the record at this index.
   CompletableFuture<Receipt> receipt(int index) {
     return receipts.get(index);
   }
 
-  /// Tells everybody where their records are.
+  /// Completes the records' futures with their offsets.
   ///
-  /// @param baseOffset -1 if it is unknown
+  /// @param baseOffset -1 if unknown
   void complete(TopicPartition partition, long baseOffset) {
     for (int i = 0; i < receipts.size(); i++) {
       long offset = baseOffset < 0 ? -1 : baseOffset + i;

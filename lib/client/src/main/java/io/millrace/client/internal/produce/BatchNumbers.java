@@ -5,11 +5,11 @@ import io.millrace.host.Deadline;
 import io.millrace.protocol.record.RecordBatches;
 import java.time.Duration;
 
-/// Numbers the batches for a partition, so that it recognises those that come again, and refuses
-/// what overtakes others. Guarded by its [PartitionQueue].
+/// Assigns sequence numbers to a partition's batches, so that the broker can detect duplicates and
+/// reordering. Guarded by its [PartitionQueue].
 final class BatchNumbers {
-  /// How long a partition is sure to know a producer that sends nothing. Clusters forget it after a
-  /// day, unless their `producer.id.expiration.ms` says otherwise.
+  /// How long a broker is assumed to remember an idle producer. The default
+  /// `producer.id.expiration.ms` is one day.
   private static final Duration MEMORY = Duration.ofHours(1);
 
   private final Clock clock;
@@ -19,7 +19,7 @@ final class BatchNumbers {
   /// The identity's producer id, from which `producer` is derived.
   private ProducerId base = ProducerId.NONE;
 
-  /// Up to when the partition knows the id of the producer.
+  /// The time until which the broker is assumed to know the producer id.
   private Deadline knownUntil;
 
   BatchNumbers(Clock clock) {
@@ -39,14 +39,14 @@ final class BatchNumbers {
     base = now;
   }
 
-  /// Goes on where others have ended.
+  /// Continues the sequence of an earlier queue.
   void goOnFrom(BatchNumbers earlier) {
     base = earlier.base;
     producer = earlier.producer;
     next = earlier.next;
   }
 
-  /// Counts from the beginning, under another id or epoch.
+  /// Restarts the sequence at zero under a new producer id or epoch.
   void restart(ProducerId under) {
     if (under.id() != producer.id()) {
       knownUntil = clock.deadlineIn(Duration.ZERO);
@@ -55,7 +55,7 @@ final class BatchNumbers {
     next = 0;
   }
 
-  /// Numbers a batch, unless it has a number.
+  /// Assigns the next sequence number to a batch that has none.
   void number(Batch batch) {
     if (batch.sequence == Batch.NO_SEQUENCE && !producer.equals(ProducerId.NONE)) {
       batch.sequence = next;
@@ -67,8 +67,8 @@ final class BatchNumbers {
     knownUntil = clock.deadlineIn(MEMORY);
   }
 
-  /// Whether several batches may be on their way. A partition that does not know the producer takes
-  /// any number, also that of the second batch if it has refused the first.
+  /// Whether several batches may be in flight. A broker that does not know the producer accepts any
+  /// sequence number, so it could accept the second batch after rejecting the first.
   boolean allowSeveral() {
     return producer.equals(ProducerId.NONE) || !clock.isPast(knownUntil);
   }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Limits what records take that wait to be sent.
+/// Limits the memory used by records that wait to be sent.
 final class BufferMemory {
   private final Clock clock;
   private final long limit;
@@ -23,7 +23,8 @@ final class BufferMemory {
     this.limit = limit;
   }
 
-  /// Takes room for a record. One that is larger than everything may have it alone.
+  /// Reserves space for a record. A record larger than the whole buffer is accepted if the buffer
+  /// is empty.
   boolean tryTake(long bytes) {
     while (true) {
       long before = used.get();
@@ -36,7 +37,7 @@ final class BufferMemory {
     }
   }
 
-  /// Waits for room.
+  /// Waits for space and reserves it.
   void take(long bytes, Deadline deadline) {
     lock.lock();
     waiting.incrementAndGet();

@@ -13,9 +13,8 @@ import io.millrace.protocol.message.InitProducerIdResponse;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A producer outside of transactions. It gets its id from the cluster when it has something to
-/// send. Without acknowledgement by all replicas it has none, since nothing is repeated safely
-/// then.
+/// The identity of a non-transactional producer. It requests a producer id when it first has
+/// something to send. Without `acks=all` it has no id, because retries cannot be idempotent.
 final class IdempotentIdentity implements Identity {
   private static final int NEWEST_PRODUCE = 13;
   private static final int NEWEST_INIT = 5;
@@ -30,7 +29,7 @@ final class IdempotentIdentity implements Identity {
   @GuardedBy("lock")
   private boolean isAsking;
 
-  /// @param onChange run when the id is there, or never will be
+  /// @param onChange runs when the request for a producer id has succeeded or failed
   IdempotentIdentity(Cluster cluster, Acks acks, Runnable onChange) {
     this.cluster = cluster;
     this.onChange = onChange;
@@ -95,7 +94,7 @@ final class IdempotentIdentity implements Identity {
         refusal = ClientException.Refused.because("sending records", error, null);
       }
     } catch (ClientException.TimedOut e) {
-      // Records that wait for it say so when their own time is over, and new ones ask again.
+      // Waiting records time out by themselves, and new records request an id again.
     } catch (ClientException e) {
       refusal = e;
     } finally {

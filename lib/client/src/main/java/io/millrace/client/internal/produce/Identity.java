@@ -4,27 +4,27 @@ import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Under which name batches are sent: one of their own, that of a transaction, or none.
+/// The producer identity that batches carry: idempotent, transactional or none.
 interface Identity {
-  /// Null as long as it is not known.
+  /// Returns the producer id, or null while it is unknown.
   @Nullable ProducerId current();
 
-  /// Why there will be none; null as long as there may be.
+  /// Returns why no producer id can be obtained, or null while one still may be.
   @Nullable ClientException refusal();
 
-  /// Asks for another id, because the epochs of this one are used up.
+  /// Requests a new producer id, because this one's epochs are exhausted.
   void replace(ProducerId used);
 
-  /// The transactional id; null outside of transactions.
+  /// Returns the transactional id, or null for a non-transactional producer.
   @Nullable String transactionalId();
 
-  /// Whether a batch for the partition may be sent now. If not, it is waited for what
-  /// [Producer#placeWaiting] announces.
+  /// Adds the partition to the transaction, if there is one. Returns whether a batch can be sent
+  /// now; otherwise the queue waits for [Producer#placeWaiting].
   boolean admits(TopicPartition partition);
 
-  /// The newest version of Produce that may be used.
+  /// Returns the highest usable version of Produce.
   int newestProduce();
 
-  /// A record was given up. Returns what its sender is told.
+  /// Records that a record has failed. Returns the exception for its sender.
   ClientException failed(ClientException reason);
 }

@@ -36,32 +36,32 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Sends batches to one node. While a request is on its way, records gather for the next one: so a
-/// slow stream is sent at once and a fast one in large requests, without a linger time to
-/// configure. Full batches do not wait; up to five requests are on their way then, which is as many
-/// as a partition can tell apart from repetitions.
+/// Sends batches to one broker. While a request is in flight, records accumulate for the next one.
+/// So a slow stream is sent immediately and a fast one in large requests, with no linger time to
+/// configure. Full batches do not wait: up to five requests are then in flight, which is how many
+/// batches a broker remembers for deduplication.
 final class NodeSender implements Closeable {
   private static final int MAX_IN_FLIGHT = 5;
   private static final int MAX_REQUEST_BYTES = 1 << 20;
 
-  /// Without acknowledgements, a record that is written to a closed connection is lost unnoticed.
+  /// Without acknowledgements, a record written to a closed connection would be lost silently.
   private static final Duration IDLE_BEFORE_PROBE = Duration.ofMillis(250);
 
-  /// From this version on, topics are named by their ids.
+  /// The first version that identifies topics by id.
   private static final int FIRST_WITH_IDS = 13;
 
-  /// Takes queues back.
+  /// Receives the results for the queues.
   interface Owner {
-    /// After batches of the queue came back.
+    /// Takes the next step for a queue after its batch has returned.
     void next(PartitionQueue queue, PartitionQueue.Next next);
 
-    /// A batch has failed for a reason that may pass.
+    /// A batch failed with a retriable error.
     void retries(PartitionQueue queue, String reason);
 
-    /// A batch was stored, or refused for good.
+    /// A batch was stored or permanently rejected.
     void answered(PartitionQueue queue);
 
-    /// The node could not be reached, so others may have to take over.
+    /// The broker is unreachable, so the queues may need another leader.
     ///
     /// @param cause null if this sender was closed
     void unreachable(List<PartitionQueue> queues, @Nullable IOException cause);
@@ -76,7 +76,8 @@ final class NodeSender implements Closeable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// Each once, although it may be offered again: a request may have one batch of a partition.
+  /// A set, because a queue can be offered repeatedly but a request holds only one batch per
+  /// partition.
   @GuardedBy("lock")
   private final Set<PartitionQueue> ready = new LinkedHashSet<>();
 
@@ -92,10 +93,11 @@ final class NodeSender implements Closeable {
   @GuardedBy("lock")
   private boolean isClosed;
 
-  /// Opened by the writing task, closed by the reading one.
+  /// Opened by the writing task and closed by the reading task.
   private volatile @Nullable ApiConnection connection;
 
-  /// Until when the connection counts as open without a probe. Used by the writing task.
+  /// The time until which the connection is assumed to be open without a probe. Used by the writing
+  /// task.
   private Deadline trustedUntil = Deadline.NEVER;
 
   private record Request(
@@ -116,7 +118,7 @@ final class NodeSender implements Closeable {
     return node;
   }
 
-  /// Has the batches of a queue sent. Returns false if this is closed.
+  /// Schedules a queue's batches for sending. Returns false if this sender is closed.
   boolean offer(PartitionQueue queue) {
     boolean isFull = queue.isFull();
     lock.lock();
@@ -140,8 +142,8 @@ final class NodeSender implements Closeable {
     }
   }
 
-  /// Puts back what had no room in a request. The sending task does it, and ends with all that is
-  /// ready.
+  /// Reschedules a queue whose batches did not fit into the request. Works even when closed: the
+  /// sending task calls it, and hands back all ready queues when it ends.
   private void putBack(PartitionQueue queue) {
     boolean isFull = queue.isFull();
     lock.lock();
@@ -152,7 +154,7 @@ final class NodeSender implements Closeable {
     }
   }
 
-  /// A queue that was offered has a full batch.
+  /// Signals that a scheduled queue has a full batch.
   void wake() {
     lock.lock();
     try {
@@ -170,7 +172,7 @@ final class NodeSender implements Closeable {
     return !ready.isEmpty() && inFlight < MAX_IN_FLIGHT && (inFlight == 0 || hasFull);
   }
 
-  /// The body of the task that sends.
+  /// The loop of the writing task.
   private void write() throws InterruptedException {
     while (awaitWork()) {
       ApiConnection open;
@@ -243,7 +245,7 @@ final class NodeSender implements Closeable {
     }
   }
 
-  /// One batch of each queue, as far as a request has room.
+  /// Takes one batch from each queue, up to the request size limit.
   private List<Shipment> takeShipments() {
     List<PartitionQueue> queues = takeReady();
     List<Shipment> shipments = new ArrayList<>();
@@ -273,7 +275,7 @@ final class NodeSender implements Closeable {
     try {
       request = request(version, shipments);
     } catch (RuntimeException | LinkageError e) {
-      // Such as a codec that does not work here.
+      // For example, a codec that does not work on this machine.
       Outcome refused = new Outcome(ErrorCode.INVALID_RECORD, -1, e.toString(), List.of());
       finish(shipments, shipment -> refused);
       return;
@@ -334,7 +336,7 @@ final class NodeSender implements Closeable {
         .build();
   }
 
-  /// The body of the task that waits for acknowledgements, in the order of the requests.
+  /// The loop of the reading task, which awaits responses in request order.
   private void read() throws InterruptedException {
     for (Request request = unanswered.take(); request != null; request = unanswered.take()) {
       if (request.response == null) {
@@ -361,7 +363,7 @@ final class NodeSender implements Closeable {
     }
   }
 
-  /// Nodes that are asked for too much say for how long they want to be left alone (KIP-219).
+  /// Stops sending for the throttle time that the broker returned (KIP-219).
   private void throttle(int millis) {
     if (millis > 0) {
       lock.lock();
@@ -457,7 +459,7 @@ final class NodeSender implements Closeable {
     }
   }
 
-  /// Sends nothing more, and ends when all answers are there.
+  /// Stops sending. The tasks end once all responses have arrived.
   @Override
   public void close() {
     lock.lock();

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of sending a batch.
 ///
-/// @param code `NETWORK_EXCEPTION` if no answer came
-/// @param baseOffset -1 if it is not known
-/// @param badRecords the numbers of the records that are to blame, if the node named them (KIP-467)
+/// @param code `NETWORK_EXCEPTION` if no response arrived
+/// @param baseOffset -1 if unknown
+/// @param badRecords the indexes of the invalid records, if the broker reported them (KIP-467)
 record Outcome(
     ErrorCode code, long baseOffset, @Nullable String message, List<Integer> badRecords) {
   static Outcome stored(long baseOffset) {
@@ -23,8 +23,8 @@ record Outcome(
     return code == ErrorCode.NONE || code == ErrorCode.DUPLICATE_SEQUENCE_NUMBER;
   }
 
-  /// Whether it is unknown if the batch was stored. A leader that is replaced while it waits for
-  /// the others has stored it, and who leads next may have it, too.
+  /// Whether the batch may have been stored despite the error. A leader that is replaced while
+  /// waiting for replication has appended it, and the next leader may have it too.
   boolean isUnknown() {
     return switch (code) {
       case NETWORK_EXCEPTION,
@@ -38,7 +38,7 @@ record Outcome(
     };
   }
 
-  /// Whether the partition expected another batch from this producer.
+  /// Whether the broker expected a different batch from this producer.
   boolean isOutOfOrder() {
     return switch (code) {
       case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID, INVALID_PRODUCER_EPOCH -> true;
@@ -54,7 +54,7 @@ record Outcome(
     return code.isRetriable() || isOutOfOrder() || code == ErrorCode.UNKNOWN_TOPIC_ID;
   }
 
-  /// The reason of a failure, for people.
+  /// Returns the error message.
   String describe() {
     return message == null ? code.toString() : message;
   }

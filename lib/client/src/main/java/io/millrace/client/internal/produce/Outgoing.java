@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A record in bytes.
+/// A serialized record.
 ///
-/// @param partition -1 to choose one
-/// @param partitioner the program's choice for a number of partitions; null for the usual one
-/// @param span ends with the outcome
-@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+/// @param partition -1 to let the partitioner choose
+/// @param partitioner maps the partition count to a partition; null for the default partitioner
+/// @param span ended when the record is acknowledged or fails
+@SuppressWarnings("ArrayRecordComponent") // records are never compared
 public record Outgoing(
     int partition,
     byte @Nullable [] key,
@@ -31,7 +31,7 @@ public record Outgoing(
     this(partition, key, value, headers, timeMs, null, Tracer.Span.NONE);
   }
 
-  /// About what it takes in memory.
+  /// Returns the approximate size in memory.
   int size() {
     int size = OVERHEAD + (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
     for (RecordHeader header : headers) {

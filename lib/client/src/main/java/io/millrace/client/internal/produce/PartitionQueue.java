@@ -21,38 +21,37 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The records that wait for a partition, or are on their way there.
+/// The batches of one partition that are queued or in flight.
 ///
-/// Batches are numbered when they are sent for the first time, and keep their numbers when they are
-/// sent again: so the partition finds out whether it has them. If one fails, no other is sent until
-/// all that are on their way have come back, and then they go in their old order. If a number is
-/// left out for good, because a batch was refused, the partition restarts its sequence numbers
-/// under the next epoch (KIP-360). That waits until the outcome of all earlier batches is known.
-/// The first batch goes alone, also after a long silence.
+/// A batch gets its sequence number when it is first sent, and keeps it for retries, so the broker
+/// can detect duplicates. After a failure, nothing is sent until all batches in flight have
+/// returned; they are then retried in their original order. If a rejected batch leaves a permanent
+/// gap, the sequence restarts under the next epoch (KIP-360), once the outcome of all earlier
+/// batches is known. The first batch is sent alone, as is the first after a long idle period.
 final class PartitionQueue {
   /// The caller's next action on the queue.
   enum Next {
     NOTHING,
-    /// It has batches to send, and no sender was told of them.
+    /// Offer the queue to a sender: it has batches, and no sender knows of them.
     PLACE,
-    /// The same, after a pause.
+    /// Offer the queue to a sender after a backoff.
     PLACE_LATER,
-    /// It has enough for a request of its own.
+    /// Wake the sender: the queue has enough data for its own request.
     WAKE
   }
 
   /// A batch to send.
   record Shipment(PartitionQueue queue, Batch batch, ProducerId producer) {}
 
-  /// The place where the queue waits for its turn to send.
+  /// The queue's scheduling state.
   private enum Place {
-    /// The queue is empty, or waits for the responses to its batches.
+    /// The queue is empty, or waits for responses.
     NOWHERE,
-    /// The sender for a node.
+    /// The queue is scheduled with a broker's sender.
     SENDER,
-    /// It is tried again after a pause.
+    /// The queue is backing off before a retry.
     PAUSE,
-    /// It waits for the identity of the producer, or to be added to its transaction.
+    /// The queue waits for a producer id, or for its partition to be added to the transaction.
     PARKED
   }
 
@@ -64,28 +63,28 @@ final class PartitionQueue {
   private final Announcements announcements;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// The oldest first. Only the last may be open.
+  /// The queued batches, oldest first. Only the last can be open.
   @GuardedBy("lock")
   private final ArrayDeque<Batch> batches = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private final List<Batch> sent = new ArrayList<>();
 
-  /// To whom the node of `sent` belongs.
+  /// The sender of the batches in flight.
   @GuardedBy("lock")
   private @Nullable Object sentBy;
 
   @GuardedBy("lock")
   private long turns;
 
-  /// Batches that came back, with why.
+  /// The failed batches and their outcomes.
   @GuardedBy("lock")
   private final List<Returned> returned = new ArrayList<>();
 
   @GuardedBy("lock")
   private Place place = Place.NOWHERE;
 
-  /// The sender that may take batches.
+  /// The only sender that may take batches.
   @GuardedBy("lock")
   private @Nullable Object home;
 
@@ -95,11 +94,12 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private boolean needsNewEpoch;
 
-  /// Whether a sequence number of this epoch is certainly not stored. No later batch can be then.
+  /// Whether a sequence number of this epoch is known not to be stored, in which case no later
+  /// batch can be stored either.
   @GuardedBy("lock")
   private boolean hasGap;
 
-  /// Why nothing is sent any more; null as long as the topic is there.
+  /// Why the queue is closed; null while the topic exists.
   @GuardedBy("lock")
   private @Nullable ClientException closed;
 
@@ -143,8 +143,8 @@ final class PartitionQueue {
     return topicId;
   }
 
-  /// Goes on with the numbers of an earlier queue of the same partition, which sends nothing more.
-  /// If they began again, the partition would drop new batches as repetitions.
+  /// Closes an earlier queue of the same partition and continues its sequence numbers. If they
+  /// restarted, the broker would drop new batches as duplicates.
   void succeed(PartitionQueue earlier, ClientException reason) {
     lock.lock();
     try {
@@ -164,7 +164,7 @@ final class PartitionQueue {
     }
   }
 
-  /// How many batches wait.
+  /// Returns the number of waiting batches.
   int backlog() {
     lock.lock();
     try {
@@ -214,7 +214,7 @@ final class PartitionQueue {
     return Next.NOTHING;
   }
 
-  /// Whether a request is worth sending although others are on their way.
+  /// Whether a request is worth sending while others are in flight.
   @GuardedBy("lock")
   private boolean hasFullBatch() {
     return batches.size() > 1 || (!batches.isEmpty() && batches.element().size() > batchBytes / 4);
@@ -229,7 +229,7 @@ final class PartitionQueue {
     }
   }
 
-  /// Lets only this sender take batches from now on.
+  /// Makes `sender` the only one that may take batches.
   void moveTo(Object sender) {
     lock.lock();
     try {
@@ -239,8 +239,8 @@ final class PartitionQueue {
     }
   }
 
-  /// Takes the next batch to be sent now; null if there is none. [#remains] says whether there is
-  /// more.
+  /// Takes the next batch, or returns null if none can be sent now. [#remains] tells whether there
+  /// are more.
   @Nullable Shipment take(Object sender) {
     lock.lock();
     try {
@@ -269,13 +269,14 @@ final class PartitionQueue {
     }
   }
 
-  /// Whether a batch may follow those that are on their way. Two leaders would not keep the order.
+  /// Whether another batch may be sent while others are in flight. Two different leaders would not
+  /// preserve the order.
   @GuardedBy("lock")
   private boolean mayFollow(Object sender) {
     return sent.isEmpty() || (Objects.equals(sentBy, sender) && numbers.allowSeveral());
   }
 
-  /// Whether the last [#take] of this sender has left something for it.
+  /// Whether batches remain for this sender after its last [#take].
   boolean remains(Object sender) {
     lock.lock();
     try {
@@ -285,7 +286,7 @@ final class PartitionQueue {
     }
   }
 
-  /// Has it wait for a while.
+  /// Puts the queue into backoff.
   void pause() {
     lock.lock();
     try {
@@ -295,12 +296,12 @@ final class PartitionQueue {
     }
   }
 
-  /// Ends the wait for the identity of the producer. Returns whether there is something to send.
+  /// Ends the wait for the producer identity. Returns whether there are batches to send.
   boolean unpark() {
     return leave(Place.PARKED);
   }
 
-  /// Ends a pause. Returns whether there is something to send.
+  /// Ends the backoff. Returns whether there are batches to send.
   boolean resume() {
     return leave(Place.PAUSE);
   }
@@ -318,10 +319,11 @@ final class PartitionQueue {
     }
   }
 
-  /// Takes over a new id or epoch where one is due. Returns false if that has to wait.
+  /// Adopts a new producer id or epoch if one is due, which restarts the sequence numbers. Returns
+  /// false if sending must wait.
   ///
-  /// The transaction is asked for each batch. A queue may wait at its sender from one transaction
-  /// into the next, and a transaction that knows of no batch is not committed.
+  /// Every batch is registered with the transaction: a queue can stay scheduled from one
+  /// transaction into the next, and a transaction that knows of no batch is not committed.
   @GuardedBy("lock")
   private boolean isIdentified() {
     ProducerId current = identity.current();
@@ -329,7 +331,7 @@ final class PartitionQueue {
       place = Place.PARKED;
       return false;
     }
-    // Under a new id, the partition would not recognise a batch that it has stored.
+    // Under a new id, the broker could not deduplicate a batch that it has already stored.
     boolean keepsId = identity.transactionalId() == null && batches.element().mayBeStored;
     if (!current.equals(numbers.base()) && !keepsId) {
       if (!sent.isEmpty()) {
@@ -339,7 +341,7 @@ final class PartitionQueue {
       countAnew(current);
     } else if (needsNewEpoch && !batches.element().mayBeStored) {
       if (identity.transactionalId() != null) {
-        // Its transaction is lost. What follows is taken back with it.
+        // The transaction has failed, and its abort fails the remaining batches.
         place = Place.PARKED;
         return false;
       }
@@ -364,7 +366,7 @@ final class PartitionQueue {
     batches.forEach(batch -> batch.sequence = Batch.NO_SEQUENCE);
   }
 
-  /// Takes note of what became of a batch. What is certain is told to whoever waits for it.
+  /// Records a batch's outcome, and completes the futures whose result is final.
   Next returned(Batch batch, Outcome outcome, boolean isLate) {
     Next[] next = {Next.NOTHING};
     announcements.of(
@@ -392,13 +394,13 @@ final class PartitionQueue {
     }
   }
 
-  /// Decides about the batches that came back, when all have: which are sent again, and which have
-  /// failed.
+  /// Once no batch is in flight, decides which failed batches are retried and which fail
+  /// permanently.
   @GuardedBy("lock")
   private Next settle(boolean isLate, List<Runnable> news) {
     boolean hasFailed = !returned.isEmpty();
     List<Batch> again = new ArrayList<>();
-    // What could not be written to the socket comes back before the answers to earlier requests.
+    // A batch whose socket write failed returns before the responses to earlier requests.
     returned.sort(Comparator.comparingLong(each -> each.batch.turn));
     for (Returned each : returned) {
       Batch batch = each.batch;
@@ -406,9 +408,9 @@ final class PartitionQueue {
       batch.mayBeStored |= outcome.isUnknown();
       if (outcome.isOutOfOrder()) {
         // Only a gap proves that an earlier attempt was not stored either. After a restart, Apache
-        // Kafka remembers one batch of a producer, and gives the same error for those before it.
+        // Kafka remembers only one batch per producer, and returns the same error for earlier ones.
         batch.mayBeStored &= !hasGap;
-        // If others came back before it, they may be what was missing.
+        // If earlier batches are being retried, they may fill the gap.
         needsNewEpoch |= again.isEmpty();
       }
       boolean followsRepeated =
@@ -421,7 +423,7 @@ final class PartitionQueue {
           && identity.transactionalId() == null) {
         fail(batch, undecided(outcome), news);
       } else if (outcome.isTooLarge() && batch.count() > 1) {
-        // Not less than half of what was refused: one large record would make all batches small.
+        // At least half of the rejected size, or one large record would make all batches small.
         batchBytes = Math.max(1, Math.min(batchBytes, batch.size() / 2));
         again.addAll(batch.halves());
       } else if (isPartlyBad(batch, outcome)) {
@@ -464,7 +466,7 @@ final class PartitionQueue {
         && identity.transactionalId() == null;
   }
 
-  /// Fails the records that are to blame, and keeps the others.
+  /// Fails the invalid records and returns a batch with the others.
   @GuardedBy("lock")
   private Batch withoutBad(Batch batch, Outcome outcome, List<Runnable> news) {
     needsNewEpoch = true;
@@ -510,7 +512,7 @@ final class PartitionQueue {
     announcement.run();
   }
 
-  /// Gives up what has waited too long.
+  /// Fails the batches whose delivery timeout has expired.
   void expire() {
     announcements.of(this::takeLate);
   }
@@ -537,13 +539,13 @@ final class PartitionQueue {
     }
   }
 
-  /// Fails all that is not on its way.
+  /// Fails all batches that are not in flight.
   void abandon(ClientException reason) {
     announcements.of(() -> takeAll(() -> reason));
   }
 
-  /// Fails all that is not on its way if the identity of the producer was refused. The refusal is
-  /// read under the lock: that of a transaction must not hit the batches of the next one.
+  /// Fails all batches that are not in flight if the producer identity has failed. The error is
+  /// read under the lock, so that one transaction's error cannot fail the next one's batches.
   void abandonIfRefused() {
     if (identity.refusal() != null) {
       announcements.of(() -> takeAll(identity::refusal));
@@ -571,8 +573,8 @@ final class PartitionQueue {
     }
   }
 
-  /// Fails all, because the topic is not there any more. What is on its way fails when it comes
-  /// back: by its name it would get into the next topic.
+  /// Fails all batches because the topic no longer exists. Batches in flight fail when they return:
+  /// a retry by topic name could reach a recreated topic.
   void close(ClientException reason) {
     lock.lock();
     try {
@@ -583,7 +585,7 @@ final class PartitionQueue {
     abandon(reason);
   }
 
-  /// Whether nothing waits for an answer.
+  /// Whether no batch is queued or in flight.
   boolean isIdle() {
     lock.lock();
     try {
@@ -593,7 +595,7 @@ final class PartitionQueue {
     }
   }
 
-  /// Adds the receipts of all records that are not acknowledged yet.
+  /// Adds the futures of all unacknowledged records to `receipts`.
   void addUnfinished(Collection<CompletableFuture<Receipt>> receipts) {
     lock.lock();
     try {

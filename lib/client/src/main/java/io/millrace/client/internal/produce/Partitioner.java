@@ -1,7 +1,7 @@
 package io.millrace.client.internal.produce;
 
-/// Chooses the partition of a key as Kafka's Java client does, so that records of one key meet,
-/// whichever client writes them.
+/// Maps a key to the same partition as Kafka's Java client does, so that a key's records end up
+/// together whichever client writes them.
 public final class Partitioner {
   private static final int SEED = 0x9747b28c;
   private static final int M = 0x5bd1e995;

@@ -16,16 +16,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// The future of a record. It counts the outcome, reports a failure, and ends the record's span.
+/// A record's future. On completion it updates the metrics, reports a failure, and ends the
+/// record's span.
 final class PendingReceipt extends CompletableFuture<Receipt> {
   private final Observation observation;
   private final String topic;
   private final Tracer.Span span;
 
-  /// Whether the program is sure to hear of a failure. Most do not look at the future of `post`.
+  /// Whether the application is certain to see a failure. Most callers ignore the future of `post`.
   private final boolean isWatched;
 
-  /// A client that stops fails records whose answer may still come.
+  /// Prevents double counting: a stopping client fails records whose response may still arrive.
   private final AtomicBoolean hasOutcome = new AtomicBoolean();
 
   private volatile @Nullable StopSignal completion;
@@ -46,7 +47,8 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
     return super.complete(receipt);
   }
 
-  /// The program may call this too, as `orTimeout` does. The record is still on its way then.
+  /// The application can call this too, for example through `orTimeout`. The record is then still
+  /// being sent.
   @Override
   public boolean completeExceptionally(Throwable failure) {
     if (failure instanceof ClientException && !hasOutcome.getAndSet(true)) {
@@ -84,7 +86,7 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
       throws InterruptedException, ExecutionException, TimeoutException {
     checkMayWait();
     if (!isDone()) {
-      // On the client's clock, which may be a simulated one.
+      // Wait on the client's clock, which may be simulated.
       Duration limit = Duration.ofNanos(Math.clamp(unit.toNanos(timeout), 0, Long.MAX_VALUE / 4));
       if (!completion().await(limit) && !isDone()) {
         throw new TimeoutException("a record for topic '" + topic + "' has no receipt yet");
@@ -93,7 +95,7 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
     return super.get();
   }
 
-  /// There is one signal for all waits, so that a program that polls adds nothing to the future.
+  /// All waits share one signal, so that polling does not accumulate callbacks on the future.
   private StopSignal completion() {
     StopSignal signal = completion;
     if (signal == null) {

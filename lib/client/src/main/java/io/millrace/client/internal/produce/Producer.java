@@ -31,11 +31,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Sends records to the leaders of their partitions. Start here.
+/// Sends records to their partition leaders. Start reading the package here.
 ///
-/// A record goes to the [TopicQueue] of its topic and from there to a [PartitionQueue]. While that
-/// has batches, it is offered to the [NodeSender] of its leader, which takes one batch at a time. A
-/// failed batch returns to the queue, and after a pause it is offered to the current leader.
+/// A record goes to its [TopicQueue] and from there to a [PartitionQueue]. A queue with batches is
+/// offered to its leader's [NodeSender], which takes one batch at a time. A failed batch returns to
+/// the queue, which is offered to the current leader after a backoff.
 public final class Producer implements Closeable {
 
   private static final Duration EXPIRY_CHECK = Duration.ofMillis(500);
@@ -56,13 +56,13 @@ public final class Producer implements Closeable {
   /// The partitions whose last batch has failed.
   private final Map<TopicPartition, Trouble> troubles = new ConcurrentHashMap<>();
 
-  /// No more records are taken.
+  /// Whether new records are rejected.
   private volatile boolean isClosed;
 
-  /// Nothing is sent any more.
+  /// Whether sending has stopped.
   private volatile boolean hasEnded;
 
-  /// A producer outside of transactions.
+  /// Creates a non-transactional producer.
   public Producer(Cluster cluster, ProduceSettings settings) {
     this(
         cluster,
@@ -83,14 +83,15 @@ public final class Producer implements Closeable {
     cluster.host().tasks().start("expiry of records", this::expire);
   }
 
-  /// Sends a record without waiting for anything. If there is no room for it, that is its failure.
+  /// Sends a record without blocking. The record fails if the buffer is full.
   public CompletableFuture<Receipt> send(String topic, Outgoing record) {
     CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, false);
     send(topic, record, receipt);
     return receipt;
   }
 
-  /// The same with a callback. It is registered first, so that no later outcome overtakes it.
+  /// Sends a record without blocking. The callback is registered first, so that callbacks run in
+  /// order.
   public void send(String topic, Outgoing record, SendCallback callback) {
     CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, true);
     var unused =
@@ -121,13 +122,13 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Sends a record, and waits for room if there is none.
+  /// Sends a record, blocking while the buffer is full.
   public CompletableFuture<Receipt> sendWhenRoom(String topic, Outgoing record) {
     reserve(record);
     return sendReserved(topic, record, false);
   }
 
-  /// Sends a record, and waits until it is acknowledged.
+  /// Sends a record and waits for its acknowledgement.
   public Receipt sendAndWait(String topic, Outgoing record) {
     reserve(record);
     try {
@@ -140,7 +141,8 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Waits for room for a record. The caller then calls [#sendReserved] or [#release].
+  /// Waits for buffer space and reserves it. The caller must then call [#sendReserved] or
+  /// [#release].
   void reserve(Outgoing record) {
     if (memory.tryTake(record.size())) {
       return;
@@ -158,7 +160,7 @@ public final class Producer implements Closeable {
     memory.release(record.size());
   }
 
-  /// @param isWatched whether the program hears of a failure without looking at the future
+  /// @param isWatched whether the application learns of a failure without checking the future
   CompletableFuture<Receipt> sendReserved(String topic, Outgoing record, boolean isWatched) {
     if (isClosed) {
       ClientException refusal = closed();
@@ -176,7 +178,8 @@ public final class Producer implements Closeable {
     return failure == null ? new ClientException.Closed("the client was closed") : failure;
   }
 
-  /// Fails everything, also what is on its way: the task that would hear of it may be gone.
+  /// Fails all records, including those in flight, because the task that awaits their responses may
+  /// have died.
   private void breakDown(ClientException reason) {
     isClosed = true;
     hasEnded = true;
@@ -195,7 +198,8 @@ public final class Producer implements Closeable {
     }
     boolean isFirst = topic.add(record, receipt);
     if (topic.queues().isEmpty()) {
-      // Both are asked for at the same time. After the record was added, so that the news find it.
+      // Request the producer id and the metadata in parallel. The record is already queued, so the
+      // responses will find it.
       identity.current();
       TopicView view =
           isFirst ? cluster.metadata().use(name) : cluster.metadata().view().topic(name);
@@ -245,14 +249,15 @@ public final class Producer implements Closeable {
                     .start("partitions of " + topic.name(), () -> lookUp(topic, number)));
   }
 
-  /// Sends the records for partitions that were added lately, and refuses the other waiting ones.
+  /// Refreshes the metadata, sends the records for newly added partitions, and fails the other
+  /// waiting records.
   private void lookUp(TopicQueue topic, long number) {
     try {
       TopicView view = cluster.metadata().describeFresh(topic.name(), cluster.patience());
       update(topic, view);
       topic.refuseMissing(view, number);
     } catch (ClientException.TimedOut e) {
-      // The records wait for the next look-up, until their own deadlines.
+      // The records wait for the next lookup, until their own deadlines.
     } catch (ClientException e) {
       topic.expire(e);
     } finally {
@@ -276,7 +281,7 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Offers a queue to the sender of its leader, or has it wait until there is one.
+  /// Offers a queue to its leader's sender, or retries later if there is no leader.
   private void place(PartitionQueue queue) {
     if (hasEnded) {
       queue.abandon(closed());
@@ -365,7 +370,7 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Places what has waited for news: of topics, of leaders, of who this producer is.
+  /// Schedules the records that were waiting for metadata or for the producer identity.
   void placeWaiting() {
     Metadata metadata = cluster.metadata();
     for (TopicQueue topic : topics.values()) {
@@ -384,8 +389,8 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Gives up what waits for a topic that is not there. Nodes hear of topics at different times, so
-  /// that takes a moment to be sure of.
+  /// Fails the records of a missing topic once the error is final. That takes a moment, because
+  /// brokers learn of topics at different times.
   private void leaveIfGone(TopicQueue topic) {
     ClientException refusal = cluster.metadata().refusal(topic.name());
     if (refusal == null) {
@@ -395,7 +400,7 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// The body of the task that gives up what has waited too long.
+  /// The loop of the task that enforces the delivery timeout.
   private void expire() throws InterruptedException {
     while (!stop.await(EXPIRY_CHECK)) {
       for (TopicQueue topic : topics.values()) {
@@ -405,8 +410,8 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Waits until everything that was sent before is acknowledged or has failed, and whoever has
-  /// sent it knows.
+  /// Waits until every record sent so far is acknowledged or has failed, and its callbacks have
+  /// run.
   public void flush() {
     if (CallbackScope.isInside() && unfinished().stream().anyMatch(each -> !each.isDone())) {
       CallbackScope.checkMayWait("flush");
@@ -425,7 +430,7 @@ public final class Producer implements Closeable {
     return receipts;
   }
 
-  /// Fails all that is not on its way.
+  /// Fails all records that are not in flight.
   void abandon(ClientException reason) {
     for (TopicQueue topic : topics.values()) {
       topic.expire(reason);
@@ -433,10 +438,10 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Sends what is left, then ends.
+  /// Sends the buffered records, then stops.
   ///
-  /// Both waits have a deadline. A callback that calls `System.exit` never returns while a shutdown
-  /// hook closes the client, and it holds up the later receipts of its node.
+  /// Both waits have a deadline: a callback that calls `System.exit` never returns while a shutdown
+  /// hook closes the client, and it blocks its broker's later receipts.
   @Override
   public void close() {
     isClosed = true;
@@ -445,7 +450,7 @@ public final class Producer implements Closeable {
         clock.deadlineIn(settings.deliveryTimeout().plus(cluster.settings().requestTimeout())));
     announcements.await(clock, cluster.requestDeadline());
     hasEnded = true;
-    // What came while it was closed.
+    // Fail records that were added while closing.
     abandon(closed());
     stop.give();
     cluster.metadata().ignore(onMetadata);

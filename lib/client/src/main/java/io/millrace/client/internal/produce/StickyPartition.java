@@ -6,8 +6,8 @@ import io.millrace.host.Entropy;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Chooses a partition for records without a key: the same one until it has got enough for a batch,
-/// then another. Partitions with few batches waiting are likelier, so slow nodes get less (KIP-480,
+/// Chooses the partition for records without a key: the same one until it has enough for a batch,
+/// then another. Partitions with shorter queues are more likely, so slow brokers get less (KIP-480,
 /// KIP-794).
 final class StickyPartition {
   private final Entropy entropy;

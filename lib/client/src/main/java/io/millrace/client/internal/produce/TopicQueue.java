@@ -19,8 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads the records of a topic over its partitions. Records that come before their partition is
-/// known wait here.
+/// Distributes a topic's records to its partitions, and holds records until their partition is
+/// known.
 final class TopicQueue {
   /// Receives the events of the topic's queues.
   interface Listener {
@@ -39,22 +39,22 @@ final class TopicQueue {
   private final StickyPartition sticky;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// Replaced under the lock; null as long as nothing is known.
+  /// Replaced under the lock; null until metadata is available.
   private volatile @Nullable Partitions partitions;
 
   @GuardedBy("lock")
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-  /// The queues of deleted topics that had this name, as long as batches are on their way there.
+  /// The queues of deleted topics with this name, while they have batches in flight.
   @GuardedBy("lock")
   private final List<PartitionQueue> left = new ArrayList<>();
 
-  /// The queues of the last topics that had this name, the oldest first. A node that is behind may
-  /// have called one gone that is still there.
+  /// The queues of the most recent topics with this name, oldest first. A lagging broker may have
+  /// reported an existing topic as missing.
   @GuardedBy("lock")
   private final ArrayDeque<Partitions> former = new ArrayDeque<>();
 
-  /// Whether the topic was not there when nodes were asked last.
+  /// Whether the topic was missing from the last metadata response.
   private volatile boolean isMissing;
 
   @GuardedBy("lock")
@@ -69,12 +69,12 @@ final class TopicQueue {
     }
   }
 
-  /// Says why a record waits no longer; null as long as it does.
+  /// Returns the exception that fails a waiting record, or null to keep it waiting.
   private interface Verdict {
     @Nullable ClientException of(Waiting record);
   }
 
-  /// @param lookUps how many look-ups of the partitions had begun when the record came
+  /// @param lookUps the number of partition lookups started before the record arrived
   private record Waiting(
       Outgoing record, CompletableFuture<Receipt> receipt, Deadline deadline, long lookUps) {}
 
@@ -100,13 +100,14 @@ final class TopicQueue {
     return name;
   }
 
-  /// The queues of all partitions, as far as they are known.
+  /// Returns the queues of all known partitions.
   List<PartitionQueue> queues() {
     Partitions known = partitions;
     return known == null ? List.of() : known.queues;
   }
 
-  /// Returns whether this is the first record that waits, for the topic or a new partition of it.
+  /// Adds a record. Returns whether it is the first to wait for metadata of the topic or of a new
+  /// partition.
   boolean add(Outgoing record, CompletableFuture<Receipt> receipt) {
     Partitions known = partitions;
     if (known == null || !known.have(record)) {
@@ -168,9 +169,9 @@ final class TopicQueue {
     return index;
   }
 
-  /// Takes in a description of the topic.
+  /// Applies new topic metadata.
   ///
-  /// @param replaced why what waits for another topic of this name is given up
+  /// @param replaced the exception for records queued for a previous topic with this name
   void update(TopicView topic, ClientException replaced) {
     List<PartitionQueue> useless;
     lock.lock();
@@ -199,7 +200,7 @@ final class TopicQueue {
         succeedFormer(now, replaced);
         retire(old);
       }
-      // In their order, and before all that come from now on.
+      // Add the waiting records in order, ahead of any new ones.
       for (int i = waiting.size(); i > 0; i--) {
         Waiting next = waiting.remove();
         if (now.have(next.record)) {
@@ -216,7 +217,7 @@ final class TopicQueue {
     useless.forEach(queue -> queue.close(replaced));
   }
 
-  /// Has new queues go on with the numbers of earlier ones for the same topic id.
+  /// Makes new queues continue the sequence numbers of earlier queues with the same topic id.
   @GuardedBy("lock")
   private void succeedFormer(Partitions now, ClientException replaced) {
     for (Partitions each : former) {
@@ -248,8 +249,8 @@ final class TopicQueue {
     isMissing = true;
   }
 
-  /// Gives up what waits for the topic, because it is not there. Records that come now are for
-  /// another one.
+  /// Fails all waiting records because the topic does not exist. Later records are for a new topic
+  /// with this name.
   void leave(ClientException reason) {
     List<PartitionQueue> useless = new ArrayList<>();
     announcements.of(
@@ -268,8 +269,8 @@ final class TopicQueue {
     useless.forEach(queue -> queue.close(reason));
   }
 
-  /// Gives up records that have waited too long for the topic, or all if there is a reason for
-  /// that.
+  /// Fails the records that have timed out waiting for metadata, or all waiting records if
+  /// `refusal` is set.
   void expire(@Nullable ClientException refusal) {
     tell(
         each -> {
@@ -281,8 +282,8 @@ final class TopicQueue {
         });
   }
 
-  /// Begins a look-up of the partitions if records wait for one that is not known, and no other
-  /// look-up runs. Returns its number; the caller asks a node and then calls [#endLookUp].
+  /// Starts a partition lookup if records wait for an unknown partition and no lookup is running.
+  /// Returns its number; the caller fetches the metadata and then calls [#endLookUp].
   OptionalLong beginLookUp() {
     lock.lock();
     try {
@@ -305,8 +306,8 @@ final class TopicQueue {
     }
   }
 
-  /// Refuses the records for partitions that a look-up has not found. Records that came after it
-  /// began wait for the next one, since their partition may be newer than the answer.
+  /// Fails the records whose partition a lookup did not find. Records that arrived after it started
+  /// wait for the next lookup, because their partition may be newer than the response.
   void refuseMissing(TopicView topic, long lookUp) {
     int count = topic.partitions().size();
     tell(
@@ -328,7 +329,7 @@ final class TopicQueue {
         });
   }
 
-  /// Returns what has to be told without the lock.
+  /// Returns the completions to run outside the lock.
   @GuardedBy("lock")
   private List<Runnable> giveUp(Verdict verdict) {
     List<Runnable> news = new ArrayList<>();
@@ -336,7 +337,7 @@ final class TopicQueue {
       Waiting each = all.next();
       ClientException reason = verdict.of(each);
       if (reason != null) {
-        // While it still waits. A transaction would be committed without it otherwise.
+        // Fail the transaction before removing the record, or it could commit without it.
         ClientException told = identity.failed(reason);
         all.remove();
         news.add(

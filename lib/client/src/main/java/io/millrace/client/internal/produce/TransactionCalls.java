@@ -29,11 +29,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/// The requests of transactions, each tried until it has an answer that counts.
+/// Sends transaction requests, and retries each until it gets a definitive response.
 ///
-/// Clusters with version 2 of the protocol (KIP-890) give a producer a new epoch with each
-/// transaction, and see from its records and offsets what belongs to it. With version 1 they have
-/// to be told before.
+/// With transaction protocol version 2 (KIP-890), the producer gets a new epoch for each
+/// transaction, and partitions and offsets are added implicitly. With version 1 they must be added
+/// explicitly first.
 final class TransactionCalls {
   private static final int NEWEST_INIT = 5;
   private static final int NEWEST_ADD_PARTITIONS = 3;
@@ -67,8 +67,8 @@ final class TransactionCalls {
       case PRODUCER_FENCED, INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED ->
           throw new ClientException.Fenced(
               "another program uses transactional id '" + id + "', or it took too long");
-      // The cluster forgets an id that was not used for long. To ask for an epoch tells whether
-      // another program has it now.
+      // The cluster expires idle transactional ids. Requesting a new epoch reveals whether another
+      // producer now owns the id.
       case INVALID_PRODUCER_ID_MAPPING,
           TRANSACTION_ABORTABLE,
           UNKNOWN_MEMBER_ID,
@@ -80,10 +80,10 @@ final class TransactionCalls {
     };
   }
 
-  /// Begins to use the transactional id, or goes on with the next epoch after a failure. What its
-  /// last user left open is aborted.
+  /// Initializes the transactional id, or bumps the epoch after a failure. Aborts any transaction
+  /// that the previous user left open.
   ///
-  /// @param last who it was until now; `NONE` at the start
+  /// @param last the current producer id and epoch; `NONE` initially
   ProducerId init(ProducerId last, Duration timeout) {
     InitProducerIdRequest request =
         InitProducerIdRequest.builder()
@@ -131,7 +131,7 @@ final class TransactionCalls {
         .orElse(ErrorCode.NONE);
   }
 
-  /// Commits offsets of a group with the transaction.
+  /// Commits a group's offsets in the transaction.
   void addOffsets(
       ProducerId producer, String groupId, Member member, Map<TopicPartition, Done> offsets) {
     if (!isSecondVersion) {
@@ -181,7 +181,7 @@ final class TransactionCalls {
         TxnOffsetCommitResponse.class,
         answer -> {
           ErrorCode error = error(answer);
-          // The transaction has ended while the coordinator verified it (KIP-890).
+          // The transaction ended while the coordinator was verifying it (KIP-890).
           return error == ErrorCode.INVALID_TXN_STATE ? ErrorCode.TRANSACTION_ABORTABLE : error;
         });
   }
@@ -195,7 +195,7 @@ final class TransactionCalls {
         .orElse(ErrorCode.NONE);
   }
 
-  /// Aborts the transaction, if there is one. Returns who the producer is from now on.
+  /// Aborts the transaction, if there is one. Returns the producer id and epoch to use next.
   ProducerId abort(ProducerId producer) {
     try {
       return end(producer, false);
@@ -204,12 +204,12 @@ final class TransactionCalls {
         throw e;
       }
     }
-    // Version 2 refuses it only if the transaction was committed and the answer lost. It comes
-    // again.
+    // Version 2 rejects the abort only if a commit succeeded and its response was lost. Repeat the
+    // commit to get that response.
     return isSecondVersion ? end(producer, true) : producer;
   }
 
-  /// Ends the transaction. Returns who the producer is from now on.
+  /// Commits or aborts the transaction. Returns the producer id and epoch to use next.
   ProducerId end(ProducerId producer, boolean isCommit) {
     EndTxnRequest request =
         EndTxnRequest.builder()

@@ -10,10 +10,10 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The producer identity of a transaction. Knows which partitions belong to it, and whether it can
-/// still be committed.
+/// A transactional producer's identity. Tracks the transaction's partitions, and whether it can
+/// still commit.
 final class TransactionIdentity implements Identity {
-  /// Reacts to changes of the transaction. Neither method may be called with a lock held.
+  /// Reacts to transaction state changes. Neither method may be called with a lock held.
   interface Listener {
     void placeWaiting();
 
@@ -31,7 +31,7 @@ final class TransactionIdentity implements Identity {
   @GuardedBy("lock")
   private final Set<TopicPartition> added = new TreeSet<>();
 
-  /// Those that the coordinator has to be told of.
+  /// The partitions still to be added at the coordinator.
   @GuardedBy("lock")
   private final Set<TopicPartition> toAdd = new TreeSet<>();
 
@@ -41,7 +41,7 @@ final class TransactionIdentity implements Identity {
   @GuardedBy("lock")
   private Tasks.@Nullable Task adding;
 
-  /// Takes back what follows a failure.
+  /// The task that fails the remaining records after a failure.
   @GuardedBy("lock")
   private Tasks.@Nullable Task abandoning;
 
@@ -71,7 +71,7 @@ final class TransactionIdentity implements Identity {
     }
   }
 
-  /// What a failed transaction takes back must not be of the next one.
+  /// Waits for a failed transaction's cleanup, so that it cannot fail records of the next one.
   private void awaitAbandoned() {
     Tasks.Task last;
     lock.lock();
@@ -84,8 +84,8 @@ final class TransactionIdentity implements Identity {
     join(last, "beginning a transaction");
   }
 
-  /// Returns when the coordinator is told of no more partitions. If one came after the end of the
-  /// transaction, it would begin another.
+  /// Waits until no AddPartitionsToTxn request is pending. One that arrived after the transaction
+  /// ended would begin a new one.
   void awaitAdded() {
     Tasks.Task last;
     lock.lock();
@@ -109,7 +109,7 @@ final class TransactionIdentity implements Identity {
     }
   }
 
-  /// Why the transaction cannot be committed; null if nothing is known against it.
+  /// Returns why the transaction cannot commit, or null if it has not failed.
   @Nullable ClientException failure() {
     return failure;
   }
@@ -161,7 +161,7 @@ final class TransactionIdentity implements Identity {
     }
   }
 
-  /// The body of the task that tells the coordinator of partitions.
+  /// The loop of the task that adds partitions to the transaction.
   private void add() {
     for (Set<TopicPartition> next = takeToAdd(); !next.isEmpty(); next = takeToAdd()) {
       ProducerId now = producer;
@@ -186,7 +186,7 @@ final class TransactionIdentity implements Identity {
     lock.lock();
     try {
       Set<TopicPartition> taken = new TreeSet<>(toAdd);
-      // A second request for a partition could come after the commit, and begin a transaction.
+      // A second request for a partition could arrive after the commit and begin a new transaction.
       taken.removeAll(added);
       toAdd.clear();
       isAdding = !taken.isEmpty();

@@ -17,8 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sends records that count all together, or not at all. One transaction at a time; for one thread,
-/// except for [#send].
+/// Sends records atomically, one transaction at a time. Not thread-safe, except for [#send].
 public final class TransactionalProducer implements Closeable {
   private static final String TRANSACTION_VERSION = "transaction.version";
 
@@ -27,10 +26,11 @@ public final class TransactionalProducer implements Closeable {
   private final Producer producer;
   private final TransactionIdentity identity;
 
-  /// Held while a record joins the transaction.
+  /// Held while a record is added to the transaction.
   private final ReentrantLock sending = new ReentrantLock();
 
-  /// Who this is in the next transaction; null if the coordinator has to be asked.
+  /// The producer id and epoch for the next transaction; null if they must be requested from the
+  /// coordinator.
   private @Nullable ProducerId next;
 
   private ProducerId last = ProducerId.NONE;
@@ -39,10 +39,10 @@ public final class TransactionalProducer implements Closeable {
   /// See [#wasForgotten].
   private boolean wasForgotten;
 
-  /// Whether records belong to a transaction now.
+  /// Whether a transaction is open for records.
   private volatile boolean isOpen;
 
-  /// @param timeout after which the coordinator aborts a transaction that was not ended
+  /// @param timeout the time after which the coordinator aborts an open transaction
   public TransactionalProducer(
       Cluster cluster, ProduceSettings settings, String id, Duration timeout) {
     this.timeout = timeout;
@@ -54,14 +54,14 @@ public final class TransactionalProducer implements Closeable {
     relay.target = producer;
   }
 
-  /// Aborts what the last user of a transactional id has left open, and fences it.
+  /// Fences the previous user of a transactional id and aborts its open transaction.
   ///
-  /// @param timeout as for the constructor
+  /// @param timeout the transaction timeout, as for the constructor
   public static void takeOver(Cluster cluster, String id, Duration timeout) {
     ProducerId unused = new TransactionCalls(cluster, id, false).init(ProducerId.NONE, timeout);
   }
 
-  /// The producer and its identity need each other.
+  /// Breaks the construction cycle between the producer and its identity.
   private static final class Relay implements TransactionIdentity.Listener {
     private volatile @Nullable Producer target;
 
@@ -82,8 +82,8 @@ public final class TransactionalProducer implements Closeable {
     }
   }
 
-  /// Begins a transaction. The first time, and after a failure, this ends whatever was left open
-  /// under the transactional id. So does one that was neither committed nor aborted.
+  /// Begins a transaction. The first call, and the first after a failure, ends any transaction left
+  /// open under the transactional id. This producer's own open transaction is aborted too.
   public void begin() {
     if (isOpen) {
       abort();
@@ -100,10 +100,10 @@ public final class TransactionalProducer implements Closeable {
     isOpen = true;
   }
 
-  /// Sends a record as a part of the transaction. If it fails, so does the transaction.
+  /// Sends a record in the transaction. If the record fails, so does the transaction.
   ///
-  /// @param isWanted whether the caller's transaction is still the open one. The wait for room may
-  ///   last into the next.
+  /// @param isWanted whether the caller's transaction is still the open one, because the wait for
+  ///   buffer space can outlast it
   public CompletableFuture<Receipt> send(String topic, Outgoing record, BooleanSupplier isWanted) {
     producer.reserve(record);
     sending.lock();
@@ -118,7 +118,7 @@ public final class TransactionalProducer implements Closeable {
     }
   }
 
-  /// Returns when no more records join the transaction.
+  /// Returns once no more records can be added to the transaction.
   private void endSending() {
     sending.lock();
     try {
@@ -128,14 +128,14 @@ public final class TransactionalProducer implements Closeable {
     }
   }
 
-  /// Has offsets of a group count with the transaction.
+  /// Commits a group's offsets in the transaction.
   public void commitOffsets(String groupId, Member member, Map<TopicPartition, Long> offsets) {
     Map<TopicPartition, Done> done = new TreeMap<>();
     offsets.forEach((partition, offset) -> done.put(partition, new Done(Uuid.ZERO, offset)));
     commitRead(groupId, member, done);
   }
 
-  /// The same with leader epochs.
+  /// Commits a group's offsets and their leader epochs in the transaction.
   public void commitRead(String groupId, Member member, Map<TopicPartition, Done> offsets) {
     if (!offsets.isEmpty()) {
       hasOffsets = true;
@@ -143,9 +143,9 @@ public final class TransactionalProducer implements Closeable {
     }
   }
 
-  /// Ends the transaction, and returns when its records count.
+  /// Commits the transaction and waits for the result.
   ///
-  /// @throws ClientException.Aborted if they do not, because one of them could not be stored
+  /// @throws ClientException.Aborted if it was aborted because a record could not be stored
   public void commit() {
     endSending();
     producer.flush();
@@ -167,7 +167,7 @@ public final class TransactionalProducer implements Closeable {
     }
   }
 
-  /// Ends the transaction, and nothing of it counts.
+  /// Aborts the transaction.
   public void abort() {
     endSending();
     producer.abandon(new ClientException.Aborted("the transaction was aborted", null));
@@ -176,7 +176,7 @@ public final class TransactionalProducer implements Closeable {
     if (identity.failure() == null) {
       end(false);
     } else {
-      // Numbers of batches are missing, so the next transaction needs another epoch.
+      // The sequence numbers have gaps, so the next transaction needs a new epoch.
       next = null;
       if (!(identity.failure() instanceof ClientException.Fenced)) {
         next = renew();
@@ -184,17 +184,17 @@ public final class TransactionalProducer implements Closeable {
     }
   }
 
-  /// Whether the cluster had forgotten the transactional id when the last transaction was aborted,
-  /// as it does after a week without one. Then it has refused the records for that, and will take
-  /// them with the next transaction.
+  /// Whether the last abort found that the transactional id had expired, as it does after a week
+  /// without transactions. The records were then rejected for that reason, and the next transaction
+  /// will accept them.
   public boolean wasForgotten() {
     return wasForgotten;
   }
 
-  /// Aborts what is open, and gets the next epoch. The end of a transaction can be repeated, also
-  /// at a node that has just become the coordinator. To ask for an epoch while one is open cannot:
-  /// what the first attempt has changed would fence this very producer. Since the second version of
-  /// transactions (KIP-890) the end brings the epoch.
+  /// Aborts any open transaction and gets the next epoch. Ending a transaction can be retried, even
+  /// at a new coordinator. Requesting an epoch while one is open cannot: the first attempt's effect
+  /// would fence this producer. With transaction protocol version 2 (KIP-890), ending the
+  /// transaction returns the new epoch.
   private ProducerId renew() {
     if (last.equals(ProducerId.NONE)) {
       return calls.init(last, timeout);
@@ -203,7 +203,7 @@ public final class TransactionalProducer implements Closeable {
     try {
       ended = calls.abort(last);
     } catch (ClientException.Aborted e) {
-      // Nothing is open under an id that the cluster has forgotten.
+      // An expired transactional id has no open transaction.
       wasForgotten = true;
       return calls.init(last, timeout);
     }

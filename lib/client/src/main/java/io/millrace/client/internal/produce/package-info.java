@@ -1,4 +1,4 @@
-/// Sends records: batches them by partition, and repeats what was lost without doubling it.
+/// Produces records: batches them by partition, and retries without creating duplicates.
 @NullMarked
 package io.millrace.client.internal.produce;
 

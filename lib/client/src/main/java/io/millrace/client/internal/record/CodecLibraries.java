@@ -8,9 +8,9 @@ import io.millrace.protocol.record.Compression;
 public final class CodecLibraries {
   private CodecLibraries() {}
 
-  /// The refusal for a codec whose library is missing.
+  /// Returns the exception for a codec whose library is missing.
   ///
-  /// @param use the words before the name of the codec
+  /// @param use the message text before the codec's name
   public static ClientException missing(String use, Compression codec) {
     String artifact =
         switch (codec) {

@@ -22,11 +22,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the cluster which metrics it wants, and pushes them at its interval (KIP-714).
+/// Fetches the cluster's metrics subscription, and pushes the requested metrics at its interval
+/// (KIP-714).
 public final class MetricsPush implements AutoCloseable {
   private static final String SUBJECT = "pushing metrics";
 
-  /// Programs that end sooner have nothing to report, and are spared the request.
+  /// Applications that exit sooner have nothing to report, so they skip the request.
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
 
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
@@ -40,10 +41,10 @@ public final class MetricsPush implements AutoCloseable {
   private final StopSignal stop;
   private final StopSignal ended;
 
-  /// Whether the cluster wants metrics now.
+  /// Whether the cluster currently requests metrics.
   private volatile boolean isPushing;
 
-  // Used by the only task.
+  // Accessed only by the push task.
   private Uuid instanceId = Uuid.ZERO;
   private @Nullable GetTelemetrySubscriptionsResponse subscription;
   private Net.@Nullable Endpoint node;
@@ -68,7 +69,7 @@ public final class MetricsPush implements AutoCloseable {
           // Apache Kafka offers these APIs only if it has a plugin for the metrics.
           return;
         } catch (IOException e) {
-          // The program's own requests tell of a cluster that is away.
+          // Report quietly: the application's own requests already report an unreachable cluster.
           cluster
               .observation()
               .events()
@@ -83,7 +84,7 @@ public final class MetricsPush implements AutoCloseable {
     }
   }
 
-  /// Returns the pause until the next step.
+  /// Returns the delay until the next step.
   private Duration subscribe() throws IOException {
     GetTelemetrySubscriptionsResponse response =
         (GetTelemetrySubscriptionsResponse)
@@ -94,7 +95,7 @@ public final class MetricsPush implements AutoCloseable {
     instanceId = response.clientInstanceId().isZero() ? instanceId : response.clientInstanceId();
     subscription = response;
     isPushing = !response.requestedMetrics().isEmpty();
-    // The first push comes at a random time, so that clients which start together do not push so.
+    // Add jitter to the first push, so that clients that start together do not push together.
     Duration interval = interval(response);
     return isPushing
         ? interval.multipliedBy(50 + cluster.host().entropy().nextInt(100)).dividedBy(100)
@@ -136,7 +137,7 @@ public final class MetricsPush implements AutoCloseable {
     }
   }
 
-  /// Stays with one node, which knows the subscription.
+  /// Sticks to one broker, which knows the subscription.
   private ApiMessage call(ApiKey api, ApiMessage request) throws IOException {
     Net.Endpoint to = node;
     if (to == null) {
@@ -150,7 +151,7 @@ public final class MetricsPush implements AutoCloseable {
     return cluster.once(to, VersionedRequest.of(api, 0, request));
   }
 
-  /// Pushes a last time, if the cluster wants metrics.
+  /// Sends a final push if the cluster requests metrics.
   @Override
   public void close() {
     stop.give();

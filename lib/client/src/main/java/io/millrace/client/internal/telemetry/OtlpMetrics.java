@@ -7,8 +7,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// Encodes the metrics of a client as OpenTelemetry's `MetricsData`. Metrics that Kafka's clients
-/// have too get their names, so that subscriptions and dashboards cover all clients.
+/// Encodes a client's metrics as OpenTelemetry `MetricsData`. Metrics that Kafka's clients also
+/// have use Kafka's names, so that subscriptions and dashboards cover all clients.
 final class OtlpMetrics {
   private static final String KAFKA = "org.apache.kafka.";
   private static final int DELTA = 1;
@@ -16,12 +16,12 @@ final class OtlpMetrics {
 
   private final long startMs;
 
-  /// The counters at the last push that the cluster has accepted, and its time.
+  /// The counter values and the time of the last accepted push.
   private final Map<Metric, Long> pushed = new EnumMap<>(Metric.class);
 
   private long pushedMs;
 
-  /// The same for the push that is on its way.
+  /// The counter values and the time of the push in flight.
   private final Map<Metric, Long> encoded = new EnumMap<>(Metric.class);
 
   private long encodedMs;
@@ -44,8 +44,8 @@ final class OtlpMetrics {
     };
   }
 
-  /// @param prefixes of the names that are wanted; `*` stands for all
-  /// @param isDelta whether counters count since the last accepted push, and not since the start
+  /// @param prefixes the requested name prefixes; `*` matches all
+  /// @param isDelta whether counters are relative to the last accepted push instead of the start
   byte[] encode(MetricValues values, List<String> prefixes, boolean isDelta, long nowMs) {
     encoded.clear();
     ProtoWriter scope = new ProtoWriter();
@@ -76,7 +76,7 @@ final class OtlpMetrics {
     return new ProtoWriter().message(1, new ProtoWriter().message(2, scope)).toBytes();
   }
 
-  /// Notes that the cluster has taken what was encoded last. Deltas of a push that failed go with
+  /// Records that the cluster accepted the last push. The deltas of a failed push are included in
   /// the next one.
   void noteAccepted() {
     pushed.putAll(encoded);

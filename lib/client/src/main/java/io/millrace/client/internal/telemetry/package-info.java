@@ -1,4 +1,4 @@
-/// Pushes the metrics of a client to its cluster (KIP-714).
+/// Pushes a client's metrics to its cluster (KIP-714).
 @NullMarked
 package io.millrace.client.internal.telemetry;
 

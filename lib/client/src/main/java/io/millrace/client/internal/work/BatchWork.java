@@ -16,10 +16,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Hands out the records of one partition in batches, one batch at a time. The records of a batch
-/// that has failed for good are handed out one by one, so that only those at fault are given up.
+/// Dispatches one partition's records in batches, one batch at a time. The records of a permanently
+/// failed batch are retried individually, so that only the failing ones are dead-lettered or
+/// skipped.
 final class BatchWork implements PartitionTask {
-  /// A batch that has this many bytes is full, whatever its number of records.
+  /// A batch of this size is full, regardless of its record count.
   private static final long MAX_BYTES = 64 << 20;
 
   private final Clock clock;
@@ -38,18 +39,18 @@ final class BatchWork implements PartitionTask {
 
   private boolean isStopping;
 
-  /// Whether a batch has its slot and is not finished.
+  /// Whether a batch holds a slot and is being handled.
   private boolean isHandling;
 
   private volatile long doneTo;
 
-  // Used by the only task.
+  // Accessed only by this partition's task.
   private final ArrayDeque<StoredRecord<byte[], byte[]>> pending = new ArrayDeque<>();
   private long pendingBytes;
   private long readTo;
   private Deadline due = Deadline.NEVER;
 
-  /// What ends the partition after the pending records.
+  /// The read error to throw once the pending records are done.
   private @Nullable ClientException damage;
 
   BatchWork(
@@ -86,7 +87,7 @@ final class BatchWork implements PartitionTask {
     }
   }
 
-  /// Reads chunks until a batch is due. Returns false if the partition is given back.
+  /// Reads chunks until a batch is due. Returns false if the partition is revoked.
   private boolean gather() throws InterruptedException {
     while (true) {
       if (pending.isEmpty()) {
@@ -134,7 +135,7 @@ final class BatchWork implements PartitionTask {
         + (record.value() == null ? 0L : record.value().length);
   }
 
-  /// Returns false if the partition is given back.
+  /// Returns false if the partition is revoked.
   private boolean handleNext() throws InterruptedException {
     if (!begin()) {
       return false;
@@ -147,7 +148,7 @@ final class BatchWork implements PartitionTask {
     }
   }
 
-  /// Takes a slot at a moment at which the partition is not paused.
+  /// Acquires a slot once the partition is not paused. Returns false if it is revoked.
   private boolean begin() throws InterruptedException {
     while (sleep(Duration.ZERO)) {
       slots.take();
@@ -194,7 +195,7 @@ final class BatchWork implements PartitionTask {
     doneTo = pending.isEmpty() ? readTo : pending.getFirst().offset();
   }
 
-  /// Hands a record out as a batch of one.
+  /// Dispatches a record as a batch of one.
   private final class Single implements Handler {
     @Override
     public void handle(StoredRecord<byte[], byte[]> record) throws Exception {
@@ -218,8 +219,8 @@ final class BatchWork implements PartitionTask {
     }
   }
 
-  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
-  /// is given back.
+  /// Sleeps for `pause`, and then while the partition is paused. Returns false as soon as it is
+  /// revoked.
   private boolean sleep(Duration pause) throws InterruptedException {
     Deadline end = clock.deadlineIn(pause);
     lock.lock();

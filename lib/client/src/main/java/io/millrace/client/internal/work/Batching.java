@@ -2,9 +2,9 @@ package io.millrace.client.internal.work;
 
 import java.time.Duration;
 
-/// How records are gathered for a handler of batches.
+/// The batch limits and the batch handler.
 ///
-/// @param maxWait how long a batch that is not full waits for more records
+/// @param maxWait how long an incomplete batch waits for more records
 public record Batching(int maxRecords, Duration maxWait, RecordsHandler handler) {
   public Batching {
     if (maxRecords < 1 || maxWait.isNegative()) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Commits offsets in the name of a member, which the coordinator may see differently for a moment.
+/// Commits a member's offsets, and retries while its epoch lags behind the coordinator's.
 final class Commits {
   private static final int ATTEMPTS = 10;
 
@@ -27,12 +27,12 @@ final class Commits {
   private final Supplier<@Nullable Membership> membership;
   private final Consumer<Map<TopicPartition, Done>> onCommitted;
 
-  /// One commit after the other, so that none is overtaken by an older one.
+  /// Serializes commits, so that an older one cannot overwrite a newer one.
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// @param instanceId the name of the member that outlives the process; null for none
-  /// @param membership who commits; null until it is known, and commits wait
-  /// @param onCommitted is told before the next commit begins
+  /// @param instanceId the static member's instance id; null for a dynamic member
+  /// @param membership supplies the committing member; commits wait while it returns null
+  /// @param onCommitted called before the next commit starts
   Commits(
       Cluster cluster,
       GroupOffsets offsets,
@@ -46,9 +46,9 @@ final class Commits {
     this.onCommitted = onCommitted;
   }
 
-  /// Returns false if the partitions belong to somebody else by now, or are not there.
+  /// Returns false if the partitions were reassigned or no longer exist.
   ///
-  /// @param wanted asked again for every attempt, since partitions may go meanwhile
+  /// @param wanted evaluated for every attempt, because partitions may be revoked in between
   boolean commit(Supplier<Map<TopicPartition, Done>> wanted) {
     lock.lock();
     try {
@@ -83,7 +83,7 @@ final class Commits {
       report(e.getMessage(), e);
       if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
           || e.code() == ErrorCode.UNKNOWN_TOPIC_ID) {
-        // Another topic may have the name by now.
+        // The topic may have been recreated.
         cluster.metadata().refresh();
         return false;
       }
@@ -107,7 +107,7 @@ final class Commits {
             cause);
   }
 
-  /// Whether the coordinator is one epoch ahead of the member, which is about to hear of it.
+  /// Whether the coordinator is one epoch ahead of the member, which will catch up shortly.
   private static boolean isAhead(ErrorCode error) {
     return switch (error) {
       case STALE_MEMBER_EPOCH, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS -> true;
@@ -115,9 +115,9 @@ final class Commits {
     };
   }
 
-  /// Commits an offset with a transaction.
+  /// Commits an offset in a transaction.
   ///
-  /// @throws ClientException.Aborted if the group does not take it now
+  /// @throws ClientException.Aborted if the group currently rejects the offset
   void commit(TransactionalProducer transaction, TopicPartition partition, Done done) {
     Membership joined = membership.get();
     Member member = joined == null ? Member.NONE : joined.member();

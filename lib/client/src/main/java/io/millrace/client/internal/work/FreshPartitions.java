@@ -12,16 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Starts partitions without a committed offset, as soon as their leaders report where to start. A
-/// leader that does not answer holds up neither other leaders' partitions nor the group.
+/// Starts partitions that have no committed offset, as soon as their leaders return a start offset.
+/// An unresponsive leader blocks neither other leaders' partitions nor the group.
 final class FreshPartitions {
-  /// How long the group waits for leaders. Those of a new topic are there a moment later.
+  /// How long the rebalance waits for leaders. A new topic's leaders take a moment to appear.
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /// The callbacks to the work on all partitions.
+  /// Callbacks to the group work.
   interface Owner {
-    /// Begins the partitions that have a position. Returns the others, without those that were
-    /// taken away meanwhile.
+    /// Starts the partitions that have a position. Returns the others that are still assigned.
     List<Held> begin(List<Held> given, Map<TopicPartition, Long> positions);
 
     void failed(ClientException reason);
@@ -39,12 +38,12 @@ final class FreshPartitions {
     this.owner = owner;
   }
 
-  /// Returns after a short time, also if some of them have to begin later.
+  /// Starts the partitions. Returns quickly; those that are not ready start in the background.
   void begin(List<Held> fresh) throws InterruptedException {
     beginLater(beginBy(fresh, cluster.host().clock().deadlineIn(PATIENCE)), 0);
   }
 
-  /// Returns the partitions whose leaders have not said by the deadline where to begin.
+  /// Returns the partitions whose leaders have not returned a start offset by the deadline.
   private List<Held> beginBy(List<Held> fresh, Deadline deadline) throws InterruptedException {
     List<Held> left = fresh;
     for (int failures = 0; !left.isEmpty(); failures++) {
@@ -62,7 +61,8 @@ final class FreshPartitions {
     return some.stream().map(each -> each.partition).toList();
   }
 
-  /// Asks each leader in a task of its own, and then those that lead the rest by then.
+  /// Queries each leader in its own task, and retries the remaining partitions with their current
+  /// leaders.
   private void beginLater(List<Held> left, int failures) {
     Map<Integer, List<Held>> byLeader = new TreeMap<>();
     for (Held each : left) {

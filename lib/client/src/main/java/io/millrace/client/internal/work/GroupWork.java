@@ -34,18 +34,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Works on the partitions that a group gives to this program, and commits what is done. Start
-/// here.
+/// Processes the partitions assigned to this member and commits their offsets. Start reading the
+/// package here.
 public final class GroupWork implements Membership.Owner, AutoCloseable {
-  /// Is told what keeps the work from going on.
+  /// Receives fatal errors.
   public interface Listener {
-    /// Something cannot be read or joined.
+    /// Reading a partition or joining the group has failed.
     ///
-    /// @param partition null if it concerns all
+    /// @param partition null if the error affects all partitions
     void failed(@Nullable TopicPartition partition, ClientException reason);
   }
 
-  /// The offsets of a group without members expire, after a minute at the soonest.
+  /// The offsets of an empty group expire, after one minute at the earliest.
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
 
   private final Cluster cluster;
@@ -73,7 +73,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   private volatile @Nullable Membership membership;
 
-  /// The callbacks from held partitions to this work.
+  /// Callbacks from the assigned partitions.
   private final class HeldOwner implements Held.Owner {
     @Override
     public void beginAnew(Held held, PartitionFeed feed) {
@@ -116,7 +116,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     return new Held(partition, cluster, offsets, commits, new HeldOwner());
   }
 
-  /// Work with a handler for each record.
+  /// Creates work that calls the handler for each record.
   public static GroupWork of(Parts parts, WorkSettings settings, Handler handler) {
     Slots slots = new Slots(settings.concurrency());
     Host host = parts.cluster.host();
@@ -129,7 +129,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
                     host, held.partition, start, settings, slots, calls, handler, held));
   }
 
-  /// Work whose handler commits by itself.
+  /// Creates work whose handler commits manually.
   public static GroupWork manual(Parts parts, WorkSettings settings, CheckpointHandler handler) {
     Slots slots = new Slots(settings.concurrency());
     Host host = parts.cluster.host();
@@ -147,7 +147,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
                             host, held.partition, start, settings, slots, calls, each, held)));
   }
 
-  /// Work with a handler for several records at a time.
+  /// Creates work that calls the handler with batches of records.
   public static GroupWork inBatches(Parts parts, WorkSettings settings, Batching batching) {
     Slots slots = new Slots(settings.concurrency());
     Host host = parts.cluster.host();
@@ -159,7 +159,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
                 new BatchWork(host, held, start, settings.retry(), batching, slots, calls));
   }
 
-  /// Work in transactions.
+  /// Creates work that handles records in transactions.
   public static GroupWork inTransactions(
       Parts parts, WorkSettings settings, ProduceSettings produce, TransactionHandler handler) {
     return new GroupWork(
@@ -172,7 +172,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   /// The collaborators that every group needs.
   ///
-  /// @param instanceId the name of the member that outlives the process; null for none
+  /// @param instanceId the static member's instance id; null for a dynamic member
   public record Parts(
       Cluster cluster,
       Fetcher fetcher,
@@ -220,8 +220,8 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     membership = how.apply(this);
   }
 
-  /// Begins at once what can begin. Partitions whose leaders cannot say where do not hold up
-  /// others, nor the group.
+  /// Starts every partition whose position is known. Partitions with an unresponsive leader block
+  /// neither the others nor the group.
   @Override
   public void assigned(Set<TopicPartition> partitions) {
     try {
@@ -235,7 +235,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     lock.lock();
     try {
       List<Held> given = new ArrayList<>();
-      // What is given to somebody who leaves is for others.
+      // Ignore assignments while leaving the group.
       if (!stop.isGiven()) {
         partitions.forEach(partition -> given.add(held(partition)));
         given.forEach(each -> held.put(each.partition, each));
@@ -246,7 +246,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Tries until it succeeds: the group counts on this member.
+  /// Fetches the committed offsets. Retries until stopped, because the group relies on this member.
   private Map<TopicPartition, Done> committed(Set<TopicPartition> partitions)
       throws InterruptedException {
     int failures = 0;
@@ -257,13 +257,14 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         describeTopics(committed);
         return committed;
       } catch (ClientException.TimedOut e) {
-        // As long as it takes.
+        // Retry.
       }
     } while (!stop.await(cluster.pause(failures++)));
     return Map.of();
   }
 
-  /// A committed epoch is used only if the metadata show that there has been such a leader.
+  /// Fetches missing metadata, because a committed leader epoch is used only if the metadata
+  /// confirms it.
   private void describeTopics(Map<TopicPartition, Done> committed) {
     committed.entrySet().stream()
         .filter(each -> each.getValue().leaderEpoch() >= 0)
@@ -275,13 +276,12 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
               try {
                 cluster.metadata().describe(topic, cluster.requestDeadline());
               } catch (ClientException.Refused | ClientException.TimedOut e) {
-                // Reading begins without the epoch, and reports what is wrong with the topic.
+                // The fetcher starts without the epoch, and reports the topic's error.
               }
             });
   }
 
-  /// Begins the partitions that have a position. Returns the others, without those that were taken
-  /// away meanwhile.
+  /// Starts the partitions that have a position. Returns the others that are still assigned.
   private List<Held> begin(
       List<Held> given, Map<TopicPartition, Done> positions, boolean areCommitted) {
     List<Held> left = new ArrayList<>();
@@ -309,8 +309,8 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         starts.put(each.partition, position.offset());
         epochs.put(each.partition, epoch);
       }
-      // With the lock: whoever takes a partition away has to find its feed, and close it before the
-      // next one begins.
+      // Hold the lock: a revocation must find the partition's feed, and close it before the next
+      // one starts.
       for (PartitionFeed feed : fetcher.start(starts, epochs, begun::get)) {
         Held each = Objects.requireNonNull(begun.get(feed.partition()));
         each.feed = feed;
@@ -330,7 +330,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Restarts a partition whose offsets are no longer valid, and tells the group the new position.
+  /// Restarts a partition whose offsets are no longer valid, and commits the new position.
   private void beginAnew(Held old, PartitionTask work) throws InterruptedException {
     work.stop();
     finish(old, work, cluster.host().clock().deadlineIn(settings.handOver()));
@@ -343,7 +343,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
           return;
         }
       } catch (ClientException.TimedOut e) {
-        // As long as it takes.
+        // Retry.
       } catch (ClientException e) {
         failedUnlessStopped(e);
         return;
@@ -382,7 +382,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Whether work on it still makes sense.
+  /// Whether this assignment is still current and the work is not closing.
   @GuardedBy("lock")
   private boolean isHeld(Held one) {
     return !stop.isGiven() && one.equals(held.get(one.partition));
@@ -401,7 +401,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   public void revoked(Set<TopicPartition> partitions) {
     List<Held> taken = take(partitions);
     Deadline deadline = cluster.host().clock().deadlineIn(settings.handOver());
-    // All stop first, then each is waited for.
+    // Stop all partitions before waiting for any.
     for (Held each : taken) {
       stopReading(each);
       PartitionTask work = each.work;
@@ -425,15 +425,16 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
       Map<TopicPartition, Done> done = new TreeMap<>();
       reached.forEach(
           (each, offset) -> {
-            // With commits before the work, too much was committed: what has not begun is for
-            // others.
+            // At-most-once has committed ahead, so rewind: the next owner gets the records that
+            // were not started.
             if (!each.isOutdated()
                 && (offset > each.committed || (offset >= 0 && settings.commitsFirst()))) {
               done.put(each.partition, each.doneTo(offset));
             }
           });
       commits.commit(() -> done);
-      // The group has to be asked about the others. If it does not answer, that concerns only them.
+      // Commit outdated partitions separately: they need an offset fetch, whose failure must not
+      // affect the others.
       Map<TopicPartition, Done> restarts = new TreeMap<>();
       reached.forEach(
           (each, offset) -> {
@@ -443,9 +444,9 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
           });
       commits.commit(() -> restarts);
     } catch (ClientException.TimedOut e) {
-      // The next member handles these records again.
+      // The next owner handles these records again.
     } catch (ClientException e) {
-      // Whoever was not waited for must not go on beside the next owner.
+      // Tasks that were not awaited must not keep running alongside the next owner.
       taken.forEach(this::abandon);
       listener.failed(null, e);
     }
@@ -499,7 +500,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     listener.failed(null, reason);
   }
 
-  /// The partitions that are worked on now.
+  /// Returns the currently assigned partitions.
   public List<TopicPartition> partitions() {
     lock.lock();
     try {
@@ -518,9 +519,9 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Pauses or resumes partitions. Handlers that run go on.
+  /// Pauses or resumes partitions. Running handlers continue.
   ///
-  /// @param partitions null for all, also those that are assigned later
+  /// @param partitions null for all, including those assigned later
   public void setPaused(@Nullable Collection<TopicPartition> partitions, boolean isPaused) {
     lock.lock();
     try {
@@ -536,7 +537,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// The partitions of this member that are paused.
+  /// Returns the assigned partitions that are paused.
   public List<TopicPartition> paused() {
     lock.lock();
     try {
@@ -552,12 +553,13 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Whether this thread runs a handler of this work, and so cannot wait for its end.
+  /// Whether the current thread is running one of the handlers, and so must not wait for the work
+  /// to end.
   public boolean runsOnThisThread() {
     return calls.runOnThisThread();
   }
 
-  /// The body of the task that commits.
+  /// The loop of the auto-commit task.
   private void commitNowAndThen() throws InterruptedException {
     Deadline renewal = cluster.host().clock().deadlineIn(RENEWAL_INTERVAL);
     while (!stop.await(settings.commitInterval())) {
@@ -568,14 +570,15 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
           commits.commit(this::renewCommits);
         }
       } catch (ClientException.TimedOut e) {
-        // With the next commit.
+        // The next commit covers these offsets.
       } catch (ClientException e) {
         listener.failed(null, e);
       }
     }
   }
 
-  /// Returns what is committed already. Work that commits by itself is told to do so.
+  /// Returns the committed offsets, to be committed again. Tasks that commit their own offsets
+  /// renew them themselves.
   private Map<TopicPartition, Done> renewCommits() {
     Map<TopicPartition, Done> again = new TreeMap<>();
     for (Held each : all()) {
@@ -592,7 +595,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     return again;
   }
 
-  /// Commits what is done by now.
+  /// Commits the offsets of finished records.
   public void commitDone() {
     if (settings.commitsFirst()) {
       return;
@@ -600,7 +603,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     commits.commit(this::done);
   }
 
-  /// What is done and not committed yet.
+  /// Returns the finished offsets that are not committed yet.
   private Map<TopicPartition, Done> done() {
     Map<TopicPartition, Done> done = new TreeMap<>();
     lock.lock();
@@ -634,7 +637,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// The part of [#close] that does not wait.
+  /// The non-blocking part of [#close].
   public void stopHandingOut() {
     for (Held each : all()) {
       PartitionTask work = each.work;
@@ -644,7 +647,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Finishes what was begun, commits it, and leaves the group.
+  /// Finishes the records in progress, commits their offsets, and leaves the group.
   @Override
   public void close() {
     stop.give();
@@ -656,7 +659,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         joined.close();
       }
     }
-    // What the group has given to this member at the last moment.
+    // Drop partitions that were assigned while closing.
     lost(Set.copyOf(partitions()));
     fetcher.close();
     gauges.forEach(MetricValues.Gauge::close);

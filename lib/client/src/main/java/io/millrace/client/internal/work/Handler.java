@@ -2,12 +2,13 @@ package io.millrace.client.internal.work;
 
 import io.millrace.client.record.StoredRecord;
 
-/// Does what has to be done for a record, in bytes.
+/// Handles a raw record.
 public interface Handler {
   /// Returns when the record is done.
   @SuppressWarnings("ThrowsUncheckedException")
   void handle(StoredRecord<byte[], byte[]> record) throws Exception;
 
-  /// Takes a record that was tried as often as it may. Returns when it may count as done.
+  /// Dead-letters or skips a record whose last attempt has failed. Returns once its offset can be
+  /// committed.
   void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) throws Exception;
 }

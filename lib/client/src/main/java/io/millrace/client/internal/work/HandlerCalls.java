@@ -13,29 +13,30 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the handlers of one subscription, and decides what follows from a failure. Every call is
-/// counted and traced, and every failure reported.
+/// Calls a subscription's handlers and decides how to proceed after a failure. Counts and traces
+/// every call, and reports every failure.
 public final class HandlerCalls {
   private static final ThreadLocal<Running> RUNNING = new ThreadLocal<>();
 
   private record Running(HandlerCalls calls, int attempt) {}
 
-  /// A program's code.
+  /// Application code.
   interface Body {
     void run() throws Exception;
   }
 
   /// Waits between two attempts.
   interface Backoff {
-    /// Returns false if the partition is given back meanwhile.
+    /// Returns false if the partition is revoked during the wait.
     boolean await(Duration pause);
   }
 
-  /// What follows from a failure.
+  /// How to proceed after a failure.
   enum Verdict {
     RETRY,
     GIVE_UP,
-    /// The record cannot be read and has nowhere to go, so the subscription fails.
+    /// The record is unreadable and can be neither dead-lettered nor skipped, so the subscription
+    /// fails.
     STOP
   }
 
@@ -49,19 +50,20 @@ public final class HandlerCalls {
     this.settings = settings;
   }
 
-  /// The number of the attempt that runs on this thread, from 1; 0 outside of a handler.
+  /// Returns the current thread's attempt number, starting at 1; 0 outside a handler.
   public static int attempt() {
     Running running = RUNNING.get();
     return running == null ? 0 : running.attempt;
   }
 
-  /// Whether this thread runs code of this subscription, and so cannot wait for its end.
+  /// Whether the current thread is running this subscription's code, and so must not wait for it to
+  /// end.
   boolean runOnThisThread() {
     Running running = RUNNING.get();
     return running != null && running.calls.equals(this);
   }
 
-  /// Runs the program's code. Returns its exception; null if it has none.
+  /// Runs application code. Returns its exception, or null on success.
   @Nullable Throwable run(int attempt, Body body) {
     Running outer = RUNNING.get();
     RUNNING.set(new Running(this, attempt));
@@ -71,13 +73,13 @@ public final class HandlerCalls {
     } catch (Throwable e) {
       return e;
     } finally {
-      // The client interrupts no handler, so an interrupt is the handler's own affair.
+      // The client never interrupts handlers, so clear an interrupt that the handler caused.
       Thread.interrupted();
       RUNNING.set(outer);
     }
   }
 
-  /// Calls a handler once. Returns its exception; null if it has none.
+  /// Calls a handler once. Returns its exception, or null on success.
   @Nullable Throwable call(List<StoredRecord<byte[], byte[]>> records, int attempt, Body handler) {
     Tracer.Span span = observation.trace(tracer -> tracer.handling(groupId, records));
     long begin = observation.clock().nanos();
@@ -93,7 +95,7 @@ public final class HandlerCalls {
     return failure;
   }
 
-  /// Decides on a failure, and reports it.
+  /// Reports a failure and decides how to proceed.
   Verdict judge(List<StoredRecord<byte[], byte[]>> records, int attempt, Throwable failure) {
     Verdict verdict = verdict(records, attempt, failure);
     StoredRecord<byte[], byte[]> first = records.getFirst();
@@ -120,7 +122,7 @@ public final class HandlerCalls {
     if (settings.retry().isOver(attempt) || isFinal(failure)) {
       return Verdict.GIVE_UP;
     }
-    // With a number of attempts a format gets them too, since it may depend on a registry.
+    // If attempts are limited, decoding is retried too, because a format may depend on a registry.
     if (settings.retry().attempts() == 0 && isRefusedByFormat(records, failure)) {
       return settings.canGiveUp() ? Verdict.GIVE_UP : Verdict.STOP;
     }
@@ -136,7 +138,7 @@ public final class HandlerCalls {
     }
   }
 
-  /// A handler may itself read records that are unreadable, which says nothing about its own.
+  /// Whether these records failed to decode, as opposed to others that the handler read itself.
   private static boolean isRefusedByFormat(
       List<StoredRecord<byte[], byte[]>> records, Throwable failure) {
     StoredRecord<byte[], byte[]> first = records.getFirst();
@@ -146,10 +148,10 @@ public final class HandlerCalls {
         && unreadable.offset() <= records.getLast().offset();
   }
 
-  /// Calls a handler until it succeeds or the record is given up. Returns false if the partition is
-  /// given back before.
+  /// Calls a handler until it succeeds or the record is dead-lettered or skipped. Returns false if
+  /// the partition is revoked first.
   ///
-  /// @throws ClientException.Unreadable if the subscription has to stop at this record
+  /// @throws ClientException.Unreadable if the subscription must stop at this record
   boolean deliver(StoredRecord<byte[], byte[]> record, Handler handler, Backoff backoff) {
     List<StoredRecord<byte[], byte[]>> one = List.of(record);
     for (int attempt = 1; ; attempt++) {
@@ -168,8 +170,8 @@ public final class HandlerCalls {
     }
   }
 
-  /// Puts a record aside, as often as it takes. Returns false if the partition is given back
-  /// before.
+  /// Dead-letters or skips a record, retrying indefinitely. Returns false if the partition is
+  /// revoked first.
   boolean giveUp(
       StoredRecord<byte[], byte[]> record, int attempts, Body putAside, Backoff backoff) {
     for (int failures = 1; ; failures++) {

@@ -17,15 +17,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A partition that the group has given to this program. Passes its records to the work on it, and
-/// knows what the group may be told of that: offsets mean nothing when the topic is another one.
+/// A partition assigned to this member. Passes its records to its task, and decides which offsets
+/// may be committed: they become invalid when the topic is recreated.
 final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
-  /// The callbacks from one partition to the work on all partitions.
+  /// Callbacks from a partition to the group work.
   interface Owner {
-    /// The work has to end, and to begin again where [Held#restart] says.
+    /// The task must stop, and start again at the position that [Held#restart] returns.
     void beginAnew(Held held, PartitionFeed feed);
 
-    /// Whether the partition is still worked on.
+    /// Whether the partition is still assigned.
     boolean isHeldNow(Held held);
 
     void failed(TopicPartition partition, ClientException reason);
@@ -38,21 +38,21 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
   private final Commits commits;
   private final Owner owner;
 
-  /// Null until it is known where to begin.
+  /// Null until the start offset is known.
   volatile @Nullable PartitionTask work;
 
   volatile @Nullable PartitionFeed feed;
 
-  /// Where the work has begun.
+  /// The offset at which the task started.
   volatile long start;
 
-  /// What the group has stored; -1 if nothing.
+  /// The group's committed offset; -1 if there is none.
   volatile long committed = -1;
 
-  /// The id of the topic whose records the work has got; zero if it has none.
+  /// The topic id of the records that the task has received; zero before the first.
   private volatile Uuid topic = Uuid.ZERO;
 
-  /// Where to restart; null as long as this work goes on.
+  /// The position to restart at; null unless a restart is pending.
   private volatile @Nullable Done beginning;
 
   Held(
@@ -105,13 +105,13 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
     owner.failed(partition, reason);
   }
 
-  /// What the group is told if all before an offset is done.
+  /// Returns the position to commit once all records before `offset` are done.
   Done doneTo(long offset) {
     return new Done(topic, offset, plausible(epochs.before(offset)));
   }
 
-  /// Returns -1 for an epoch that no leader is known to have had. No checksum covers the epoch of a
-  /// batch, and committed offsets may come from another cluster.
+  /// Returns the epoch, or -1 if the metadata does not confirm it. A batch's checksum does not
+  /// cover its epoch, and committed offsets may come from another cluster.
   int plausible(int epoch) {
     TopicView view = cluster.metadata().view().topic(partition.topic());
     return view != null && epoch <= view.partition(partition.partition()).leaderEpoch()
@@ -119,7 +119,7 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
         : -1;
   }
 
-  /// How many offsets were not handled at the last fetch.
+  /// Returns the lag, relative to the end offset at the last fetch.
   long lag() {
     PartitionTask task = work;
     PartitionFeed read = feed;
@@ -135,22 +135,22 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
     return new Origin(topic, cluster.metadata().view().topicId(partition.topic()), beginning);
   }
 
-  /// Whether the work has to restart.
+  /// Whether the task must restart.
   boolean isOutdated() {
     return beginning != null || origin().isReplaced();
   }
 
-  /// Where an outdated partition has to restart. Without this, the committed offset could skip
-  /// records: the first ones of a new topic, or those that take the place of a lost end.
+  /// Returns the position at which an outdated partition must restart. The old committed offset
+  /// could skip records: the first ones of a recreated topic, or those appended after a truncation.
   ///
-  /// @param done up to where the work has come; -1 if it has committed that itself
+  /// @param done the offset that the task has reached; -1 if the task commits its own offsets
   Done restart(long done) {
     Origin origin = origin();
     if (!origin.isGone()) {
       return new Done(topic, origin.inLog(done < 0 ? Math.max(start, committed()) : done));
     }
-    // Another member may read the new topic already. What it has committed is less than what was
-    // committed of the old one.
+    // Another member may already be consuming the new topic. Its commit shows as an offset below
+    // the one committed for the old topic.
     long stored = committed();
     return new Done(origin.successor(), stored < committed ? Math.max(0, stored) : 0);
   }
@@ -160,7 +160,7 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
     return commitWhile(() -> owner.isHeldNow(this), () -> offset);
   }
 
-  /// Commits an offset. Both arguments are evaluated for each attempt, while no other commit runs.
+  /// Commits an offset. Both arguments are evaluated for each attempt, under the commit lock.
   boolean commitWhile(BooleanSupplier isOurs, LongSupplier offset) {
     return commits.commit(
         () ->
@@ -178,7 +178,7 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
   public void commit(TransactionalProducer transaction, long offset) {
     Origin origin = origin();
     if (origin.isLeft()) {
-      return; // What was done counts all the same.
+      return; // The transaction still commits, without the offset.
     }
     if (origin.isReplaced()) {
       throw new ClientException.Aborted(partition + " belongs to another topic by now", null);

@@ -6,19 +6,19 @@ import io.millrace.protocol.record.RecordBatches;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// The leader epochs of the offsets that were read of a partition. They are committed with the
-/// offsets, so that the next reader notices a log that has lost records (KIP-320).
+/// The leader epochs of the offsets read from a partition. They are committed with the offsets, so
+/// that the next consumer can detect log truncation (KIP-320).
 final class LeaderEpochs {
   private static final int UNKNOWN = -1;
   private static final int MAX_ENTRIES = 1000;
 
-  /// The offsets at which the epoch changes. One task adds, and any may read.
+  /// The offsets at which the epoch changes. One task writes; any thread may read.
   private final ConcurrentSkipListMap<Long, Integer> starts = new ConcurrentSkipListMap<>();
 
   private int last = UNKNOWN;
   private int entries;
 
-  /// Notes the epoch of the record before the first one that is read.
+  /// Records the epoch of the record before the start offset.
   void begin(long offset, int epoch) {
     change(offset - 1, epoch);
   }
@@ -28,7 +28,7 @@ final class LeaderEpochs {
     BatchCursor batch = RecordBatches.over(chunk.bytes());
     while (batch.next()) {
       if (batch.partitionLeaderEpoch() != last) {
-        // Offsets without records may belong to either epoch.
+        // Offsets in a gap may belong to either epoch.
         change(expected, UNKNOWN);
         change(Math.max(expected, batch.baseOffset()), batch.partitionLeaderEpoch());
       }
@@ -47,7 +47,7 @@ final class LeaderEpochs {
     }
   }
 
-  /// The epoch of the record before an offset; -1 if it is not known.
+  /// Returns the epoch of the record before `offset`, or -1 if it is unknown.
   int before(long offset) {
     Map.Entry<Long, Integer> entry = starts.floorEntry(offset - 1);
     return entry == null ? UNKNOWN : entry.getValue();

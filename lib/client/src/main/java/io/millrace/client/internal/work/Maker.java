@@ -3,11 +3,11 @@ package io.millrace.client.internal.work;
 import io.millrace.protocol.TopicPartition;
 import java.util.Collection;
 
-/// Makes what works on the partitions that the group gives to this program.
+/// Creates the task for each assigned partition.
 interface Maker {
   PartitionTask make(Held held, long start);
 
-  /// Ends what the last owners of partitions may have left open. The group is asked after that
-  /// where to begin.
+  /// Ends transactions that previous owners may have left open. Called before the committed offsets
+  /// are fetched.
   default void takeOver(Collection<TopicPartition> partitions) {}
 }

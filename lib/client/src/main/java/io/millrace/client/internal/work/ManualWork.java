@@ -7,21 +7,21 @@ import io.millrace.host.Deadline;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/// Work on a partition whose records count as done only when the program commits a [Checkpoint].
+/// A partition task whose records count as done only when the application commits a [Checkpoint].
 final class ManualWork implements PartitionTask {
   private final Held held;
   private final PartitionTask work;
 
-  /// The highest offset that the program has asked to commit; at first the start of the work.
+  /// The highest offset that the application has asked to commit; initially the start offset.
   private final AtomicLong wanted;
 
-  /// The offset after the last record that the handler has got.
+  /// The offset after the last record passed to the handler.
   private volatile long handedOutTo;
 
-  /// Whether another member may have the partition. Checkpoints are void from then on.
+  /// Whether another member may own the partition, which invalidates all checkpoints.
   private volatile boolean isReleased;
 
-  /// @param maker makes the work that hands out the records, in their order
+  /// @param maker creates the task that dispatches the records in order
   ManualWork(
       Held held, long start, CheckpointHandler handler, Function<Handler, PartitionTask> maker) {
     this.held = held;
@@ -54,10 +54,11 @@ final class ManualWork implements PartitionTask {
     work.take(chunk);
   }
 
-  /// Once all records are committed, so are the transaction markers and gaps behind them.
+  /// Once all records are committed, also advances past the transaction markers and gaps after
+  /// them.
   @Override
   public long doneTo() {
-    long passed = work.doneTo(); // first: all records below it were handed out
+    long passed = work.doneTo(); // read first: all records below it were dispatched
     return wanted.get() >= handedOutTo ? wanted.accumulateAndGet(passed, Math::max) : wanted.get();
   }
 
@@ -76,7 +77,7 @@ final class ManualWork implements PartitionTask {
     return work.finish(deadline);
   }
 
-  /// Until now, a handler and `onRevoked` could commit.
+  /// Invalidates checkpoints only now, so that handlers and `onRevoked` can still commit.
   @Override
   public long release() {
     isReleased = true;

@@ -4,37 +4,37 @@ import io.millrace.client.internal.group.Done;
 import io.millrace.protocol.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Where the records of the work on a partition come from, and what has become of that: another
-/// topic may have the name by now, and the log may have lost its end.
+/// The topic that a task's records came from, and whether it has since been recreated or its log
+/// truncated.
 ///
-/// @param topic the id of the topic whose records the work has got; zero if it has none
-/// @param named the id of the topic that has the name now, as the metadata say; zero if none is
-///   known
-/// @param beginning where the reader has restarted; null if it has not
+/// @param topic the topic id of the records that the task has received; zero before the first
+/// @param named the current topic id according to the metadata; zero if unknown
+/// @param beginning the position at which the fetcher has restarted; null if it has not
 record Origin(Uuid topic, Uuid named, @Nullable Done beginning) {
-  /// Whether another topic has the name by now. The reader may not have come to it yet.
+  /// Whether the metadata shows that the topic was recreated. The fetcher may not have switched
+  /// yet.
   boolean isReplaced() {
     return !topic.isZero() && !named.isZero() && !named.equals(topic);
   }
 
-  /// Whether the reader has come to another topic.
+  /// Whether the fetcher has switched to another topic id.
   boolean isLeft() {
     return beginning != null && !beginning.topic().equals(topic);
   }
 
-  /// Whether offsets of the work mean nothing any more.
+  /// Whether the task's offsets are invalid.
   boolean isGone() {
     return isLeft() || isReplaced();
   }
 
-  /// Up to where the work is done in the log as it is now, if it was done up to an offset. For a
-  /// topic that is not gone.
+  /// Caps a finished offset at the truncation point, if there is one. Only valid if the topic still
+  /// exists.
   long inLog(long offset) {
     return beginning == null ? offset : Math.min(offset, beginning.offset());
   }
 
-  /// The id of the topic that has taken the place. The one that the reader has come to may have
-  /// been replaced, too, and the metadata may still name the first.
+  /// Returns the id of the replacement topic. The fetcher's new topic may have been replaced as
+  /// well, or the metadata may still show the original.
   Uuid successor() {
     return beginning != null && (named.isZero() || named.equals(topic)) ? beginning.topic() : named;
   }

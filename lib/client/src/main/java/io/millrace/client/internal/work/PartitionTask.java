@@ -4,37 +4,38 @@ import io.millrace.client.fetch.Chunk;
 import io.millrace.client.fetch.PartitionFeed;
 import io.millrace.host.Deadline;
 
-/// Works on one partition as long as the group leaves it to this program.
+/// Processes one partition while it is assigned to this member.
 interface PartitionTask {
-  /// Takes records. Does not wait.
+  /// Accepts records. Does not block.
   void take(Chunk chunk);
 
-  /// The first offset that is not done and has to be committed for it; -1 if it does that itself.
+  /// Returns the offset to commit, which is the first unfinished one; -1 if the task commits its
+  /// own offsets.
   long doneTo();
 
-  /// The first offset that is not done, whoever commits it.
+  /// Returns the first unfinished offset, even if the task commits its own offsets.
   default long position() {
     return doneTo();
   }
 
-  /// While it is paused, no handler is called. Does not wait.
+  /// Pauses or resumes handler calls. Does not block.
   void setPaused(boolean isPaused);
 
-  /// Begins only what [#finish] has to wait for. Does not wait.
+  /// Stops starting records, except those that [#finish] must wait for. Does not block.
   void stop();
 
-  /// Waits for what was begun, after [#stop]. Returns false if a handler still runs at the
-  /// deadline.
+  /// Waits for the records in progress, after [#stop]. Returns false if a handler is still running
+  /// at the deadline.
   boolean finish(Deadline deadline);
 
-  /// Ends the work, after [#finish]. Returns what has to be committed, as [#doneTo] does.
+  /// Ends the task, after [#finish]. Returns the offset to commit, like [#doneTo].
   default long release() {
     return doneTo();
   }
 
-  /// Commits the position again if this task commits by itself, so that it does not expire.
+  /// Commits the position again so that it does not expire, if this task commits its own offsets.
   default void renewCommit(PartitionFeed feed) {}
 
-  /// Begins nothing more.
+  /// Stops the task without starting any more records.
   void abandon();
 }

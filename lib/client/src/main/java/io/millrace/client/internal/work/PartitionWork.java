@@ -20,17 +20,17 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Hands out the records of one partition. Records that have to wait for each other form a lane; a
-/// lane has one task as long as it has records. Records of other lanes pass by, up to a limit.
+/// Dispatches one partition's records. Records that must be handled in order form a lane, which has
+/// its own task while it is not empty. Lanes can overtake each other, up to a limit.
 final class PartitionWork implements PartitionTask {
-  /// How many records may wait in lanes, for each handler that may run.
+  /// The number of records that may wait in lanes, per concurrent handler.
   private static final int WAITING_PER_HANDLER = 20;
 
   private static final int MIN_WAITING = 1000;
 
-  /// The operations of the group that the partition uses.
+  /// The group operations that the partition needs.
   interface Group {
-    /// Stores how far the partition is done. Returns false if it is no longer ours.
+    /// Commits an offset. Returns false if the partition is no longer assigned.
     boolean commit(long offset);
 
     void failed(ClientException reason);
@@ -47,7 +47,7 @@ final class PartitionWork implements PartitionTask {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// Closed when the partition is given back.
+  /// Closed when the partition is revoked.
   private final Mailbox<Chunk> chunks = new Mailbox<>();
 
   @GuardedBy("lock")
@@ -59,15 +59,15 @@ final class PartitionWork implements PartitionTask {
   @GuardedBy("lock")
   private int waiting;
 
-  /// The last offset that was begun. Before the first one, that before it.
+  /// The highest offset handed out; initially `start - 1`.
   @GuardedBy("lock")
   private long highestBegun;
 
-  /// What begins after this is not begun any more.
+  /// No record above this offset is started.
   @GuardedBy("lock")
   private long last = Long.MAX_VALUE;
 
-  /// How many records have to end before the partition is given back.
+  /// The number of records that must finish before the partition is released.
   @GuardedBy("lock")
   private int toFinish;
 
@@ -77,7 +77,7 @@ final class PartitionWork implements PartitionTask {
   @GuardedBy("lock")
   private boolean isPaused;
 
-  /// The first record that its format has refused. No later one is begun.
+  /// The first record that could not be decoded. No later record is started.
   @GuardedBy("lock")
   private ClientException.@Nullable Unreadable unreadable;
 
@@ -120,7 +120,7 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// The body of the task that puts records into lanes.
+  /// The loop of the task that distributes records to lanes.
   private void distribute() throws InterruptedException {
     for (Chunk chunk = chunks.take(); chunk != null; chunk = chunks.take()) {
       if (settings.commitsFirst() && !(awaitResumed() && commitFirst(chunk.next()))) {
@@ -142,8 +142,8 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// Waits until the records in the lanes are done. A program that hears of damage moves its group
-  /// past it, and would skip them otherwise. Returns false if the partition is given back first.
+  /// Waits until all queued records are done. An application reacts to a corrupt record by seeking
+  /// past it, which would otherwise skip them. Returns false if the partition is revoked first.
   private boolean awaitHandled() throws InterruptedException {
     lock.lock();
     try {
@@ -156,8 +156,8 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// Commits records before they are handled, as often as it takes. Returns false if the partition
-  /// is being given back.
+  /// Commits an offset before its records are handled, retrying indefinitely. Returns false if the
+  /// partition is being revoked.
   private boolean commitFirst(long offset) {
     for (int failures = 1; ; failures++) {
       try {
@@ -165,7 +165,7 @@ final class PartitionWork implements PartitionTask {
           return true;
         }
       } catch (ClientException.TimedOut e) {
-        // The partition is still ours.
+        // The partition is still assigned, so retry.
       } catch (ClientException e) {
         group.failed(e);
         return false;
@@ -186,7 +186,8 @@ final class PartitionWork implements PartitionTask {
     chunk.release();
   }
 
-  /// Returns false if the partition is being given back, or has come to an unreadable record.
+  /// Queues a record. Returns false if the partition is being revoked or has reached an unreadable
+  /// record.
   private boolean add(StoredRecord<byte[], byte[]> record) throws InterruptedException {
     ByteBuffer key = lane(record);
     ArrayDeque<Item> lane;
@@ -219,7 +220,7 @@ final class PartitionWork implements PartitionTask {
     return true;
   }
 
-  /// Which records wait for this one; null if none do.
+  /// Returns the key of the record's lane, or null if the record is unordered.
   private @Nullable ByteBuffer lane(StoredRecord<byte[], byte[]> record) {
     byte[] key = record.key();
     return switch (settings.order()) {
@@ -229,7 +230,7 @@ final class PartitionWork implements PartitionTask {
     };
   }
 
-  /// The body of the task of a lane.
+  /// The loop of a lane's task.
   private void work(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
     try {
       for (Item item = next(key, lane); item != null; item = next(key, lane)) {
@@ -268,8 +269,7 @@ final class PartitionWork implements PartitionTask {
         progress.end(item.entry);
       } else {
         leave(item);
-        // What follows a record that is given back is for the next owner too, unless it is
-        // committed already.
+        // The rest of the lane also goes to the next owner, unless it is already committed.
         while (!settings.commitsFirst() && !lane.isEmpty()) {
           leave(lane.removeFirst());
         }
@@ -277,7 +277,8 @@ final class PartitionWork implements PartitionTask {
       if (isStopping || progress.isAllDone()) {
         changed.signalAll();
       }
-      // A program that hears of the record moves its group past it, so all before must be done.
+      // The application will seek past the unreadable record, so report it only once all earlier
+      // records are done.
       failure = unreadable != null && progress.doneTo() >= unreadable.offset() ? unreadable : null;
       hasMore = !lane.isEmpty();
     } finally {
@@ -298,7 +299,7 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// The next record of a lane; null at its end. Waits while the partition is paused.
+  /// Returns a lane's next record, or null if there is none. Waits while the partition is paused.
   private @Nullable Item next(@Nullable ByteBuffer key, ArrayDeque<Item> lane) {
     while (true) {
       lock.lock();
@@ -338,7 +339,7 @@ final class PartitionWork implements PartitionTask {
     return offset <= last && !isPaused && (unreadable == null || offset < unreadable.offset());
   }
 
-  /// Like [#sleep], without the slot, which others can use meanwhile.
+  /// Like [#sleep], but releases the slot for other handlers meanwhile.
   private boolean sleepWithoutSlot(Duration pause) {
     slots.release();
     boolean goesOn = sleep(pause);
@@ -350,8 +351,8 @@ final class PartitionWork implements PartitionTask {
     return sleep(Duration.ZERO);
   }
 
-  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
-  /// is given back.
+  /// Sleeps for `pause`, and then while the partition is paused. Returns false as soon as it is
+  /// revoked.
   private boolean sleep(Duration pause) {
     Deadline deadline = host.clock().deadlineIn(pause);
     lock.lock();
@@ -372,7 +373,7 @@ final class PartitionWork implements PartitionTask {
   public void setPaused(boolean value) {
     lock.lock();
     try {
-      // Lanes that have left records behind must not be overtaken.
+      // Do not resume while stopping: later records would overtake those that a lane has dropped.
       isPaused = value || (isPaused && isStopping);
       changed.signalAll();
     } finally {
@@ -380,8 +381,8 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// Begins only the records that come before one that was begun. So nothing that is done has to be
-  /// done again by the next owner.
+  /// From now on, starts only records below the highest started offset. That closes the gaps, so
+  /// the next owner does not repeat finished records.
   @Override
   public void stop() {
     lock.lock();
@@ -414,7 +415,7 @@ final class PartitionWork implements PartitionTask {
     }
   }
 
-  /// Returns where the next owner has to begin.
+  /// Returns the offset at which the next owner must start.
   @Override
   public long release() {
     lock.lock();

@@ -6,15 +6,15 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions that a program has paused. They stay so when they go and come back. Guarded by
-/// the lock of [GroupWork].
+/// The partitions that the application has paused. They stay paused across revocation and
+/// reassignment. Guarded by the lock of [GroupWork].
 final class Pauses {
   private boolean areAllPaused;
 
-  /// The partitions that differ from the rest.
+  /// The partitions whose state differs from `areAllPaused`.
   private final Set<TopicPartition> exceptions = new HashSet<>();
 
-  /// @param partitions null for all, also those that are assigned later
+  /// @param partitions null for all, including those assigned later
   void set(@Nullable Collection<TopicPartition> partitions, boolean isPaused) {
     if (partitions == null) {
       areAllPaused = isPaused;

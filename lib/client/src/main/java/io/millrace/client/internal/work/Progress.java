@@ -2,15 +2,15 @@ package io.millrace.client.internal.work;
 
 import java.util.ArrayDeque;
 
-/// Up to where everything of a partition is done, although records are done in any order. Guarded
-/// by its [PartitionWork].
+/// Tracks a partition's committable offset while records finish out of order. Guarded by its
+/// [PartitionWork].
 final class Progress {
-  /// A record that was handed out.
+  /// A dispatched record.
   static final class Entry {
     final long offset;
     private boolean isDone;
 
-    /// Whether it is left to the next owner of the partition.
+    /// Whether the record is left for the partition's next owner.
     private boolean isLeft;
 
     private Entry(long offset) {
@@ -20,7 +20,7 @@ final class Progress {
 
   private final ArrayDeque<Entry> open = new ArrayDeque<>();
 
-  /// The offset after everything that was handed out.
+  /// The offset after the last dispatched record.
   private long next;
 
   Progress(long start) {
@@ -34,7 +34,7 @@ final class Progress {
     return entry;
   }
 
-  /// Notes that there is nothing to hand out before this offset.
+  /// Records that nothing remains to dispatch before this offset.
   void skipTo(long offset) {
     next = Math.max(next, offset);
   }
@@ -54,12 +54,12 @@ final class Progress {
     return open.isEmpty();
   }
 
-  /// The first offset that is not done.
+  /// Returns the first unfinished offset.
   long doneTo() {
     return open.isEmpty() ? next : open.element().offset;
   }
 
-  /// How many records up to this offset are neither done nor left.
+  /// Counts the records up to this offset that are neither done nor left for the next owner.
   int openUpTo(long offset) {
     int count = 0;
     for (Entry entry : open) {

@@ -2,7 +2,7 @@ package io.millrace.client.internal.work;
 
 import io.millrace.client.work.PartitionsHandler;
 
-/// What a program is told of the partitions of its member.
+/// The application's rebalance callbacks.
 public record RebalanceHandlers(
     PartitionsHandler assigned, PartitionsHandler revoked, PartitionsHandler lost) {
   public static final RebalanceHandlers NONE =

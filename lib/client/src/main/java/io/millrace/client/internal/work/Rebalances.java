@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Tells the program and the log of partitions that come and go, one change after the other. Each
-/// method throws [ClientException.Closed] if the program's handler throws.
+/// Logs assignment changes and calls the application's rebalance callbacks, one at a time. Each
+/// method throws [ClientException.Closed] if the callback throws.
 final class Rebalances {
   private final RebalanceHandlers handlers;
   private final HandlerCalls calls;
@@ -26,7 +26,8 @@ final class Rebalances {
     this.events = events;
   }
 
-  /// Takes partitions and announces them, so that their revocation is not announced first.
+  /// Registers and announces partitions under one lock, so that their revocation cannot be
+  /// announced first.
   List<Held> assign(Supplier<List<Held>> hold) {
     lock.lock();
     try {

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Limits how many handlers run at a time. The handler that has waited longest runs next.
+/// A fair semaphore that limits the number of concurrent handler calls.
 final class Slots {
   private final ReentrantLock lock = new ReentrantLock(true);
   private final Condition freed = lock.newCondition();
@@ -28,7 +28,7 @@ final class Slots {
     }
   }
 
-  /// For a task that gives its slot back in any case.
+  /// For tasks that release their slot unconditionally.
   void takeUninterruptibly() {
     lock.lock();
     try {
@@ -41,7 +41,7 @@ final class Slots {
     }
   }
 
-  /// Lets the handlers that wait run first. A lane that is never empty would starve them otherwise.
+  /// Yields to waiting handlers, which a lane that is never empty would otherwise starve.
   void giveWay() {
     lock.lock();
     try {

@@ -5,13 +5,13 @@ import io.millrace.protocol.TopicPartition;
 import java.util.Collection;
 import java.util.Map;
 
-/// Where to begin in partitions of which nothing is committed.
+/// Resolves the start offsets of partitions that have no committed offset.
 public interface Start {
-  /// Leaves out those whose leaders do not answer by the deadline.
+  /// Omits partitions whose leaders do not respond by the deadline.
   Map<TopicPartition, Long> of(Collection<TopicPartition> partitions, Deadline deadline);
 
-  /// Whether asking later may give a later offset, so that a restart would skip records unless the
-  /// first answer is committed.
+  /// Whether a later lookup may return a higher offset. The first result must then be committed, or
+  /// a restart would skip records.
   default boolean movesWithTime() {
     return false;
   }

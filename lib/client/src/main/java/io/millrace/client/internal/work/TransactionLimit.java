@@ -3,14 +3,14 @@ package io.millrace.client.internal.work;
 import io.millrace.host.Clock;
 import java.time.Duration;
 
-/// How long the transactions of a partition may stay open until the cluster aborts them.
+/// The adaptive transaction timeout of a partition.
 ///
-/// A transaction that a crash leaves open holds up all readers of committed records, so the timeout
-/// starts as short as in Kafka Streams. It grows for handlers that need more. For one task.
+/// A transaction left open by a crash blocks all readers of committed records, so the timeout
+/// starts as short as in Kafka Streams. It grows if handlers need more time. Not thread-safe.
 final class TransactionLimit {
   static final Duration FIRST = Duration.ofSeconds(10);
 
-  /// The most that clusters allow, unless they are told otherwise.
+  /// The maximum that brokers allow by default.
   private static final Duration LAST = Duration.ofMinutes(15);
 
   private final Clock clock;
@@ -27,24 +27,24 @@ final class TransactionLimit {
     return now;
   }
 
-  /// Handlers begin to work in a transaction.
+  /// Marks the start of the handler calls in a transaction.
   void begin() {
     begunNanos = clock.nanos();
     isTooShort = false;
   }
 
-  /// Handlers have done their work. The rest of the time is for the cluster: what it takes must not
-  /// make the limit longer.
+  /// Marks the end of the handler calls. The remaining time is for the commit, whose duration must
+  /// not increase the timeout.
   void end() {
     isTooShort = clock.nanos() - begunNanos > now.toNanos() / 2;
   }
 
-  /// Whether the last transaction may have been aborted for its length alone.
+  /// Whether the last transaction may have been aborted only because it timed out.
   boolean isTooShort() {
     return isTooShort && now.compareTo(most) < 0;
   }
 
-  /// Doubles the limit if it was too short. Returns whether it was.
+  /// Doubles the timeout if it was too short. Returns whether it was.
   boolean lengthen() {
     if (!isTooShort()) {
       return false;
@@ -55,7 +55,8 @@ final class TransactionLimit {
     return true;
   }
 
-  /// Goes back, because the cluster does not allow so much. Returns false if it never has.
+  /// Halves the timeout after the cluster rejected it. Returns false if it is already the initial
+  /// one.
   boolean shorten() {
     if (now.equals(FIRST)) {
       return false;

@@ -8,10 +8,10 @@ import io.millrace.client.work.Retry;
 import io.millrace.protocol.TopicPartition;
 import java.util.Collection;
 
-/// Has the records of each partition handled in transactions.
+/// Creates tasks that handle each partition's records in transactions.
 ///
-/// The transactional id belongs to the partition. So the partition's next owner ends any
-/// transaction that this program has left open.
+/// The transactional id is derived from the partition, so the next owner ends any transaction that
+/// this member left open.
 record TransactionMaker(
     Cluster cluster,
     ProduceSettings produce,
@@ -30,8 +30,8 @@ record TransactionMaker(
     return offsets.groupId() + "-" + partition;
   }
 
-  /// A crash between the offsets and the end of their transaction leaves open where to begin. The
-  /// group would not say it before the transaction times out.
+  /// A crash between an offset commit and the end of its transaction leaves the offset unstable.
+  /// Without fencing, the coordinator would not return it until the transaction times out.
   @Override
   public void takeOver(Collection<TopicPartition> partitions) {
     for (TopicPartition partition : offsets.undecided(partitions)) {

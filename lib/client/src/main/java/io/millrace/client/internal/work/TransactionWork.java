@@ -25,22 +25,22 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Works on a partition in transactions, one record after the other. The records that handlers send
-/// are committed atomically with the offsets of the handled records (KIP-447).
+/// Handles a partition's records sequentially in transactions. The records that handlers send are
+/// committed atomically with the consumed offsets (KIP-447).
 final class TransactionWork implements PartitionTask {
   /// How long a transaction stays open for more records.
   private static final Duration LONGEST = Duration.ofMillis(200);
 
-  /// The operations of the group that the partition uses.
+  /// The group operations that the partition needs.
   interface Group {
     TopicPartition partition();
 
-    /// The next offset to be handled, as the group knows it; -1 if it knows none.
+    /// Returns the group's committed offset, or -1 if there is none.
     long committed();
 
-    /// Commits an offset with a transaction.
+    /// Commits an offset in a transaction.
     ///
-    /// @throws ClientException.Aborted if the group does not take it now
+    /// @throws ClientException.Aborted if the group currently rejects the offset
     void commit(TransactionalProducer transaction, long offset);
 
     void failed(ClientException reason);
@@ -59,13 +59,13 @@ final class TransactionWork implements PartitionTask {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// Closed when the partition is given back.
+  /// Closed when the partition is revoked.
   private final Mailbox<Chunk> chunks = new Mailbox<>();
 
   @GuardedBy("lock")
   private boolean isStopping;
 
-  /// Whether others may have the partition already.
+  /// Whether another member may already own the partition.
   @GuardedBy("lock")
   private boolean isAbandoned;
 
@@ -77,13 +77,13 @@ final class TransactionWork implements PartitionTask {
 
   private volatile long position;
 
-  /// Whether the position has to be committed although no record has come.
+  /// Whether the position must be committed even without new records.
   private volatile boolean mustRenew;
 
-  /// The failures of the record that has failed last.
+  /// The failure state of the record that failed most recently.
   private @Nullable Failure blamed;
 
-  /// @param verdict null when it was carried out
+  /// @param verdict null once it has been carried out
   private record Failure(
       long offset,
       int attempts,
@@ -91,22 +91,23 @@ final class TransactionWork implements PartitionTask {
       HandlerCalls.@Nullable Verdict verdict,
       boolean isPutAside) {}
 
-  /// What is worked on, by the only task. It outlives a producer that cannot go on.
+  /// The records in progress, which are kept when the producer is replaced. Accessed only by this
+  /// partition's task.
   private List<StoredRecord<byte[], byte[]>> records = List.of();
 
-  /// How many of these are done.
+  /// The number of those records that are done.
   private int done;
 
-  /// The offset after the last of them.
+  /// The offset after the last of those records.
   private long next;
 
-  /// The damage that follows the records. It is reported when they are committed.
+  /// The read error after the records. It is thrown once they are committed.
   private @Nullable ClientException damage;
 
-  /// How often the cluster has refused a transaction since it last took an offset.
+  /// The number of transactions rejected since the last accepted offset.
   private int refusals;
 
-  /// What the group had as done when the transactional id became ours.
+  /// The group's committed offset when this task acquired the transactional id.
   private long committed = -1;
 
   TransactionWork(
@@ -139,9 +140,8 @@ final class TransactionWork implements PartitionTask {
     chunks.put(chunk);
   }
 
-  /// The body of the task. A producer that was fenced, because a handler took longer than a
-  /// transaction may, or that has lost the cluster, makes room for another as long as the partition
-  /// is ours.
+  /// The task's loop. While the partition is assigned, it replaces a producer that lost the cluster
+  /// or was fenced because a handler exceeded the transaction timeout.
   private void run() throws InterruptedException {
     int failures = 0;
     try {
@@ -178,8 +178,8 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
-  /// is given back.
+  /// Sleeps for `wait`, and then while the partition is paused. Returns false as soon as it is
+  /// revoked.
   @CanIgnoreReturnValue
   private boolean pause(Duration wait) {
     Deadline end = cluster.host().clock().deadlineIn(wait);
@@ -196,8 +196,8 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  /// The last producer may have committed without hearing of it, and the last owner of the
-  /// partition after this one had asked where to begin.
+  /// Skips records that are already committed. The previous producer's commit response may have
+  /// been lost, or the previous owner may have committed after this task fetched its start offset.
   private void skipCommitted() {
     while (done < records.size() && records.get(done).offset() < committed) {
       done++;
@@ -208,7 +208,7 @@ final class TransactionWork implements PartitionTask {
     workOnRecords(producer);
     reportDamage();
     commitIdle(producer, false);
-    // What has come during a commit shares the next one.
+    // Records that arrive during a commit share the next transaction.
     for (var all = chunks.takeAll(); !all.isEmpty() && !isStopping(); all = chunks.takeAll()) {
       records = new ArrayList<>();
       done = 0;
@@ -220,9 +220,9 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  /// Commits the position without any record.
+  /// Commits the position in a transaction without records.
   ///
-  /// @param followsGap whether records were deleted, which the group counts as lag until then
+  /// @param followsGap whether records were deleted; they count as lag until this commit
   private void commitIdle(TransactionalProducer producer, boolean followsGap) {
     boolean isDue = (mustRenew && next >= committed) || (followsGap && next > committed);
     if (isDue && done == records.size() && !isStopping()) {
@@ -237,7 +237,7 @@ final class TransactionWork implements PartitionTask {
     chunks.put(Chunk.gap(feed, 0, 0));
   }
 
-  /// Adds the records of a chunk, up to the first damage.
+  /// Adds a chunk's records, up to the first unreadable one.
   private void read(Chunk chunk) {
     if (damage == null) {
       long before = next;
@@ -274,7 +274,7 @@ final class TransactionWork implements PartitionTask {
   }
 
   private void workOnRecords(TransactionalProducer producer) {
-    // Less than all after a failure, so that the others do not have to be repeated with it.
+    // Lowered after a failure, so that the other records are not repeated with the failing one.
     int most = records.size();
     while (done < records.size() && pause(Duration.ZERO)) {
       if (awaitsVerdict(done)) {
@@ -296,17 +296,17 @@ final class TransactionWork implements PartitionTask {
           }
           continue;
         } catch (ClientException.Aborted e) {
-          // A record that was sent could not be stored. Looks for whose it is.
+          // A sent record could not be stored. Bisect to find the input record that caused it.
           failure = e;
           count /= 2;
         }
       }
       if (limit.isTooShort()) {
-        // No record is to blame for that.
+        // No record caused this.
         throw new ClientException.Aborted("the transaction took too long", failure);
       }
       if (producer.wasForgotten()) {
-        // After a long silence. No record is to blame for that.
+        // The transactional id expired while idle. No record caused this.
         trouble.retry(failure);
         pause(cluster.pause(refusals++));
         continue;
@@ -322,7 +322,7 @@ final class TransactionWork implements PartitionTask {
     return blamed != null && blamed.offset == record.offset() ? blamed.attempts + 1 : 1;
   }
 
-  /// The verdict is carried out when the records before this one are committed.
+  /// Records a failure. Its verdict is carried out once the earlier records are committed.
   private void blame(StoredRecord<byte[], byte[]> record, Throwable reason) {
     int attempt = attempt(record);
     blamed =
@@ -360,10 +360,9 @@ final class TransactionWork implements PartitionTask {
     return true;
   }
 
-  /// Handles records up to the one with number `most`. Returns the exception of a handler; null if
-  /// there is none.
+  /// Handles the records below index `most`. Returns a handler's exception, or null on success.
   ///
-  /// @param handled counts up with every record
+  /// @param handled incremented for every handled record
   private @Nullable Throwable handle(TransactionalProducer producer, int[] handled, int most) {
     Deadline enough = cluster.host().clock().deadlineIn(LONGEST);
     limit.begin();
@@ -395,7 +394,8 @@ final class TransactionWork implements PartitionTask {
     }
   }
 
-  /// Commits with what is done of the records. Returns false if the group does not take it now.
+  /// Commits the transaction with the offset after the first `count` records. Returns false if the
+  /// group currently rejects it.
   private boolean commit(TransactionalProducer producer, int count) {
     if (isAbandoned()) {
       producer.abort();
@@ -406,7 +406,7 @@ final class TransactionWork implements PartitionTask {
       group.commit(producer, offset);
       refusals = 0;
     } catch (ClientException.Aborted e) {
-      // The group has moved on, perhaps without this member.
+      // The group has rebalanced, possibly without this member.
       producer.abort();
       trouble.retry(e);
       pause(cluster.pause(refusals++));

@@ -5,15 +5,14 @@ import io.millrace.client.work.Retry;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/// How records are handed out.
+/// The settings for dispatching records.
 ///
-/// @param concurrency how many handlers may run at a time
-/// @param commitsFirst whether a record counts as done before its handler runs: none is handled
-///   twice then, and some perhaps never
-/// @param commitInterval how often it is stored what was done
-/// @param handOver how long a partition that is taken away may be worked on
-/// @param isFinal the failures that are not retried
-/// @param canGiveUp whether a record that has failed for good has somewhere to go
+/// @param concurrency the maximum number of concurrent handler calls
+/// @param commitsFirst whether offsets are committed before their handlers run (at most once)
+/// @param commitInterval the auto-commit interval
+/// @param handOver how long handlers get to finish when their partition is revoked
+/// @param isFinal matches failures that are not retried
+/// @param canGiveUp whether a permanently failed record can be dead-lettered or skipped
 public record WorkSettings(
     Order order,
     int concurrency,

@@ -1,4 +1,4 @@
-/// Hands the records of a group's partitions to handlers, and commits what they have done.
+/// Dispatches the records of assigned partitions to handlers, and commits their offsets.
 @NullMarked
 package io.millrace.client.internal.work;
 
