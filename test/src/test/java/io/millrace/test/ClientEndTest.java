@@ -31,11 +31,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What is left of a client's work when it ends, or could not begin.
+/// What a client leaves behind when it is closed or fails to start.
 @MillraceTest
 @Timeout(60)
 final class ClientEndTest {
-  /// A host that knows which tasks were started.
+  /// A host that records the tasks it starts.
   private record WatchedHost(Host inner, Queue<Tasks.Task> started) implements Host {
     @Override
     public Clock clock() {
@@ -85,7 +85,7 @@ final class ClientEndTest {
       tasks.clear();
       assertThatExceptionOfType(ClientException.Refused.class)
           .isThrownBy(() -> news.consume("readers").partitions(List.of(99)).start(_ -> {}))
-          .withMessageContaining("99 is none");
+          .withMessageContaining("partition 99 does not exist");
       assertThat(tasks).isNotEmpty();
       for (Tasks.Task task : tasks) {
         task.join();
@@ -119,7 +119,7 @@ final class ClientEndTest {
     }
   }
 
-  /// A program often ends right after that.
+  /// Applications often exit right after closing.
   @Test
   void whoeverClosesAClientWaitsForWhatIsDoneWithReceipts(TestBroker broker) throws Exception {
     Client client = Client.connect(broker.bootstrap());
@@ -173,7 +173,7 @@ final class ClientEndTest {
     exit.complete(closing.get());
   }
 
-  /// Programs may begin and end any number of subscriptions.
+  /// Applications may start and close any number of subscriptions.
   @Test
   void aClosedSubscriptionIsForgotten(TestBroker broker) {
     try (Client client = Client.connect(broker.bootstrap())) {

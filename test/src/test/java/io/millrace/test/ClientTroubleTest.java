@@ -58,7 +58,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What Millrace's own client makes of trouble with the cluster.
+/// How Millrace's client handles cluster failures.
 @MillraceTest
 @Timeout(60)
 final class ClientTroubleTest {
@@ -71,7 +71,7 @@ final class ClientTroubleTest {
     return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
   }
 
-  /// With a client of its own, since others may still know a topic that is gone.
+  /// Uses a new client, because others may have cached a deleted topic.
   private static void send(TestBroker broker, String topic, List<String> values) {
     try (Client client = Client.connect(broker.bootstrap())) {
       values.forEach(value -> client.topic(topic).send("key", value));
@@ -120,7 +120,7 @@ final class ClientTroubleTest {
     assertThat(done).allMatch(all::equals);
   }
 
-  /// Waits until a client has heard that something became of a topic.
+  /// Waits until a client's metadata shows that a topic has changed.
   private static void awaitChange(Cluster cluster, String topic, Uuid id) throws Exception {
     while (cluster.metadata().view().topicId(topic).equals(id)) {
       cluster.metadata().refresh();
@@ -170,7 +170,8 @@ final class ClientTroubleTest {
     }
   }
 
-  /// It would be asked for until the records are given up, and readers wait for ever.
+  /// Otherwise the client would request it until the records time out, and readers would wait
+  /// forever.
   @Test
   void whoeverUsesADeletedTopicIsTold(TestBroker broker) throws Exception {
     send(broker, "gone", values("old ", 1));
@@ -189,7 +190,7 @@ final class ClientTroubleTest {
           .isThrownBy(() -> producer.send("gone", RECORD).join())
           .withMessageContaining("there is no such topic");
       while (rest.next(Deadline.NEVER) != null) {
-        // What was read before.
+        // Drain the prefetched records.
       }
       assertThat(rest.isAtEnd()).isTrue();
       assertThatExceptionOfType(ClientException.Refused.class)
@@ -198,7 +199,7 @@ final class ClientTroubleTest {
     }
   }
 
-  /// There is no such offset yet, which must not lead to the oldest record.
+  /// An offset that does not exist yet must not reset to the oldest record.
   @Test
   void whoBeginsBeyondTheEndReadsWhatComes(TestBroker broker) {
     Topic<String, String> news = broker.client().topic("news");
@@ -209,7 +210,7 @@ final class ClientTroubleTest {
     }
   }
 
-  /// The records come before the client knows the topic, and while it looks up the partitions.
+  /// The records arrive before the client knows the topic, and while it looks up the partitions.
   @Test
   void recordsForAMissingPartitionAreRefusedWheneverTheyCome(TestBroker broker) {
     broker.client().admin().topics().create(NewTopic.of("narrow"));
@@ -224,11 +225,11 @@ final class ClientTroubleTest {
       assertThat(good.join().offset()).isZero();
       assertThat(bad)
           .allSatisfy(
-              receipt -> assertThat(receipt.exceptionNow()).hasMessageEndingWith("1 is none"));
+              receipt -> assertThat(receipt.exceptionNow()).hasMessageEndingWith("partition 1 does not exist"));
     }
   }
 
-  /// Programs grow topics while others use them.
+  /// Partitions can be added while a topic is in use.
   @Test
   void newPartitionsAreUsedAtOnce(TestBroker broker) {
     broker.client().admin().topics().create(NewTopic.of("growing"));
@@ -241,7 +242,7 @@ final class ClientTroubleTest {
       assertThatExceptionOfType(ClientException.Refused.class)
           .isThrownBy(
               () -> sender.topic("growing").send(NewRecord.of("key", "none").withPartition(2)))
-          .withMessage("topic 'growing' has partitions 0 to 1; 2 is none");
+          .withMessage("topic 'growing' has partitions 0 to 1; partition 2 does not exist");
       assertThat(client.topic("growing").read().partitions(List.of(1)).untilEnd())
           .extracting("value")
           .contains("in 1");
@@ -249,7 +250,7 @@ final class ClientTroubleTest {
     }
   }
 
-  /// Whoever holds the records may go on only with that news.
+  /// The holder of the buffered records may be waiting for that notification.
   @Test
   void aReaderWithoutRoomHearsThatItsTopicWasMadeAnew(TestBroker broker) throws Exception {
     broker.client().admin().topics().create(NewTopic.of("full"));
@@ -322,7 +323,7 @@ final class ClientTroubleTest {
         Fetcher fetcher = new Fetcher(cluster, new FetchSettings(true, limit, ""), Reset.START)) {
       assertThat(fetcher.start(starts, _ -> idle)).hasSize(partitions);
       all.await();
-      // Besides, those that had nothing yet have got a batch of up to two records.
+      // In addition, each partition with an empty buffer got one batch of up to two records.
       assertThat(bytes.get()).isLessThanOrEqualTo(limit + partitions * 110_000L);
     }
   }
@@ -355,7 +356,7 @@ final class ClientTroubleTest {
       while (broker.faultsLeft() > 0) {
         Thread.onSpinWait();
       }
-      // It has asked who leads, and waits before it is read again.
+      // The feed has requested its leader, and is backing off before the next fetch.
       first.forEach(fetcher::stop);
       assertThat(fetcher.start(start, _ -> sink)).hasSize(1);
       for (long i = 1; i <= 20; i++) {
@@ -379,8 +380,8 @@ final class ClientTroubleTest {
         ClientSecurity.NONE);
   }
 
-  /// A partition that does not know a producer takes any of its batches, also the second if it has
-  /// refused the first.
+  /// A broker that does not know a producer accepts any of its batches, even the second after
+  /// rejecting the first.
   @Test
   void noBatchOvertakesTheFirst(TestBroker broker) {
     List<String> values = values("step ", 200);
@@ -396,8 +397,8 @@ final class ClientTroubleTest {
     assertThat(broker.records("steps", 200)).extracting("value").isEqualTo(values);
   }
 
-  /// A node that has just become the coordinator does not know which epoch a producer had before.
-  /// It would take the producer for another one if that asked for an epoch again.
+  /// A new coordinator does not know a producer's previous epoch. It would mistake a repeated
+  /// request for an epoch for one from another producer.
   @Test
   void aTransactionIsAbortedWithoutAskingForAnEpoch(TestBroker broker) throws Exception {
     try (Client client = Client.connect(broker.bootstrap());
@@ -462,7 +463,7 @@ final class ClientTroubleTest {
     assertThat(broker.records("ledger", 1)).extracting("value").containsExactly("paid");
   }
 
-  /// As it does after a week without transactions.
+  /// The cluster expires the id after a week without transactions.
   @Test
   void aTransactionalIdThatTheClusterHasForgottenIsUsedOn(TestBroker broker) throws Exception {
     try (Client client = Client.connect(broker.bootstrap());
@@ -516,7 +517,7 @@ final class ClientTroubleTest {
                         transaction.send(ledger, "a", "late").join();
                         ledger.send("a", "after it");
                         broker.advance(Duration.ofMinutes(2));
-                        // Readers get to it when the transaction is aborted.
+                        // The record becomes readable once the transaction is aborted.
                         assertThat(broker.records("ledger", 1)).hasSize(1);
                       }))
           .withMessageContaining("took too long");
@@ -550,7 +551,7 @@ final class ClientTroubleTest {
     }
   }
 
-  /// The node may have been behind the others. No later answer confirms what it has said.
+  /// The broker may have been lagging. No later response confirms its error.
   @Test
   void oneAnswerDoesNotProveThatATopicIsMissing(TestBroker broker) throws Exception {
     Duration silence = Duration.ofSeconds(20);
@@ -564,14 +565,14 @@ final class ClientTroubleTest {
       while (broker.faultsLeft() > 0) {
         Thread.sleep(1);
       }
-      Thread.sleep(1_200); // longer than the client's patience
+      Thread.sleep(1_200); // longer than the client's grace period
       broker.client().admin().topics().create(NewTopic.of("late"));
       broker.advance(silence);
       assertThat(described.join().partitions()).hasSize(1);
     }
   }
 
-  /// Both look-ups have a patience of one second, which must not limit a request.
+  /// Both lookups have a grace period of one second, which must not limit a request.
   @Test
   void slowMetadataAreWaitedFor(TestBroker broker) {
     broker.client().admin().topics().create(NewTopic.of("growing"));
@@ -605,6 +606,6 @@ final class ClientTroubleTest {
         NewRecord.of("key", "value").withPartition(7), (_, failure) -> refusal.complete(failure));
     broker.client().flush();
     assertThat(offsets).hasSize(100).isSorted();
-    assertThat(refusal.join()).hasMessageEndingWith("7 is none");
+    assertThat(refusal.join()).hasMessageEndingWith("partition 7 does not exist");
   }
 }

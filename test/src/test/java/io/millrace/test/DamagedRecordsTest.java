@@ -40,13 +40,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What readers make of damaged bytes, as Apache Kafka's brokers send them from a damaged disk.
+/// How readers handle corrupt data, such as Apache Kafka's brokers send from a damaged disk.
 @Timeout(60)
 final class DamagedRecordsTest {
   private static final TopicPartition NEWS = new TopicPartition("news", 0);
   private static final long DAMAGED = 2;
 
-  /// Where the length of a batch is, which no checksum covers.
+  /// The position of a batch's length field, which the checksum does not cover.
   private static final int LENGTH = 8;
 
   private static final int CHECKSUM = 17;
@@ -62,7 +62,7 @@ final class DamagedRecordsTest {
           "log.durability",
           "replicated");
 
-  /// Damages the batch at a position.
+  /// Corrupts the batch at a position.
   private volatile ObjIntConsumer<ByteBuffer> harm = (bytes, at) -> bytes.putInt(at + LENGTH, -1);
 
   private final TestNodes nodes =
@@ -74,7 +74,7 @@ final class DamagedRecordsTest {
 
   @TempDir private Path folder;
 
-  /// Damages a batch in all answers.
+  /// Corrupts a batch in every response.
   private record Damaging<Q extends ApiMessage>(
       ApiHandler<Q> handler, ObjIntConsumer<ByteBuffer> harm) implements HandlerDecorator<Q> {
     @Override
@@ -148,7 +148,7 @@ final class DamagedRecordsTest {
       assertThat(Objects.requireNonNull(records.next(limit)).offset()).isEqualTo(1);
       assertThatExceptionOfType(ClientException.Unreadable.class)
           .isThrownBy(() -> records.next(limit))
-          .withMessage("news-0@2 has a batch of an impossible size. Reading can go on at offset 3");
+          .withMessage("news-0@2 has a batch with an invalid size. Reading can resume at offset 3");
       assertThat(records).extracting("offset").containsExactly(3L, 4L);
     }
   }
@@ -175,7 +175,7 @@ final class DamagedRecordsTest {
     }
   }
 
-  /// The checksum is right, so the damage shows only in the middle of a chunk.
+  /// The checksum is valid, so the corruption shows only in the middle of a chunk.
   private static void spoilRecord(ByteBuffer bytes, int at) {
     bytes.put(at + FIRST_RECORD, (byte) 0x7e);
     int size = LENGTH + Integer.BYTES + bytes.getInt(at + LENGTH);
@@ -219,7 +219,7 @@ final class DamagedRecordsTest {
                 .startExactlyOnce((record, _) -> handled.add(record.offset()))) {
       assertThat(catchUnreadable(readers).offset()).isEqualTo(DAMAGED);
       assertThat(handled).containsOnly(0L, 1L);
-      // The offset of a transaction shows a moment after its commit.
+      // A transaction's offset becomes visible a moment after its commit.
       while (client.admin().groups().offsets("readers").getOrDefault(NEWS, 0L) < DAMAGED) {
         Thread.onSpinWait();
       }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Records that a handler or a format refuses, with each kind of handler.
+/// Records that a handler or a format rejects, for each kind of handler.
 @MillraceTest
 @Timeout(60)
 final class FailedRecordsTest {

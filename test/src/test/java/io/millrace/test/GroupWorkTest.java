@@ -47,8 +47,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What a group is told of partitions that change while they are worked on. Nothing is committed
-/// until a partition is given back.
+/// The offsets committed for partitions that change while they are consumed. Nothing is committed
+/// until a partition is revoked.
 @MillraceTest
 @Timeout(60)
 final class GroupWorkTest {
@@ -92,7 +92,7 @@ final class GroupWorkTest {
     }
   }
 
-  /// Has another topic take the name, and waits until the metadata say so.
+  /// Recreates the topic, and waits until the metadata shows it.
   private void makeNewsAnew() throws InterruptedException {
     Uuid old = cluster.metadata().view().topicId("news");
     broker.client().admin().topics().delete("news");
@@ -147,11 +147,11 @@ final class GroupWorkTest {
 
   private void awaitHandled(long offset) throws InterruptedException {
     while (handled.take() != offset) {
-      // Those before it.
+      // Skip the earlier ones.
     }
   }
 
-  /// As the host of a leader that has lost power, and is still named.
+  /// Like a leader whose host has lost power but is still in the metadata.
   @Test
   void aLeaderThatHangsDoesNotHoldUpTheGroup() throws Exception {
     broker.delay(ApiKey.LIST_OFFSETS, LONG, 1);
@@ -167,7 +167,7 @@ final class GroupWorkTest {
     broker.advance(LONG);
   }
 
-  /// The group may take a partition away before its reader hears that the topic is another one.
+  /// The group may revoke a partition before its fetcher learns that the topic was recreated.
   @Test
   void offsetsOfADeletedTopicAreNotCommittedForTheNextOne() throws Exception {
     try (GroupWork work = work(handler(_ -> {}))) {
@@ -180,7 +180,7 @@ final class GroupWorkTest {
     }
   }
 
-  /// Older clusters take the offsets of a deleted topic for those of the next one.
+  /// Older clusters apply a deleted topic's offsets to the recreated topic.
   @Test
   void whoGivesBackATopicThatWasMadeAnewHasTheNextOwnerBeginAtItsStart() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
@@ -207,8 +207,8 @@ final class GroupWorkTest {
     }
   }
 
-  /// Where the new topic begins is asked of the group. The others have to be finished all the same:
-  /// their next owner begins with what is committed.
+  /// The recreated topic's position needs an offset fetch. The other partitions must be committed
+  /// even if that fails, because their next owner starts at the committed offset.
   @Test
   void whatIsDoneIsCommittedAlthoughTheGroupDoesNotSayWhereAnotherPartitionBegins()
       throws Exception {
@@ -232,7 +232,7 @@ final class GroupWorkTest {
     broker.advance(LONG);
   }
 
-  /// The last owner may have committed more after this one had asked where to begin.
+  /// The previous owner may have committed more after this one fetched its start offset.
   @Test
   void whatWasDeletedIsNotCommittedBehindWhatIsDone() throws Exception {
     broker.client().admin().groups().seek("exact", Map.of(NEWS, 2L));
@@ -262,8 +262,8 @@ final class GroupWorkTest {
     return client.topic("news").consume("exact").partitions(List.of(0)).startExactlyOnce(how);
   }
 
-  /// Between the offsets and the end of their transaction. The group does not say where to begin as
-  /// long as that is open.
+  /// The crash is between the offset commit and the end of its transaction. The coordinator
+  /// withholds the offset while that is open.
   @Test
   void whoTakesOverFromACrashEndsItsTransaction() throws Exception {
     ProduceSettings settings =
@@ -306,7 +306,7 @@ final class GroupWorkTest {
     }
   }
 
-  /// The transaction is aborted the first time, and may take longer then.
+  /// The first transaction is aborted, and the retry gets a longer timeout.
   @Test
   void aSlowHandlerGetsTheTimeThatItNeeds() throws Exception {
     ClientSettings settings = ClientSettings.of(broker.bootstrap()).requestTimeout(LONG);
@@ -332,7 +332,7 @@ final class GroupWorkTest {
     }
   }
 
-  /// It may pause for a minute before it tries again.
+  /// The retry backoff can last a minute.
   @Test
   void whoIsClosedDoesNotWaitToTryAgain() throws Exception {
     CountDownLatch hasFailed = new CountDownLatch(1);
@@ -355,8 +355,8 @@ final class GroupWorkTest {
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(30));
   }
 
-  /// Has groups begin at an offset that is not there, and waits until they have noted that all is
-  /// done. Returns what each has handled then.
+  /// Starts groups at an offset that does not exist, and waits until they have committed
+  /// everything. Returns the offsets that each has handled.
   private List<List<Long>> readFrom(long offset) {
     List<String> groups = List.of("readers", "exact");
     groups.forEach(group -> broker.client().admin().groups().seek(group, Map.of(NEWS, offset)));
@@ -377,13 +377,13 @@ final class GroupWorkTest {
     return List.of(List.copyOf(handled), exact);
   }
 
-  /// As after the election of a leader that has not got all records.
+  /// As after the election of a leader that lacks some records.
   @Test
   void whatTakesThePlaceOfALostEndIsHandledAndCommitted() {
     assertThat(readFrom(8)).containsOnly(List.of(0L, 1L, 2L, 3L, 4L));
   }
 
-  /// Otherwise it would count as waiting until the next record comes.
+  /// Otherwise the deleted records would count as lag until the next record arrives.
   @Test
   void whatWasDeletedBeforeItWasReadCountsAsDone() {
     broker.client().admin().topics().trim(Map.of(NEWS, 5L));

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 final class JavaApi {
   private JavaApi() {}
 
-  /// Returns the types of this project that the signatures of `roots` lead to, by name. Types in
-  /// `internal` packages are no part of an API.
+  /// Returns the project's types that are reachable from the signatures of `roots`, by name. Types
+  /// in `internal` packages are not part of the API.
   static SortedMap<String, Class<?>> reachableFrom(List<Class<?>> roots) {
     SortedMap<String, Class<?>> found = new TreeMap<>();
     ArrayDeque<Type> open = new ArrayDeque<>(roots);
@@ -89,7 +89,7 @@ final class JavaApi {
     return brief;
   }
 
-  /// Returns the methods that a program's own implementation of the type has to have.
+  /// Returns the methods that an application's implementation of the type must provide.
   static List<String> requiredMethods(Class<?> type) {
     return type.isSealed()
         ? List.of()

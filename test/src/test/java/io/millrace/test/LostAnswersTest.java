@@ -13,8 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Changes that were made although the client did not hear of it. It tries again, and takes the
-/// refusal of what is there already for what it is.
+/// Changes that took effect although their response was lost. The client retries, and recognizes
+/// the resulting error as a success.
 @MillraceTest
 @Timeout(60)
 final class LostAnswersTest {

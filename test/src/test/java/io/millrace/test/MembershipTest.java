@@ -32,8 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// How members of Millrace's own client take part in groups. Their clock is put forward, so that
-/// nobody waits for their heartbeats.
+/// Group membership in Millrace's client. The tests advance the members' clock instead of waiting
+/// for heartbeats.
 @MillraceTest
 @Timeout(60)
 final class MembershipTest {
@@ -78,7 +78,7 @@ final class MembershipTest {
     }
   }
 
-  /// What a member is told.
+  /// Records a member's callbacks.
   private static class Told implements Membership.Owner {
     final List<Set<TopicPartition>> assigned = new CopyOnWriteArrayList<>();
     final List<Set<TopicPartition>> revoked = new CopyOnWriteArrayList<>();
@@ -104,7 +104,7 @@ final class MembershipTest {
     Membership join(Cluster cluster, GroupSettings settings, Membership.Owner owner);
   }
 
-  /// Others would repeat what is done and not committed.
+  /// Otherwise other members would repeat the finished but uncommitted records.
   @Test
   void whoIsClosedStillCommitsWhatItGivesUp() throws Exception {
     List<ErrorCode> results = new ArrayList<>();
@@ -142,7 +142,7 @@ final class MembershipTest {
     return result.get();
   }
 
-  /// Otherwise what has to be closed after it would stay open.
+  /// Otherwise the resources that are closed after it would leak.
   @Test
   void whoMayNotLeaveItsGroupCanBeClosed() {
     int number = 0;
@@ -155,7 +155,7 @@ final class MembershipTest {
               hasFailed.set(true);
             }
           };
-      // A group of its own: the member before is in its group until its session ends.
+      // Use a new group: the previous member stays in its group until its session times out.
       String group = "closed-" + number++;
       Membership member = protocol.join(cluster, settings(group), told);
       await(() -> !told.assigned.isEmpty());
@@ -167,8 +167,8 @@ final class MembershipTest {
     }
   }
 
-  /// Among members that give up everything before a rebalance. One that hears of the rebalance
-  /// again while its handlers finish would begin another one, and so on for ever.
+  /// With eager rebalancing, a member that is notified of the same rebalance again while its
+  /// handlers finish would trigger another one, indefinitely.
   @Test
   void whatIsHeardBeforeJoiningCausesNoOtherRebalance() {
     Told told =
@@ -190,7 +190,7 @@ final class MembershipTest {
     }
   }
 
-  /// The answer to the one before has arrived then.
+  /// By then the previous heartbeat's response has arrived.
   private void awaitHeartbeat() {
     broker.delay(ApiKey.HEARTBEAT, Duration.ZERO, 1);
     await(() -> broker.faultsLeft() == 0);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A program without the libraries of the codecs, in a class loader of its own.
+/// An application without the codec libraries, in its own class loader.
 @MillraceTest
 @Timeout(60)
 final class MissingCodecTest {
@@ -55,7 +55,7 @@ final class MissingCodecTest {
             List.of(
                 () -> ClientSettings.of(bootstrap).compression(Compression.valueOf(codec)),
                 () -> records.next(Duration.ofSeconds(30)),
-                // The records are intact, so they are not skipped as damaged ones are.
+                // The records are valid, so they are not skipped like corrupt ones.
                 () -> records.next(Duration.ofSeconds(30)),
                 () -> client.topic("packed").consume("each").leaveOut().start(_ -> {}).join(),
                 () ->

@@ -10,11 +10,11 @@ import io.millrace.protocol.message.ErrorCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What Millrace's own client makes of nodes that fail with a request.
+/// How Millrace's client handles brokers that fail a whole request.
 @MillraceTest
 @Timeout(60)
 final class NodeTroubleTest {
-  /// It has no topics then, which does not mean that there are none.
+  /// An error response lists no topics, which does not mean that there are none.
   @Test
   void aRefusalIsNotTakenForADescriptionOfTheCluster(TestBroker broker) {
     broker.client().admin().topics().create(NewTopic.of("news"));
@@ -31,7 +31,7 @@ final class NodeTroubleTest {
     assertThat(broker.faultsLeft()).isZero();
   }
 
-  /// As after a request for which a node had no memory.
+  /// As after a request for which a broker ran out of memory.
   @Test
   void readersGoOnAfterAFailureInANode(TestBroker broker) {
     Topic<String, String> news = broker.client().topic("news");

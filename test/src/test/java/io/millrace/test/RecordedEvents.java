@@ -29,7 +29,7 @@ final class RecordedEvents implements ClientListener {
     unread.add(event);
   }
 
-  /// Waits for the next event of a kind, and passes over others.
+  /// Waits for the next event of a kind, skipping others.
   @CanIgnoreReturnValue
   ClientEvent await(Kind kind) throws InterruptedException {
     ClientEvent event = unread.take();

@@ -35,7 +35,7 @@ final class RefusedFetchTest {
   private final AtomicInteger refusals = new AtomicInteger(REFUSALS);
   private final AtomicInteger pauses = new AtomicInteger();
 
-  /// Refuses whole requests, not the partitions in them.
+  /// Rejects whole requests, not individual partitions.
   private final class Refusing<Q extends ApiMessage> implements HandlerDecorator<Q> {
     private final ApiHandler<Q> inner;
 
@@ -58,7 +58,7 @@ final class RefusedFetchTest {
     }
   }
 
-  /// Counts how often whoever fetches pauses.
+  /// Counts the fetcher's backoffs.
   private final class CountingClock implements Clock {
     @Override
     public long wallMs() {
@@ -85,7 +85,7 @@ final class RefusedFetchTest {
     }
   }
 
-  /// A node in trouble would get as many requests as it can refuse.
+  /// Without a backoff, a struggling broker would get requests as fast as it can reject them.
   @Test
   void aNodeThatRefusesAllIsAskedWithPauses(@TempDir Path folder) throws Exception {
     TestNodes nodes = new TestNodes(host, 1, Map.of("log.durability", "replicated"), Refusing::new);

@@ -27,7 +27,7 @@ final class ReleasedApiTest {
           MillraceTest.class);
   private static final String REQUIRES = "requires ";
 
-  /// Returns what a program that was compiled against `released` would miss, or newly have to
+  /// Returns what a program compiled against `released` would find missing, or newly have to
   /// implement.
   private static List<String> breaks(List<String> released) {
     List<String> breaks = new ArrayList<>();

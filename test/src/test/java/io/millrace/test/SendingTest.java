@@ -35,7 +35,7 @@ import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The program's own code on the way of a record, and what the program hears of failures.
+/// Application code in the send path, and how failures reach the application.
 @MillraceTest
 @Timeout(60)
 final class SendingTest {
@@ -145,7 +145,7 @@ final class SendingTest {
       assertThat(broker.records("news", 1)).hasSize(1);
       broker.kill(1);
       broker.restart(1);
-      // At least the time after which a connection is probed; longer does no harm.
+      // At least the idle time after which a connection is probed; longer does no harm.
       Thread.sleep(300);
       news.send("key", "after");
       assertThat(broker.records("news", 2)).hasSize(2);

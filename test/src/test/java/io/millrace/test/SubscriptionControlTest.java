@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Pausing, closing, notices of rebalances, and topics that come while a subscription runs.
+/// Pausing, closing, rebalance callbacks, and topics created while a subscription runs.
 @MillraceTest
 @Timeout(60)
 final class SubscriptionControlTest {
@@ -117,7 +117,7 @@ final class SubscriptionControlTest {
                   return committed(broker);
                 }));
       }
-      // A round trip, during which a call that does not wait would return.
+      // A round trip gives a non-blocking call time to return.
       assertThat(committed(broker).getOrDefault(FIRST, 0L)).isZero();
       release.countDown();
       for (Future<Map<TopicPartition, Long>> each : waiting) {

@@ -139,7 +139,7 @@ final class SubscriptionTest {
     client.flush();
   }
 
-  /// The first partition has more to do until a record of the second one has had its turn.
+  /// The first partition stays busy until a record of the second has been handled.
   @Test
   void aBusyPartitionLeavesOthersTheirTurn(TestBroker broker) throws Exception {
     Client client = broker.client();
@@ -164,7 +164,7 @@ final class SubscriptionTest {
         .isLessThan(100_000);
   }
 
-  /// Each record comes with a fetch of its own, while the handler of the first one is held.
+  /// Each record arrives in its own fetch while the first one's handler is blocked.
   @Test
   void recordsThatWaitShareATransaction(TestBroker broker) throws Exception {
     Client client = broker.client();

@@ -118,7 +118,7 @@ final class TestBrokerTest {
       settings.put("group.protocol", protocol);
       settings.put("auto.offset.reset", "earliest");
       if (protocol.equals("classic")) {
-        // The broker says it in the other protocol.
+        // In the consumer protocol, the broker sets this interval.
         settings.put("heartbeat.interval.ms", 100);
       }
       broker.client().topic("moves").send("a", "b");
@@ -147,8 +147,7 @@ final class TestBrokerTest {
     }
   }
 
-  /// A transaction that nobody ends would hold readers back for a minute, and old records stay for
-  /// a week.
+  /// An abandoned transaction would block readers for a minute, and retention takes a week.
   @Test
   void timePassesWhenTheTestSaysSo(TestBroker broker) throws Exception {
     try (var forgotten =
@@ -181,8 +180,7 @@ final class TestBrokerTest {
     assertThat(done).hasSize(100);
   }
 
-  /// As Spring does it: the offset after the last record, and not that after the mark that ends its
-  /// transaction.
+  /// Like Spring, commits the offset after the last record, not after its transaction marker.
   @Test
   void marksOfTransactionsNeedNoCommit(TestBroker broker) throws Exception {
     Client client = broker.client();
@@ -214,7 +212,7 @@ final class TestBrokerTest {
     return topic;
   }
 
-  /// Begins to wait for something, and returns when the broker has looked and it was not there.
+  /// Starts a wait, and returns once the broker has checked its condition without success.
   private static <T> Future<T> waiting(Callable<T> wait) {
     FutureTask<T> task = new FutureTask<>(wait);
     Thread thread = Thread.ofPlatform().daemon().start(task);
@@ -227,7 +225,7 @@ final class TestBrokerTest {
     return task;
   }
 
-  /// They would be gone when the program under test comes.
+  /// Otherwise the faults would be used up before the code under test runs.
   @Test
   void whoWaitsForAProgramLeavesItTheFaults(TestBroker broker) throws Exception {
     var partition = new io.millrace.protocol.TopicPartition("work", 0);
@@ -240,7 +238,8 @@ final class TestBrokerTest {
     assertThat(broker.faultsLeft()).isEqualTo(apis.size());
   }
 
-  /// By the program under test. The broker would keep its port, and no later test could have one.
+  /// If the code under test interrupts the thread, the broker must still release its port for later
+  /// tests.
   @Test
   void aThreadThatWasInterruptedLosesNoBroker() {
     try (TestBroker broker = TestBroker.start()) {
@@ -258,7 +257,7 @@ final class TestBrokerTest {
     }
   }
 
-  /// It would hold up the tests after one that has failed.
+  /// Otherwise it would block the tests after a failed one.
   @Test
   void aRequestThatIsDelayedEndsWithTheBroker() {
     try (TestBroker broker = TestBroker.start();
@@ -273,7 +272,7 @@ final class TestBrokerTest {
     }
   }
 
-  /// The broker may end between the moment at which a request gets its fault and the wait.
+  /// The broker may stop after a request has taken its fault but before it starts to wait.
   @Test
   void aDelayEndsAlthoughItBeginsTooLate() throws Exception {
     Faults faults = new Faults();
@@ -304,7 +303,7 @@ final class TestBrokerTest {
     }
   }
 
-  /// It would stay in memory until the machine starts again.
+  /// Otherwise its data would stay in memory until the next reboot.
   @Test
   void whatNobodyClosesEndsWithTheJvm() throws Exception {
     TestBroker forgotten = TestBroker.start();

@@ -215,7 +215,7 @@ final class ClientCommandTest {
         .isEqualTo(Map.of(left, 4L, new TopicPartition("left", 1), 0L, right, 4L));
 
     assertThat(mistake(3, new GroupSeek(), "two", "--partition", "left-7=0", "--yes"))
-        .contains("7 is none");
+        .contains("partition 7 does not exist");
     assertThat(mistake(3, new GroupSeek(), "one", "--to-group", "model", "--topics", "none"))
         .contains("no offset is named for none");
   }

@@ -56,10 +56,10 @@ final class ClientMistakesTest {
       Topic<String, String> three = client.topic("three");
       assertThatExceptionOfType(ClientException.Refused.class)
           .isThrownBy(() -> three.consume("readers").partitions(List.of(99)).start(record -> {}))
-          .withMessage("topic 'three' has partitions 0 to 2; 99 is none");
+          .withMessage("topic 'three' has partitions 0 to 2; partition 99 does not exist");
       assertThatExceptionOfType(ClientException.Refused.class)
           .isThrownBy(() -> three.read().partitions(List.of(-1)).untilEnd())
-          .withMessageContaining("-1 is none");
+          .withMessageContaining("partition -1 does not exist");
     }
   }
 

@@ -139,7 +139,7 @@ final class CommandsTest {
       value = {
         "consume nope | 3 | there is no such topic",
         "group lag nope | 3 | there is no such group",
-        "consume src -p 7 | 3 | 7 is none",
+        "consume src -p 7 | 3 | partition 7 does not exist",
         "consume src -g g --from start | 1 | do not go with it",
         "consume src -o xml | 1 | yaml, or a pattern with %k key",
         "copy src src | 1 | onto itself",

@@ -101,7 +101,7 @@ record Bridges<K, V>(
           .report(
               Kind.RECORDS_SKIPPED,
               subject,
-              "offset " + record.offset() + " is left out: " + why,
+              "offset " + record.offset() + " was skipped: " + why,
               null);
       return;
     }

@@ -76,7 +76,7 @@ record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
           new TopicPartition(raw.topic(), raw.partition()),
           raw.offset(),
           raw.offset() + 1,
-          "is not in the format of the topic: " + e,
+          "cannot be decoded with the topic's format: " + e,
           e);
     }
   }

@@ -238,7 +238,7 @@ public final class Consumption<K, V> {
   /// @param maxWait how long a batch with fewer than `maxRecords` waits for more
   public Subscription startBatches(int maxRecords, Duration maxWait, BatchHandler<K, V> handler) {
     if (isAtMostOnce) {
-      throw new IllegalStateException("batches are handled at least once: leave out atMostOnce()");
+      throw new IllegalStateException("batches are handled at least once: remove atMostOnce()");
     }
     Batching batching = new Batching(maxRecords, maxWait, bridges().batches(handler));
     WorkSettings settings = settings(inOrder("startBatches"));
@@ -304,13 +304,13 @@ public final class Consumption<K, V> {
           (isFinal == null
                   ? "records are tried " + retry.attempts() + " times"
                   : "some failures are not retried")
-              + ": say what becomes of them then, with deadLetters(TOPIC) or leaveOut()");
+              + ": choose what happens to failed records, with deadLetters(TOPIC) or leaveOut()");
     }
     reportIf(deadLetters != null && leavesOut, "leaveOut", "records go to the dead-letter topic");
     reportIf(
         canGiveUp && retry.attempts() == 0 && isFinal == null,
         deadLetters != null ? "deadLetters" : "leaveOut",
-        "a handler that fails is retried for ever, so only unreadable records get there. Add retry(Retry.FOREVER.times(N)) or noRetryIf");
+        "a failing handler is retried forever, so it applies only to unreadable records. Add retry(Retry.FOREVER.times(N)) or noRetryIf");
     boolean isMember = partitions.isEmpty();
     reportIf(
         !isMember && !sessionTimeout.equals(GroupSettings.SESSION_TIMEOUT),

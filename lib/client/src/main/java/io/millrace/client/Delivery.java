@@ -14,7 +14,7 @@ public final class Delivery {
     int attempt = HandlerCalls.attempt();
     if (attempt == 0) {
       throw new IllegalStateException(
-          "Delivery.attempt() is known only on the thread of a handler");
+          "Delivery.attempt() can only be called on a handler's thread");
     }
     return attempt;
   }

@@ -56,7 +56,7 @@ public final class Subscription implements AutoCloseable {
           .report(
               ClientEvent.Kind.SUBSCRIPTION_FAILED,
               "group '" + groupId + "'" + (partition == null ? "" : ", " + partition),
-              "the subscription cannot go on: " + reason.getMessage(),
+              "the subscription has failed: " + reason.getMessage(),
               reason);
     }
     lock.lock();
@@ -169,7 +169,7 @@ public final class Subscription implements AutoCloseable {
         throw failure;
       }
     } catch (InterruptedException e) {
-      throw new ClientException.Interrupted("waiting for the end of a subscription");
+      throw new ClientException.Interrupted("waiting for a subscription to end");
     } finally {
       lock.unlock();
     }

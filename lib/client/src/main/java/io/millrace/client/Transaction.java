@@ -43,7 +43,7 @@ public final class Transaction {
   public void done(String group, StoredRecord<?, ?> record) {
     if (groupId != null && !groupId.equals(group)) {
       throw new IllegalArgumentException(
-          "a transaction has offsets of one group; this one has those of " + groupId);
+          "a transaction can commit offsets for only one group, which is " + groupId);
     }
     groupId = group;
     offsets.merge(

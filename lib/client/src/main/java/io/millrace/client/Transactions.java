@@ -43,7 +43,7 @@ public final class Transactions implements AutoCloseable {
   public void run(Work work) throws Exception {
     CallbackScope.checkMayWait("a transaction");
     if (lock.isHeldByCurrentThread()) {
-      throw new IllegalStateException("a transaction cannot have another one inside");
+      throw new IllegalStateException("transactions cannot be nested");
     }
     lock.lock();
     try {

@@ -32,7 +32,7 @@ public final class AccessRules {
 
   /// Returns all ACLs.
   public List<AccessRule> list() {
-    String what = "listing access rules";
+    String what = "listing ACLs";
     DescribeAclsResponse response =
         cluster.atAny(
             what,
@@ -79,19 +79,19 @@ public final class AccessRules {
     return Arrays.stream(AccessRule.Resource.values())
         .filter(type -> type.id() == id)
         .findFirst()
-        .orElseThrow(() -> unknown("type of resource", id));
+        .orElseThrow(() -> unknown("resource type", id));
   }
 
   private static ClientException unknown(String what, byte id) {
     return ClientException.Refused.because(
-        "reading access rules",
+        "reading ACLs",
         ErrorCode.UNSUPPORTED_VERSION,
         "the cluster has a newer " + what + ": " + id);
   }
 
   /// Creates ACLs. Those that already exist are ignored.
   public void add(List<AccessRule> rules) {
-    String what = "adding access rules";
+    String what = "creating ACLs";
     CreateAclsResponse response =
         cluster.atAny(
             what,
@@ -125,7 +125,7 @@ public final class AccessRules {
 
   /// Deletes ACLs.
   public void remove(List<AccessRule> rules) {
-    String what = "removing access rules";
+    String what = "deleting ACLs";
     DeleteAclsResponse response =
         cluster.atAny(
             what,

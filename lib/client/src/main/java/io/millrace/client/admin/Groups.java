@@ -222,7 +222,7 @@ public final class Groups {
       throw ClientException.Refused.because(
           "moving the offsets of group '" + id + "'",
           error,
-          "it has members; stop them before, for they would go on from their own offsets");
+          "it has members; stop them first, or they would continue from their own offsets");
     }
   }
 

@@ -110,7 +110,7 @@ public final class Settings {
     if (!known.contains(node)) {
       throw new ClientException.Refused(
           ErrorCode.BROKER_ID_NOT_REGISTERED,
-          "there is no broker %d; those that are there are %s".formatted(node, known));
+          "there is no broker %d; the brokers are %s".formatted(node, known));
     }
     return cluster.at(node, what, request, type, error);
   }

@@ -285,7 +285,7 @@ public final class Cluster implements Closeable {
     Node known = metadata.view().nodes().get(node);
     if (known == null) {
       metadata.refresh();
-      throw new IOException("node " + node + " is not there");
+      throw new IOException("node " + node + " is unavailable");
     }
     return known.endpoint();
   }
@@ -322,7 +322,7 @@ public final class Cluster implements Closeable {
         failure = e;
       }
     }
-    throw failure == null ? new IOException("no node to ask") : failure;
+    throw failure == null ? new IOException("no node is known") : failure;
   }
 
   private List<Net.Endpoint> everyNode() {

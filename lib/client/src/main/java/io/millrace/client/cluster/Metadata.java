@@ -242,7 +242,7 @@ public final class Metadata implements Closeable {
       String reason =
           problem.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
               ? "there is no such topic"
-                  + (begun.contains(topic) ? ", and the cluster creates none by itself" : "")
+                  + (begun.contains(topic) ? ", and the cluster does not create topics automatically" : "")
               : null;
       return ClientException.Refused.because(named(topic), problem.code(), reason);
     } finally {
@@ -295,7 +295,7 @@ public final class Metadata implements Closeable {
         }
         if (host.clock().isPast(deadline)) {
           throw new ClientException.TimedOut(
-              "nobody describes " + named(topic) + ": " + whyNothingIsKnown(), false, lastFailure);
+              "no metadata for " + named(topic) + ": " + whyNothingIsKnown(), false, lastFailure);
         }
         host.clock().await(lock, changed, known != null ? soon.earlier(deadline) : deadline);
       }
@@ -308,7 +308,7 @@ public final class Metadata implements Closeable {
 
   @GuardedBy("lock")
   private String whyNothingIsKnown() {
-    return lastFailure == null ? "no answer yet" : String.valueOf(lastFailure.getMessage());
+    return lastFailure == null ? "no response yet" : String.valueOf(lastFailure.getMessage());
   }
 
   /// Applies a leader hint from an error response.
@@ -440,12 +440,12 @@ public final class Metadata implements Closeable {
         if (error == ErrorCode.NONE) {
           return new Answer(node, response);
         }
-        failure = new IOException(node + " does not describe the cluster: " + error);
+        failure = new IOException(node + " rejected the metadata request: " + error);
       } catch (IOException e) {
         failure = e;
       }
     }
-    throw failure == null ? new IOException("no node to ask") : failure;
+    throw failure == null ? new IOException("no node is known") : failure;
   }
 
   /// Returns the known brokers in rotating order, followed by the bootstrap addresses.

@@ -41,7 +41,7 @@ public record TopicView(String name, Uuid id, boolean isInternal, List<Partition
   public ClientException noPartition(int index) {
     return new ClientException.Refused(
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-        "topic '%s' has partitions 0 to %d; %d is none"
+        "topic '%s' has partitions 0 to %d; partition %d does not exist"
             .formatted(name, partitions.size() - 1, index));
   }
 

@@ -113,7 +113,7 @@ public abstract sealed class ClientException extends RuntimeException {
         String problem,
         @Nullable Throwable cause) {
       super(
-          "%s@%d %s. Reading can go on at offset %d".formatted(partition, offset, problem, next),
+          "%s@%d %s. Reading can resume at offset %d".formatted(partition, offset, problem, next),
           cause);
       this.topic = partition.topic();
       this.partition = partition.partition();

@@ -207,7 +207,7 @@ public final class Fetcher implements Closeable {
       } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
         cluster.host().tasks().start("reset " + feed.partition(), () -> reset(feed));
       } else if (error == ErrorCode.CORRUPT_MESSAGE) {
-        damaged(feed, new Intact.Damage("is damaged where it is stored", feed.position() + 1));
+        damaged(feed, new Intact.Damage("is damaged on the broker", feed.position() + 1));
       } else if (error.isRetriable()
           || error == ErrorCode.FENCED_LEADER_EPOCH
           || error == ErrorCode.UNKNOWN_TOPIC_ID
@@ -271,7 +271,7 @@ public final class Fetcher implements Closeable {
             case FAIL ->
                 throw new ClientException.Refused(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "%s has no offset %d any more, and no other place to go on was named"
+                    "%s no longer has offset %d, and no offset reset policy is set"
                         .formatted(feed.partition(), feed.position()));
           };
       if (offset == null) {

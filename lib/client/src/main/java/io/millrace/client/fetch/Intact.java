@@ -47,9 +47,9 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
     if (problem == null) {
       problem =
           switch (batch.status()) {
-            case COMPLETE, END -> "is not there";
-            case INCOMPLETE -> "has a batch without its end";
-            case CORRUPT_SIZE -> "has a batch of an impossible size";
+            case COMPLETE, END -> "is missing";
+            case INCOMPLETE -> "has an incomplete batch";
+            case CORRUPT_SIZE -> "has a batch with an invalid size";
             case LEGACY_MAGIC -> "is in the format of Apache Kafka before 0.11";
             case UNKNOWN_MAGIC -> "has a batch in the unknown format " + batch.magic();
           };
@@ -61,7 +61,7 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
   /// Returns why a batch cannot be the next one, or null if it can.
   private static @Nullable String problem(BatchCursor batch, Place place) {
     if (!batch.isCrcValid()) {
-      return "has a batch without the checksum of its bytes";
+      return "has a batch with a wrong checksum";
     }
     // Allow for records appended after the broker sampled the end offset: they are in this batch.
     long span = batch.lastOffsetDelta() + 1L;

@@ -281,7 +281,7 @@ final class NodeFetcher implements Closeable {
       if (to < from) {
         reportRewind(
             feed,
-            "its log has lost offsets %d to %d, which were read already. Reading goes on at %d"
+            "its log has lost offsets %d to %d, which were already read. Reading resumes at offset %d"
                 .formatted(to, from - 1, to));
         feed.sink().moved(feed, from, to);
       }

@@ -7,21 +7,21 @@ public enum Metric {
   RECORDS_SENT(true, "Records that were acknowledged."),
   BYTES_SENT(true, "Bytes of batches that were acknowledged, before compression."),
   SEND_FAILURES(true, "Records that could not be sent."),
-  BUFFERED_BYTES(false, "Bytes of records that wait for their acknowledgement."),
-  PRODUCE_REQUESTS(true, "Produce requests that were answered."),
-  PRODUCE_MICROS(true, "The time that these requests took, in microseconds."),
-  THROTTLE_MILLIS(true, "The time for which quotas have held the client back, in milliseconds."),
+  BUFFERED_BYTES(false, "Bytes of records awaiting acknowledgement."),
+  PRODUCE_REQUESTS(true, "Produce requests that got a response."),
+  PRODUCE_MICROS(true, "Total latency of produce requests, in microseconds."),
+  THROTTLE_MILLIS(true, "Total time throttled by quotas, in milliseconds."),
   RETRIES(true, "Requests and batches that failed and were retried."),
   BYTES_FETCHED(true, "Bytes of batches that were fetched."),
   RECORDS_HANDLED(true, "Records whose handler has returned."),
   HANDLER_MICROS(true, "The time spent in handlers, in microseconds."),
-  HANDLER_FAILURES(true, "Calls of handlers that threw an exception."),
+  HANDLER_FAILURES(true, "Handler calls that threw an exception."),
   DEAD_LETTERS(true, "Records that were sent to a dead-letter topic."),
-  RECORDS_LEFT_OUT(true, "Records that were left out after their last attempt."),
+  RECORDS_LEFT_OUT(true, "Records that were skipped after their last attempt."),
   COMMITS(true, "Offset commits that succeeded."),
   COMMIT_FAILURES(true, "Offset commits that failed."),
-  ASSIGNED_PARTITIONS(false, "Partitions that the subscriptions have now."),
-  LAG(false, "Offsets in these partitions that are not handled yet, as of the last fetch.");
+  ASSIGNED_PARTITIONS(false, "Partitions currently assigned to the subscriptions."),
+  LAG(false, "Total lag of the assigned partitions, as of the last fetch.");
 
   private final boolean isCounter;
   private final String description;

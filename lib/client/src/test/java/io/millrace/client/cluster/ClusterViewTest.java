@@ -38,7 +38,7 @@ final class ClusterViewTest {
     assertThat(leader(view.with(view(OLD, 2, 4)))).isEqualTo(1);
   }
 
-  /// The epochs of a topic that was made anew begin anew.
+  /// A recreated topic restarts its leader epochs.
   @Test
   void aLeaderOfADeletedTopicDoesNotLeadTheNewOne() {
     ClusterView view = view(OLD, 1, 20).with(view(NEW, 1, 0));

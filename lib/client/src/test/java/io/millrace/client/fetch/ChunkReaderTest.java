@@ -23,7 +23,7 @@ final class ChunkReaderTest {
     return batch.build();
   }
 
-  /// What follows it cannot be told from something else.
+  /// The rest of the batch cannot be parsed reliably.
   @Test
   void aDamagedRecordCostsTheRestOfItsBatchAndNoMore() {
     ByteBuffer first = batch(0);
@@ -31,7 +31,7 @@ final class ChunkReaderTest {
     first.put(second, (byte) (first.get(second) - 2));
     BatchCursor header = RecordBatches.over(first);
     assertThat(header.next()).isTrue();
-    header.setProducer(-1, (short) -1, -1); // which makes the checksum right
+    header.setProducer(-1, (short) -1, -1); // recomputes the checksum
     ByteBuffer both = ByteBuffer.allocate(2 * first.remaining()).put(first).put(batch(3)).flip();
 
     Sink sink =

@@ -31,7 +31,7 @@ final class FetchSessionTest {
     return feed;
   }
 
-  /// Returns who hears that the topic is there.
+  /// Returns the feeds whose topic the fetch confirms.
   private List<PartitionFeed> read(PartitionFeed feed) {
     FetchRequest request = session.add(FetchRequest.builder(), List.of(feed), cluster).build();
     assertThat(request.forgottenTopicsData()).isEmpty();
@@ -39,7 +39,7 @@ final class FetchSessionTest {
     return session.named();
   }
 
-  /// Otherwise it would not notice later that the topic was made anew.
+  /// Otherwise the new feed would not detect a later recreation of the topic.
   @Test
   void whoTakesOverAnIdlePartitionHearsThatItIsThere() {
     PartitionFeed first = feed();

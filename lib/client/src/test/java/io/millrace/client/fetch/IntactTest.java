@@ -39,8 +39,8 @@ final class IntactTest {
     assertThat(read(105, false).next()).as("the last batch is there in part").isEqualTo(120);
   }
 
-  /// Whichever bit of a header is damaged, but for those of the leader epoch, which does not say
-  /// where reading goes on.
+  /// Flips every header bit except those of the leader epoch, which does not affect the next fetch
+  /// offset.
   @Test
   void noDamageToAHeaderLeadsPastRecords() {
     int size = bytes.remaining() / 3;
@@ -71,6 +71,6 @@ final class IntactTest {
   void behindTheLastBatchTheNextOffsetIsTried() {
     bytes.limit(bytes.remaining() / 3).put(30, (byte) 1);
     assertThat(read(100, false).damage())
-        .isEqualTo(new Intact.Damage("has a batch without the checksum of its bytes", 101));
+        .isEqualTo(new Intact.Damage("has a batch with a wrong checksum", 101));
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A member that monitors its topics. It subscribes to new topics that match a pattern, and reports
 /// missing topics, for which the group protocol returns no error, only an empty assignment.
 public final class Subscriber implements Membership {
-  /// Limits listing all topics to 1% of the time, however many there are.
+  /// Limits listing all topics to 1% of the time, with pauses of at most 12 discovery intervals.
   private static final int PAUSE_FACTOR = 100;
 
   private final Cluster cluster;
@@ -109,7 +109,7 @@ public final class Subscriber implements Membership {
     if (absent.isEmpty()) {
       missing.end();
     } else {
-      missing.retry(absent + " do not exist, or this client may not read them", null);
+      missing.retry(absent + " do not exist, or this client lacks permission to read them", null);
     }
     return !absent.isEmpty();
   }

@@ -32,8 +32,8 @@ public final class CallbackScope {
     if (isInside()) {
       throw new IllegalStateException(
           call
-              + " would block the thread of the client that runs this callback, and that it waits"
-              + " for. Use sendAsync, or pass the work to another thread, as with thenRunAsync");
+              + " would block the client thread that runs this callback, which would cause a"
+              + " deadlock. Use sendAsync, or move the work to another thread with thenRunAsync");
     }
   }
 }

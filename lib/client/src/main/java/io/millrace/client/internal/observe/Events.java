@@ -80,7 +80,7 @@ public final class Events {
       CallbackScope.run(() -> listener.onEvent(event));
     } catch (Throwable e) {
       if (limiter.admit("listener " + className(e), "") != null) {
-        log(Level.ERROR, "the listener of the client failed", e);
+        log(Level.ERROR, "the client's listener failed", e);
       }
     }
   }

@@ -49,7 +49,7 @@ final class BufferMemory {
         clock.await(lock, released, deadline);
       }
     } catch (InterruptedException e) {
-      throw new ClientException.Interrupted("waiting for room to send a record");
+      throw new ClientException.Interrupted("waiting for buffer space to send a record");
     } finally {
       waiting.decrementAndGet();
       lock.unlock();
@@ -62,7 +62,7 @@ final class BufferMemory {
 
   ClientException full() {
     return new ClientException.BufferFull(
-        "%d bytes of records wait to be sent, and no more may (bufferBytes)".formatted(limit));
+        "the send buffer of %d bytes is full (bufferBytes)".formatted(limit));
   }
 
   void release(long bytes) {

@@ -396,7 +396,7 @@ final class NodeSender implements Closeable {
     TopicPartition partition = shipment.queue().partition();
     PartitionProduceResponse answer = answers.get(partition);
     if (answer == null) {
-      return Outcome.lost(node.endpoint() + " does not say what became of it");
+      return Outcome.lost(node.endpoint() + " omitted the partition from its response");
     }
     if (answer.currentLeader().leaderId() >= 0) {
       cluster

@@ -524,7 +524,7 @@ final class PartitionQueue {
       while (!batches.isEmpty() && clock.isPast(batches.element().deadline)) {
         Batch late = batches.removeFirst();
         String why =
-            late.mayBeStored ? "an attempt to send it got no answer" : "its leader did not take it";
+            late.mayBeStored ? "an attempt to send it got no response" : "its leader did not accept it";
         fail(
             late,
             new ClientException.TimedOut(

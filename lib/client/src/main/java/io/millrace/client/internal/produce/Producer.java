@@ -148,7 +148,7 @@ public final class Producer implements Closeable {
       return;
     }
     try {
-      CallbackScope.checkMayWait("waiting for room in the buffer");
+      CallbackScope.checkMayWait("waiting for buffer space");
       memory.take(record.size(), cluster.host().clock().deadlineIn(settings.deliveryTimeout()));
     } catch (RuntimeException e) {
       record.span().end(e);
@@ -234,7 +234,7 @@ public final class Producer implements Closeable {
     topic.update(
         view,
         new ClientException.Aborted(
-            "topic '" + topic.name() + "' was deleted, and made anew under its name", null));
+            "topic '" + topic.name() + "' was deleted and recreated", null));
     lookUpIfNeeded(topic);
   }
 

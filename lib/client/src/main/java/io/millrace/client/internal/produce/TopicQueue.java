@@ -278,7 +278,7 @@ final class TopicQueue {
             return refusal;
           }
           return new ClientException.TimedOut(
-              "nobody described topic '" + name + "' in time", false, null);
+              "no metadata for topic '" + name + "' arrived in time", false, null);
         });
   }
 

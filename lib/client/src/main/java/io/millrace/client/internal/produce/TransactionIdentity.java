@@ -131,7 +131,7 @@ final class TransactionIdentity implements Identity {
 
   @Override
   public void replace(ProducerId used) {
-    throw new IllegalStateException("the coordinator gives out the epochs of transactions");
+    throw new IllegalStateException("the coordinator assigns the epochs of transactional producers");
   }
 
   @Override

@@ -133,7 +133,7 @@ public final class MetricsPush implements AutoCloseable {
 
   private static void check(short errorCode) throws IOException {
     if (errorCode != ErrorCode.NONE.code()) {
-      throw new IOException("the cluster answers " + ErrorCode.forCode(errorCode));
+      throw new IOException("the cluster returned " + ErrorCode.forCode(errorCode));
     }
   }
 

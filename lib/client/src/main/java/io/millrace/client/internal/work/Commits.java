@@ -126,7 +126,7 @@ final class Commits {
     } catch (ClientException.Refused e) {
       if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
         cluster.metadata().refresh();
-        throw new ClientException.Aborted(partition + " is not there", e);
+        throw new ClientException.Aborted(partition + " does not exist", e);
       }
       throw e;
     }

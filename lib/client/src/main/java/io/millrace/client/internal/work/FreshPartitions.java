@@ -77,7 +77,7 @@ final class FreshPartitions {
                 .host()
                 .tasks()
                 .start(
-                    "begin what " + leader + " leads",
+                    "start partitions of leader " + leader,
                     () -> {
                       if (stop.await(cluster.pause(failures))) {
                         return;

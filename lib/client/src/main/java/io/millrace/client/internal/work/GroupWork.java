@@ -83,7 +83,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         cluster
             .host()
             .tasks()
-            .start("begin " + held.partition + " anew", () -> GroupWork.this.beginAnew(held, last));
+            .start("restart " + held.partition, () -> GroupWork.this.beginAnew(held, last));
       }
     }
 

@@ -184,7 +184,7 @@ public final class HandlerCalls {
           .report(
               Kind.DEAD_LETTER_FAILED,
               subject(record),
-              "offset %d cannot be written to the dead-letter topic, and waits until it can: %s"
+              "offset %d cannot be written to the dead-letter topic, and will be retried: %s"
                   .formatted(record.offset(), failure.getMessage()),
               failure);
       if (!backoff.await(Retry.FOREVER.pause(failures))) {

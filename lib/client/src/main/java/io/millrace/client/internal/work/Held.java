@@ -181,7 +181,7 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
       return; // The transaction still commits, without the offset.
     }
     if (origin.isReplaced()) {
-      throw new ClientException.Aborted(partition + " belongs to another topic by now", null);
+      throw new ClientException.Aborted(partition + " now belongs to a recreated topic", null);
     }
     commits.commit(transaction, partition, doneTo(origin.inLog(offset)));
   }

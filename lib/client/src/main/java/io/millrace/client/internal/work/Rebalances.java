@@ -45,7 +45,7 @@ final class Rebalances {
 
   void lost(List<Held> taken) {
     String text =
-        "this member is out of the group, and others may handle again what it has not committed of ";
+        "this member is out of the group, and others may handle the uncommitted records of ";
     tell(Kind.PARTITIONS_LOST, text, "onLost", handlers.lost(), taken);
   }
 

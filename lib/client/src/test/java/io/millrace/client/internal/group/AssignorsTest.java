@@ -18,8 +18,8 @@ final class AssignorsTest {
   private static final SortedMap<String, Integer> TOPICS =
       new TreeMap<>(Map.of("a", 7, "b", 3, "c", 12));
 
-  /// Members come and go. Each partition has one owner that wants it, the loads are even, and
-  /// nobody loses a partition without need.
+  /// As members join and leave, each partition has one subscribed owner, the load is balanced, and
+  /// no partition moves unnecessarily.
   @Test
   void stickyAssignmentsAreEvenAndStay() {
     for (int seed = 0; seed < 100; seed++) {
@@ -51,7 +51,7 @@ final class AssignorsTest {
     }
   }
 
-  /// A partition goes to its next owner only when the last one has given it up.
+  /// A partition is reassigned only after its previous owner has released it.
   @Test
   void theCooperativeFormTakesTwoSteps() {
     Assignor assignor = new StickyAssignor(true);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What reaches the log, and what only the listener gets.
+/// Which events are logged, and which only reach the listener.
 final class EventsTest {
   private final StoppedClock clock = new StoppedClock();
   private final List<ClientEvent> heard = new ArrayList<>();
@@ -99,7 +99,7 @@ final class EventsTest {
     for (int i = 0; i < 5; i++) {
       events.report(Kind.COMMIT_FAILED, "group", "failed", null);
     }
-    assertThat(lines()).containsExactly("the listener of the client failed");
+    assertThat(lines()).containsExactly("the client's listener failed");
   }
 
   private void retryFor(Trouble trouble, int seconds) {

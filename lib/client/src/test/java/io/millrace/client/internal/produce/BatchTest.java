@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class BatchTest {
-  /// Whatever came to the second one would take the numbers of the next batch.
+  /// Records added to the second half would reuse the next batch's sequence numbers.
   @Test
   void halvesOfANumberedBatchTakeNoMoreRecords() {
     Batch batch = new Batch(Compression.NONE, false, 100, Deadline.NEVER);

@@ -4,7 +4,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Who sends the batches of a test.
+/// A producer identity for tests.
 class KnownIdentity implements Identity {
   @Override
   public ProducerId current() {

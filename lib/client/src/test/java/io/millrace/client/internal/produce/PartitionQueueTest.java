@@ -38,7 +38,7 @@ final class PartitionQueueTest {
         clock);
   }
 
-  /// Sends records in batches of one. Returns how many were on their way at a time.
+  /// Sends records in batches of one. Returns how many were in flight at a time.
   private List<Integer> send(int records) {
     queue.moveTo(this);
     for (int i = 0; i < records; i++) {
@@ -56,7 +56,7 @@ final class PartitionQueueTest {
     return atOnce;
   }
 
-  /// The partition has forgotten the producer by then, and would take its second batch before the
+  /// The broker has expired the producer by then, and could accept its second batch before the
   /// first.
   @Test
   void theFirstBatchAfterALongSilenceGoesAlone() {
@@ -67,7 +67,7 @@ final class PartitionQueueTest {
     assertThat(send(3)).containsExactly(1, 2);
   }
 
-  /// It is found by halving its batch again and again.
+  /// The record is isolated by splitting its batch repeatedly.
   @Test
   void aRecordThatIsTooLargeMakesNoSmallBatchesOfTheOthers() {
     int limit = 10_000;
@@ -92,7 +92,7 @@ final class PartitionQueueTest {
     assertThat(Objects.requireNonNull(large.take(this)).batch().count()).isEqualTo(100);
   }
 
-  /// By its name it would get into the next topic.
+  /// A retry by topic name could reach a recreated topic.
   @Test
   void whatIsOnItsWayToADeletedTopicIsNotSentAgain() {
     queue.moveTo(this);
@@ -107,7 +107,7 @@ final class PartitionQueueTest {
     assertThat(receipts).allMatch(CompletableFuture::isCompletedExceptionally);
   }
 
-  /// Has two batches sent at the same time, after one that was stored.
+  /// Puts two batches in flight, after one that was stored.
   private List<Batch> sendTwo(PartitionQueue to) {
     to.moveTo(this);
     for (int i = 0; i < 3; i++) {
@@ -143,7 +143,7 @@ final class PartitionQueueTest {
     assertThat(List.of(next(inTransaction).batch(), next(inTransaction).batch())).isEqualTo(sent);
   }
 
-  /// Another partition has used up the epochs of the id.
+  /// Another partition has exhausted the producer id's epochs.
   @Test
   void aBatchThatMayBeStoredKeepsItsProducerId() {
     long[] id = {7};
@@ -164,15 +164,15 @@ final class PartitionQueueTest {
     assertThat(again.batch().sequence).isEqualTo(1);
   }
 
-  /// Sends two batches whose answers are lost, and then sends them again.
+  /// Sends two batches whose responses are lost, and then retries them.
   private List<Batch> repeatTwo() {
     sendTwo(queue).forEach(batch -> queue.returned(batch, Outcome.lost("cut off"), false));
     queue.resume();
     return List.of(next(queue).batch(), next(queue).batch());
   }
 
-  /// After a restart, Apache Kafka knows only the last batch of a producer. To send the one before
-  /// it under a new epoch would store it twice.
+  /// After a restart, Apache Kafka knows only a producer's last batch. Resending the previous one
+  /// under a new epoch would store it twice.
   @Test
   void aRepeatedBatchThatIsOutOfOrderMayBeStored() {
     List<Batch> sent = repeatTwo();

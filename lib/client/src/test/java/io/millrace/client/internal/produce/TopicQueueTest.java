@@ -40,7 +40,7 @@ final class TopicQueueTest {
     }
   }
 
-  /// Whoever commits a transaction waits for all records, and then looks whether one has failed.
+  /// A transaction commit waits for all records, and then checks whether any has failed.
   @Test
   void aRecordCountsAsUnfinishedUntilItsFailureIsKnown() {
     CompletableFuture<Receipt> receipt = new CompletableFuture<>();
@@ -63,7 +63,7 @@ final class TopicQueueTest {
     return batch.sequence;
   }
 
-  /// The partition would take a batch with a number that it has had for a repetition, and drop it.
+  /// The broker would drop a batch with a reused sequence number as a duplicate.
   @Test
   void numbersGoOnAlthoughANodeThatIsBehindHidesTheTopic() {
     Uuid id = new Uuid(1, 2);

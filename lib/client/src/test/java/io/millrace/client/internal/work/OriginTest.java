@@ -11,7 +11,7 @@ final class OriginTest {
   private static final Uuid SECOND = new Uuid(1, 2);
   private static final Uuid THIRD = new Uuid(1, 3);
 
-  /// Otherwise what was sent in a transaction would count without them, and again with the records
+  /// Otherwise a transaction's output would commit without these offsets, and be produced again
   /// after the restart.
   @Test
   void offsetsBeforeALostEndStillMeanSomething() {
@@ -30,7 +30,7 @@ final class OriginTest {
     assertThat(new Origin(FIRST, SECOND, new Done(FIRST, 150)).isGone()).isTrue();
   }
 
-  /// Clusters take no commit for a topic that is deleted.
+  /// Clusters reject commits for a deleted topic.
   @Test
   void aTopicThatWasMadeAnewTwiceIsTheLast() {
     assertThat(new Origin(FIRST, THIRD, new Done(SECOND, 0)).successor()).isEqualTo(THIRD);

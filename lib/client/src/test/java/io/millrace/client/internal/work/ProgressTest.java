@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 final class ProgressTest {
-  /// Beside a set of what is not done.
+  /// Compares with a plain set of unfinished offsets.
   @Test
   void nothingIsDoneBeforeAllBeforeIt() {
     for (int seed = 0; seed < 200; seed++) {
