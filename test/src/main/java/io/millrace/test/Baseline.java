@@ -21,18 +21,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/// The topics and groups that a broker has before a test, and the way back to them under clients
-/// that keep running. A full [TestBroker#reset] would break such clients: consumers would keep
-/// positions in logs that begin at 0 again, and producers their ids, which others would get too.
+/// Records a broker's topics and groups before a test, and restores them while clients keep
+/// running. A full [TestBroker#reset] would break such clients: consumers would keep their
+/// positions in logs that restart at offset 0, and producers would keep ids that the broker hands
+/// out again.
 final class Baseline {
-  /// How long groups get for the records that a test has left, which the next test must not see.
+  /// How long groups get to consume a test's leftover records, which the next test must not see.
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   private static final String POLICY = "cleanup.policy";
 
   private final TestBroker broker;
 
-  /// By id, since one of several brokers may still list a topic that the last test has used.
+  /// Keyed by id, because a broker in a cluster may still list a topic from the previous test.
   private final Set<Uuid> topics = new HashSet<>();
 
   private final Set<String> assigned = new TreeSet<>();
@@ -61,7 +62,7 @@ final class Baseline {
           admin().groups().delete(group.id());
         }
       } catch (ClientException.Refused e) {
-        // It has got a member or has gone meanwhile, or it is no consumer group.
+        // The group has gained a member or was deleted in the meantime, or is not a consumer group.
         active.add(group.id());
       }
     }
@@ -90,20 +91,20 @@ final class Baseline {
     }
   }
 
-  /// Kafka Streams names its own topics after its group.
+  /// Kafka Streams names its internal topics after its group.
   private static boolean isOfStreams(String topic, String group) {
     return topic.startsWith(group + "-")
         && (topic.endsWith("-changelog") || topic.endsWith("-repartition"));
   }
 
-  /// Keeps the topics that the members of a group read. Returns false if it has no members.
+  /// Keeps the topics that a group's members consume. Returns false if the group is empty.
   private boolean keep(String group, Deadline drained) {
     var members = admin().groups().describe(group).members();
     List<TopicPartition> partitions =
         members.stream().flatMap(member -> member.partitions().stream()).toList();
     partitions.forEach(partition -> assigned.add(partition.topic()));
     if (!partitions.isEmpty()) {
-      // A listener that is stuck, or never commits, is no failure of the test.
+      // A listener that is stuck or never commits must not fail the test.
       var _ = broker.awaitCommitted(group, admin().offsets().end(partitions), drained);
     }
     return !members.isEmpty();
@@ -119,7 +120,7 @@ final class Baseline {
     }
   }
 
-  /// Records can be deleted only while the policy of their topic allows it.
+  /// Records can be deleted only while the topic's cleanup policy includes `delete`.
   private void emptyCompacted(String topic, Map<TopicPartition, Long> ends) {
     Optional<String> own =
         admin().settings().of(SettingsOf.TOPIC, topic).stream()
@@ -131,7 +132,7 @@ final class Baseline {
         .change(SettingsOf.TOPIC, topic, Map.of(POLICY, Optional.of("compact,delete")));
     try {
       Deadline deadline = broker.observer().in(TestBroker.PATIENCE);
-      // Leaders hear of the change a moment later.
+      // The change takes a moment to reach the leaders.
       if (!broker.await(() -> trim(ends), deadline)) {
         throw new AssertionError(
             "the records of the compacted topic " + topic + " were not deleted");
@@ -141,7 +142,7 @@ final class Baseline {
     }
   }
 
-  /// Returns false if the policy of the topic forbids it.
+  /// Returns false if the topic's cleanup policy forbids deleting records.
   private boolean trim(Map<TopicPartition, Long> ends) {
     try {
       admin().topics().trim(ends);

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// Gives each class with [MillraceTest] its broker, and empties that after each test. It uses only
-/// what JUnit 5.10 and JUnit 6 both have.
+/// Provides the broker for each class with [MillraceTest], and cleans it after each test. Uses only
+/// APIs common to JUnit 5.10 and JUnit 6.
 final class BrokerExtension
     implements TestInstancePreConstructCallback,
         BeforeAllCallback,
@@ -28,12 +28,12 @@ final class BrokerExtension
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(BrokerExtension.class);
 
-  /// The broker of a class, and of the nested classes that ask for the same.
+  /// The broker of a class, shared with nested classes that have the same specification.
   ///
   /// @param spring null if the class does not run with Spring
   private record Fixture(BrokerSpec spec, TestBroker broker, @Nullable SpringContext spring) {}
 
-  /// With one instance for all tests, Spring loads its context before [#beforeAll].
+  /// With the per-class test lifecycle, Spring loads its context before [#beforeAll].
   @Override
   public void preConstructTestInstance(
       TestInstanceFactoryContext factory, ExtensionContext context) {
@@ -77,7 +77,7 @@ final class BrokerExtension
   public void afterAll(ExtensionContext context) {
     Fixture fixture = stored(context);
     if (fixture != null && fixture.spring == null && !fixture.spec.topics().isEmpty()) {
-      // The topics are still there if no test has run.
+      // The topics still exist if no test has run.
       fixture.broker.reset();
     }
     if (stored(context.getParent().orElseThrow()) == null) {
@@ -115,7 +115,7 @@ final class BrokerExtension
     return fixture;
   }
 
-  /// The test class, and then those that enclose it.
+  /// Returns the test class, followed by its enclosing classes.
   private static List<Class<?>> classes(ExtensionContext context) {
     List<Class<?>> classes = new ArrayList<>();
     context.getTestClass().ifPresent(classes::add);

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What a [MillraceTest] asks for.
+/// The broker configuration that a [MillraceTest] specifies.
 record BrokerSpec(int brokers, List<NewTopic> topics, Map<String, String> settings) {
   /// For a class that has the extension without the annotation.
   static final BrokerSpec DEFAULT = new BrokerSpec(1, List.of(), Map.of());

@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Responses that carry an injected error where the API has one for each group, key or topic of a
-/// request, and none for the whole.
+/// Builds responses with an injected error for APIs that have an error code per group, key or
+/// topic, but no top-level one.
 final class ErrorResponses {
   private ErrorResponses() {}
 

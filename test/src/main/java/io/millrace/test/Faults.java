@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 final class Faults {
   /// A fault that replaces or precedes the handling of a request.
   sealed interface Fault {
-    /// It is refused with this error.
+    /// The request is rejected with this error.
     record Refusal(ErrorCode error) implements Fault {}
 
-    /// It is handled after this time.
+    /// The request is handled after this delay.
     record Delay(Duration time) implements Fault {}
 
     /// The connection is closed, and the request is not handled.
     record Disconnect() implements Fault {}
 
-    /// It is handled, and the connection is closed in place of an answer.
+    /// The request is handled, but the connection is closed instead of sending the response.
     record LostAnswer() implements Fault {}
   }
 
@@ -41,13 +41,13 @@ final class Faults {
   @GuardedBy("lock")
   private int round;
 
-  /// Whether the next member that is heard of has to rejoin.
+  /// Whether the next member to send a heartbeat must rejoin.
   @GuardedBy("lock")
   private boolean isRebalancing;
 
   void add(ApiKey api, Fault fault, int times) {
     if (times < 1) {
-      throw new IllegalArgumentException("a fault happens once or more, not " + times + " times");
+      throw new IllegalArgumentException("a fault must happen at least once, not " + times + " times");
     }
     lock.lock();
     try {
@@ -69,7 +69,7 @@ final class Faults {
     }
   }
 
-  /// The fault for a request that has come; null if it has none.
+  /// Takes the fault for an incoming request; null if there is none.
   @Nullable Fault next(ApiKey api) {
     lock.lock();
     try {
@@ -88,7 +88,7 @@ final class Faults {
     }
   }
 
-  /// How many have not happened yet.
+  /// Returns the number of pending faults.
   int left() {
     lock.lock();
     try {
@@ -98,7 +98,7 @@ final class Faults {
     }
   }
 
-  /// Changes when nothing is to go wrong any more.
+  /// Returns a counter that changes whenever the faults are cleared.
   int round() {
     lock.lock();
     try {
@@ -108,10 +108,10 @@ final class Faults {
     }
   }
 
-  /// Waits until a time, or until nothing is to go wrong any more: a broker that ends waits for the
-  /// requests that it has.
+  /// Waits until the deadline or until the faults are cleared, because a stopping broker waits for
+  /// its requests in progress.
   ///
-  /// @param begun the round before the fault was taken, which may be over by now
+  /// @param begun the round before the fault was taken, which may already be over
   void await(Clock clock, Deadline deadline, int begun) throws InterruptedException {
     lock.lock();
     try {

@@ -13,9 +13,10 @@ import io.millrace.protocol.message.FetchRequest;
 import io.millrace.test.Faults.Fault;
 import java.io.IOException;
 
-/// Has requests go wrong before they get to their handler.
+/// Injects faults into requests before they reach their handler.
 final class FaultyHandler<Q extends ApiMessage> implements HandlerDecorator<Q> {
-  /// The client id by which the test broker looks at itself. Faults are not meant for that.
+  /// The client id that the test broker uses to inspect itself. Its requests are exempt from
+  /// faults.
   static final String OBSERVER = "millrace-test-observer";
 
   private final ApiHandler<Q> inner;
@@ -50,15 +51,15 @@ final class FaultyHandler<Q extends ApiMessage> implements HandlerDecorator<Q> {
         faults.await(clock, clock.deadlineIn(time), round);
         yield inner.handle(request, context);
       }
-      case Fault.Disconnect() -> new Reply.Close("the test wants it");
+      case Fault.Disconnect() -> new Reply.Close("the test injected a disconnect");
       case Fault.LostAnswer() -> {
         drop(inner.handle(request, context));
-        yield new Reply.Close("the test wants the answer to be lost");
+        yield new Reply.Close("the test injected a lost response");
       }
     };
   }
 
-  /// Faults are meant for clients, and other brokers use two of their APIs.
+  /// Faults are meant for clients, but brokers also send two of the client APIs.
   private static boolean isFromBroker(ApiMessage request, RequestContext context) {
     return (request instanceof FetchRequest fetch && Followers.idOf(fetch) >= 0)
         || (request instanceof ApiVersionsRequest && context.clientId().matches("node-\\d+"));

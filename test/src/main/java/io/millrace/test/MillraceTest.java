@@ -8,28 +8,28 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/// Gives the tests of a class a [TestBroker], empty before each of them. Test methods may have it
-/// as a parameter. Classes with as many brokers and without [#settings] share them, on the same
-/// addresses. It needs JUnit 5.10 or later.
+/// Provides a [TestBroker] to the tests of a class, and empties it before each test. Test methods
+/// can declare it as a parameter. Classes with the same broker count and without [#settings] share
+/// the brokers and their addresses. Requires JUnit 5.10 or later.
 ///
-/// Classes that run in parallel wait for each other, since one would empty the broker of the other.
+/// Annotated classes never run in parallel, because one would empty the other's broker.
 ///
-/// The address is also in the system properties `spring.kafka.bootstrap-servers` and
-/// `spring.embedded.kafka.brokers`, where Spring looks for it. Each application context of Spring
-/// has a broker of its own, which keeps running between tests: the topics and groups of the
-/// application stay, and only their records are deleted.
+/// The address is also published in the system properties `spring.kafka.bootstrap-servers` and
+/// `spring.embedded.kafka.brokers`, where Spring finds it. Each Spring application context has its
+/// own broker, which keeps running between tests: the application's topics and groups stay, and
+/// only their records are deleted.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
 @ExtendWith(BrokerExtension.class)
 @ResourceLock("io.millrace.test.TestBroker")
 public @interface MillraceTest {
-  /// How many brokers there are, so that leaders can be moved and brokers killed.
+  /// The number of brokers. Use several to move leaders and kill brokers.
   int brokers() default 1;
 
-  /// Topics that exist before each test, as `NAME` or `NAME:PARTITIONS`.
+  /// The topics to create before each test, as `NAME` or `NAME:PARTITIONS`.
   String[] topics() default {};
 
-  /// Settings of the brokers, as `NAME=VALUE`.
+  /// Broker settings, as `NAME=VALUE`.
   String[] settings() default {};
 }

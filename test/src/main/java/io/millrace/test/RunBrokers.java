@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// The brokers of one run of JUnit. Its store closes them: before JUnit 5.13 only as a
-/// `CloseableResource`, later as an `AutoCloseable`. The classes that use them run one at a time.
+/// The brokers of one JUnit run. JUnit's store closes them: as a `CloseableResource` before JUnit
+/// 5.13, and as an `AutoCloseable` since. The classes that use them run one at a time.
 @SuppressWarnings("deprecation")
 final class RunBrokers implements AutoCloseable, ExtensionContext.Store.CloseableResource {
   /// A broker with the application context that was started with its address.
@@ -17,15 +17,15 @@ final class RunBrokers implements AutoCloseable, ExtensionContext.Store.Closeabl
   private final List<Bound> bound = new ArrayList<>();
   private final List<TestBroker> running = new ArrayList<>();
 
-  /// The broker for a class without Spring.
+  /// Returns the broker for a class without Spring.
   TestBroker plain(BrokerSpec spec) {
     return spec.settings().isEmpty()
         ? sharedByCount.computeIfAbsent(spec.brokers(), _ -> start(spec))
         : start(spec);
   }
 
-  /// The broker for a class with Spring. Contexts do not share one, because the listeners of a
-  /// context that waits in the cache would take partitions from those under test.
+  /// Returns the broker for a class with Spring. Contexts do not share a broker, because a cached
+  /// context's listeners would take partitions from the context under test.
   TestBroker behind(SpringContext spring, BrokerSpec spec) {
     Object context = spring.cached();
     for (Bound each : bound) {
@@ -34,7 +34,8 @@ final class RunBrokers implements AutoCloseable, ExtensionContext.Store.Closeabl
       }
     }
     if (context != null) {
-      // The annotation is no part of Spring's cache key, so this context has another address.
+      // The annotation is not part of Spring's cache key, so the cached context has another
+      // address.
       spring.discard();
     }
     return start(spec);
@@ -63,7 +64,7 @@ final class RunBrokers implements AutoCloseable, ExtensionContext.Store.Closeabl
     unused.forEach(TestBroker::close);
   }
 
-  /// Closes the application contexts first. Their clients would wait for a broker that is gone.
+  /// Closes the application contexts first, or their clients would wait for a stopped broker.
   @Override
   public void close() {
     bound.forEach(each -> each.spring.discard());

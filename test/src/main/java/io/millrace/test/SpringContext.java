@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// The application context of a test class in Spring's cache. Spring is called by reflection, so
-/// that the test kit needs no version of it.
+/// A test class's application context in Spring's cache. Spring is called by reflection, so that
+/// the test kit does not depend on it.
 final class SpringContext {
   private static final String PACKAGE = "org.springframework.test.context.";
 
@@ -27,7 +27,7 @@ final class SpringContext {
 
   /// Returns null if the class does not run with Spring. No context is loaded.
   ///
-  /// @param classes the test class, and then those that enclose it
+  /// @param classes the test class, followed by its enclosing classes
   static @Nullable SpringContext of(List<Class<?>> classes) {
     boolean hasSpring =
         classes.stream()

@@ -33,9 +33,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A broker in the process of a test, for Kafka clients in any language. It has a port of its own,
-/// begins empty, keeps its data in memory where it can, and does what real brokers do; only when a
-/// test asks for it, requests go wrong and time passes.
+/// An embedded broker for tests, usable by Kafka clients in any language. It listens on its own
+/// port, starts empty, and keeps its data in memory where possible. It behaves like a real broker,
+/// except that a test can inject faults and advance its clock.
 ///
 /// ```java
 /// try (TestBroker broker = TestBroker.start()) {
@@ -71,14 +71,14 @@ public final class TestBroker implements AutoCloseable {
   private final TestEntropy entropy = new TestEntropy();
   private final TestNodes nodes;
 
-  /// Ends a broker that no test has closed. Its data would stay in memory until the machine starts
-  /// again.
+  /// A shutdown hook that stops an unclosed broker, whose data would otherwise stay in memory until
+  /// the next reboot.
   final Thread leftOver = new Thread(this::end, "left-over test broker");
 
   private @Nullable Path directory;
   private @Nullable Client client;
 
-  /// Looks for what a test waits for, and leaves the faults to the program under test.
+  /// Polls for the conditions that a test waits for, without consuming the injected faults.
   private @Nullable Client observer;
 
   private TestBroker(int count, Map<String, String> settings) {
@@ -92,17 +92,17 @@ public final class TestBroker implements AutoCloseable {
             handler -> new FaultyHandler<>(handler, faults, clock));
   }
 
-  /// Starts a broker on a free port of this machine.
+  /// Starts a broker on a free local port.
   public static TestBroker start() {
     return start(Map.of());
   }
 
-  /// The same with settings, such as `num.partitions`.
+  /// Starts a broker with settings, such as `num.partitions`.
   public static TestBroker start(Map<String, String> settings) {
     return start(1, settings);
   }
 
-  /// Starts a cluster of several brokers with the ids 1 and up. Topics have up to three replicas.
+  /// Starts a cluster of brokers with ids from 1. Topics have up to three replicas.
   public static TestBroker start(int brokers, Map<String, String> settings) {
     TestBroker broker = new TestBroker(brokers, settings);
     Runtime.getRuntime().addShutdownHook(broker.leftOver);
@@ -135,17 +135,17 @@ public final class TestBroker implements AutoCloseable {
     }
   }
 
-  /// Where its data are; null if it has ended.
+  /// The data directory; null once the broker has stopped.
   @Nullable Path directory() {
     return directory;
   }
 
-  /// The addresses for `bootstrap.servers`. They stay the same over [#reset].
+  /// Returns the addresses for `bootstrap.servers`. They stay the same across [#reset].
   public String bootstrap() {
     return nodes.bootstrap();
   }
 
-  /// A client of this broker, which lives as long as it does, or until [#reset].
+  /// Returns a client of this broker. It is closed with the broker, and by [#reset].
   public Client client() {
     Client known = client;
     if (known == null) {
@@ -166,38 +166,39 @@ public final class TestBroker implements AutoCloseable {
     return known;
   }
 
-  /// Refuses the next requests of an API.
+  /// Rejects the next `times` requests of an API with `error`.
   public void fail(ApiKey api, ErrorCode error, int times) {
     faults.add(api, new Faults.Fault.Refusal(error), times);
   }
 
-  /// Handles the next requests of an API later.
+  /// Delays the next `times` requests of an API.
   public void delay(ApiKey api, Duration by, int times) {
     faults.add(api, new Faults.Fault.Delay(by), times);
   }
 
-  /// Closes the connections on which the next requests of an API come.
+  /// Closes the connection instead of handling each of the next `times` requests of an API.
   public void disconnect(ApiKey api, int times) {
     faults.add(api, new Faults.Fault.Disconnect(), times);
   }
 
-  /// Handles the next requests of an API, and closes their connections without an answer. So a
-  /// client does not know what became of them.
+  /// Handles the next `times` requests of an API, but closes their connections instead of
+  /// responding. The client cannot tell whether they took effect.
   public void loseAnswers(ApiKey api, int times) {
     faults.add(api, new Faults.Fault.LostAnswer(), times);
   }
 
-  /// Makes the next group member that is heard of rejoin, so that the group rebalances.
+  /// Triggers a rebalance by making the next group member that sends a heartbeat rejoin.
   public void rebalance() {
     faults.rebalance();
   }
 
-  /// The id of the broker that leads a partition; -1 if none does.
+  /// Returns the broker id of a partition's leader, or -1 if it has none.
   public int leader(String topic, int partition) {
     return client().describe(topic).partition(partition).leader();
   }
 
-  /// Has another replica lead a partition. Returns when it does, with its id.
+  /// Moves a partition's leadership to another in-sync replica, waits for that, and returns the new
+  /// leader's id.
   ///
   /// @throws IllegalStateException if no other replica is in sync
   public int moveLeader(String topic, int partition) {
@@ -215,12 +216,13 @@ public final class TestBroker implements AutoCloseable {
     return next;
   }
 
-  /// Ends a broker without a word to the others, as a crash does. They take over its partitions.
+  /// Stops a broker without a controlled shutdown, as in a crash. The others take over its
+  /// partitions.
   public void kill(int broker) {
     change(() -> nodes.stop(broker));
   }
 
-  /// Starts a broker again that was killed, with the data that it had.
+  /// Restarts a killed broker with its data.
   public void restart(int broker) {
     change(() -> nodes.start(broker, Objects.requireNonNull(directory)));
   }
@@ -238,13 +240,13 @@ public final class TestBroker implements AutoCloseable {
             throw new UncheckedIOException(e);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while brokers of the test changed", e);
+            throw new IllegalStateException("interrupted while starting or stopping a test broker", e);
           }
         });
   }
 
-  /// The program under test may have left the thread interrupted. A broker would stop half way for
-  /// that, and keep its port from the next one.
+  /// Runs `work` with the interrupt status cleared. The code under test may have left it set, which
+  /// would abort a broker's shutdown and leave its port in use.
   static void uninterrupted(Runnable work) {
     boolean isInterrupted = Thread.interrupted();
     try {
@@ -256,17 +258,18 @@ public final class TestBroker implements AutoCloseable {
     }
   }
 
-  /// How many faults are still to come: 0 if the program under test has met them all.
+  /// Returns the number of injected faults that have not been triggered yet.
   public int faultsLeft() {
     return faults.left();
   }
 
-  /// Puts the broker's clock forward. Sessions, transactions and old records time out at once.
+  /// Advances the broker's clock. Sessions, transactions and records expire at once if their time
+  /// has passed.
   public void advance(Duration by) {
     clock.advance(by);
   }
 
-  /// Waits until a topic has so many records, and returns them in the order of their partitions.
+  /// Waits until a topic has `count` records, and returns them sorted by partition and offset.
   public List<StoredRecord<String, String>> records(String topic, int count) {
     List<StoredRecord<String, String>> found = new ArrayList<>();
     if (count == 0) {
@@ -291,8 +294,8 @@ public final class TestBroker implements AutoCloseable {
     return found;
   }
 
-  /// Waits until the program under test has made a topic. To read it would make it, too, and with
-  /// other settings than the program wants.
+  /// Waits until the code under test has created a topic. Reading it would auto-create it, with the
+  /// wrong settings.
   private void awaitTopic(String topic, Deadline deadline) {
     Topics topics = observer().admin().topics();
     if (!await(
@@ -306,7 +309,7 @@ public final class TestBroker implements AutoCloseable {
     return Duration.ofNanos(Math.max(0, deadline.remainingNanos(host.clock().nanos())));
   }
 
-  /// Waits until a group has committed everything that is in a topic now.
+  /// Waits until a group has committed all records that are currently in a topic.
   public void awaitCommitted(String group, String topic) {
     Deadline deadline = observer().in(PATIENCE);
     awaitTopic(topic, deadline);
@@ -352,8 +355,8 @@ public final class TestBroker implements AutoCloseable {
         .allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
   }
 
-  /// Whether there are records in between, and not only the marks that end transactions: programs
-  /// that commit the last record that they have seen do not commit these.
+  /// Whether the range contains records, not just transaction markers. Applications that commit the
+  /// offset after their last record never commit past the markers.
   private boolean hasMore(Map<TopicPartition, Long> committed, Map<TopicPartition, Long> ends) {
     Map<TopicPartition, Long> from = new TreeMap<>();
     ends.keySet().forEach(partition -> from.put(partition, committed.getOrDefault(partition, 0L)));
@@ -379,9 +382,9 @@ public final class TestBroker implements AutoCloseable {
     }
   }
 
-  /// Resets the broker: removes its topics, groups and faults, and puts its clock back. The address
-  /// stays the same, but clients that go on keep their positions and producer ids, which mean
-  /// nothing then: close them before.
+  /// Resets the broker: removes its topics, groups and faults, and resets its clock. The address
+  /// stays the same. Close your clients first, because their positions and producer ids become
+  /// invalid.
   public void reset() {
     uninterrupted(
         () -> {
@@ -393,7 +396,7 @@ public final class TestBroker implements AutoCloseable {
         });
   }
 
-  /// Takes back what a test has done to the brokers, and keeps their data.
+  /// Clears the faults, resets the clock and restarts killed brokers, but keeps the data.
   void recover() {
     endFaultsAndClients();
     change(
@@ -435,7 +438,7 @@ public final class TestBroker implements AutoCloseable {
 
   private void checkFailures() {
     if (!failures.isEmpty()) {
-      AssertionError error = new AssertionError("the test broker has failed; this is a bug of it");
+      AssertionError error = new AssertionError("the test broker has failed; this is a bug in Millrace");
       failures.forEach(error::addSuppressed);
       failures.clear();
       throw error;
@@ -461,7 +464,7 @@ public final class TestBroker implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(leftOver);
     } catch (IllegalStateException e) {
-      return; // this JVM ends, and the broker with it
+      return; // The JVM is exiting, and the shutdown hook stops the broker.
     }
     uninterrupted(this::end);
   }

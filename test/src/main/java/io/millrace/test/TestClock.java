@@ -13,14 +13,14 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A clock that goes as the real one does, and can be put forward. A wait ends at once when the
-/// clock is put past its deadline.
+/// A clock that runs in real time and can be advanced. A wait ends as soon as the clock is advanced
+/// past its deadline.
 final class TestClock implements Clock {
   private final Clock real;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition moved = lock.newCondition();
 
-  /// Who waits for a time.
+  /// The threads that wait for a deadline.
   @GuardedBy("lock")
   private final Set<Waiter> waiters = new LinkedHashSet<>();
 
@@ -67,7 +67,7 @@ final class TestClock implements Clock {
     return aheadNs.get() != 0;
   }
 
-  /// Goes with the real clock again. Nobody may count on this one meanwhile, for it goes back.
+  /// Returns to real time. The clock jumps back, so nothing may be using it.
   void reset() {
     aheadNs.set(0);
   }

@@ -3,8 +3,8 @@ package io.millrace.test;
 import io.millrace.host.Entropy;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Random numbers that need not be secret. To set up a source of secret ones takes longer than
-/// anything else that a test broker does at its start.
+/// Non-secure random numbers. Initializing a secure source would be the slowest part of starting a
+/// test broker.
 final class TestEntropy implements Entropy {
   @Override
   public long nextLong() {

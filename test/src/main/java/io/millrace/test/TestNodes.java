@@ -22,9 +22,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Runs the nodes of a [TestBroker]: one broker that is alone, or several with a controller that
-/// clients do not see. The ids of brokers begin at 1. A node that starts again has the same
-/// address.
+/// Runs the nodes of a [TestBroker]: a standalone broker, or several brokers with a controller that
+/// clients do not see. Broker ids start at 1. A restarted node keeps its address.
 final class TestNodes {
   private static final String HOST = "127.0.0.1";
   private static final int CONTROLLER = 1_000;
@@ -37,7 +36,7 @@ final class TestNodes {
   private final Map<Integer, Integer> ports = new TreeMap<>();
   private final Map<Integer, BrokerServer> running = new TreeMap<>();
 
-  /// @param gate makes a handler that gets the requests of clients in place of the real one
+  /// @param gate wraps each handler to intercept client requests
   TestNodes(Host host, int count, Map<String, String> settings, UnaryOperator<ApiHandler<?>> gate) {
     if (count < 1 || count >= CONTROLLER) {
       throw new IllegalArgumentException("a cluster of " + count + " brokers");
@@ -60,19 +59,19 @@ final class TestNodes {
     }
   }
 
-  /// Its address has to be known before it starts.
+  /// Finds a free port, for a node whose address must be known before it starts.
   private int freePort() throws IOException {
     try (Net.Listener listener = host.net().listen(new Net.Endpoint(HOST, 0))) {
       return listener.endpoint().port();
     }
   }
 
-  /// The port of a node; 0 if it has not been started yet.
+  /// Returns a node's port, or 0 if it has not been started yet.
   private int port(int id) {
     return ports.getOrDefault(id, 0);
   }
 
-  /// Starts a node with what is in its directory under `data`.
+  /// Starts a node from its directory under `data`.
   void start(int id, Path data) throws IOException, InterruptedException {
     check(id);
     if (running.containsKey(id)) {
@@ -98,8 +97,8 @@ final class TestNodes {
     }
   }
 
-  /// Opens the metadata log of the controller. Without the consensus engine, no other node can keep
-  /// a copy, but the brokers can follow.
+  /// Opens the controller's metadata log. Without the consensus engine no other controller can
+  /// replicate it, but brokers can follow it.
   private MetadataLogFactory.Opened openKeptLog(
       Host owner, BrokerConfig config, LogDirectory directory, ConnectionPool network) {
     Quorum.Voter self =
@@ -131,8 +130,8 @@ final class TestNodes {
     own.put("offsets.topic.replication.factor", replicas);
     own.put("transaction.state.log.replication.factor", replicas);
     own.put("transaction.state.log.min.isr", "1");
-    // A test that puts the clock forward does not mean the brokers. One that is gone is noticed
-    // by its connections.
+    // Advancing the clock must not expire broker sessions. A dead broker is detected by its closed
+    // connections.
     own.put("broker.session.timeout.ms", "1000000000");
     if (id == CONTROLLER) {
       own.put("process.roles", "controller");
@@ -153,7 +152,7 @@ final class TestNodes {
     }
   }
 
-  /// Stops the controller last, for the others ask it until they are gone.
+  /// Stops the controller last, because the brokers send it requests until they have stopped.
   void stopAll() throws IOException, InterruptedException {
     for (int id = 1; id <= count; id++) {
       stop(id);

@@ -1,4 +1,4 @@
-/// A broker for the tests of other programs.
+/// An embedded broker for testing Kafka applications.
 @NullMarked
 package io.millrace.test;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
-/// Tests in a row with one application context, whose clients keep running.
+/// Consecutive tests that share one application context, whose clients keep running.
 @SpringBootTest
 @MillraceTest
 @Order(1)
@@ -38,7 +38,7 @@ final class CachedContextTest {
     SHOPS.add(shop);
   }
 
-  /// Fails if the application misses a record, or if anything of an earlier test is left.
+  /// Fails if the application misses a record, or if an earlier test has left state behind.
   static void assertHealthy(Shop shop, TestBroker broker) {
     shop.billed.clear();
     assertThat(broker.client().describe("orders").partitions()).hasSize(3);

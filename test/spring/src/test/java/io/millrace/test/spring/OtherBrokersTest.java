@@ -9,7 +9,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
-/// Spring's cache key is that of the first context, whose clients have the address of its broker.
+/// Has the same Spring cache key as the first context, whose clients point at another broker.
 @SpringBootTest
 @MillraceTest(brokers = 3, topics = "bills", settings = "num.partitions=1")
 @Order(5)

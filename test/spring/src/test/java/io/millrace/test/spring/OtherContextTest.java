@@ -10,8 +10,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
-/// A second context, while the listener of the first one still runs in the same group. With one
-/// instance for all tests, Spring loads it before the class begins.
+/// A second context, while the first one's listener still runs in the same group. With the
+/// per-class test lifecycle, Spring loads it before the class starts.
 @SpringBootTest(properties = "shop.name=other")
 @MillraceTest
 @Order(2)

@@ -7,7 +7,7 @@ import io.millrace.test.TestBroker;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 
-/// A class without Spring between those with it.
+/// A class without Spring that runs between classes with Spring.
 @MillraceTest
 @Order(3)
 final class WithoutSpringTest {
