@@ -131,7 +131,7 @@ final class Baseline {
         .settings()
         .change(SettingsOf.TOPIC, topic, Map.of(POLICY, Optional.of("compact,delete")));
     try {
-      Deadline deadline = broker.observer().in(TestBroker.PATIENCE);
+      Deadline deadline = broker.observer().in(TestBroker.WAIT_TIMEOUT);
       // The change takes a moment to reach the leaders.
       if (!broker.await(() -> trim(ends), deadline)) {
         throw new AssertionError(

@@ -109,7 +109,7 @@ final class BrokerExtension
     RunBrokers brokers = brokers(context);
     Fixture fixture =
         new Fixture(
-            spec, spring == null ? brokers.plain(spec) : brokers.behind(spring, spec), spring);
+            spec, spring == null ? brokers.plain(spec) : brokers.forSpring(spring, spec), spring);
     context.getStore(NAMESPACE).put(Fixture.class, fixture);
     spec.createTopics(fixture.broker);
     return fixture;

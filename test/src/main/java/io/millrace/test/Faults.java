@@ -27,7 +27,7 @@ final class Faults {
     record Disconnect() implements Fault {}
 
     /// The request is handled, but the connection is closed instead of sending the response.
-    record LostAnswer() implements Fault {}
+    record LostResponse() implements Fault {}
   }
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -47,7 +47,8 @@ final class Faults {
 
   void add(ApiKey api, Fault fault, int times) {
     if (times < 1) {
-      throw new IllegalArgumentException("a fault must happen at least once, not " + times + " times");
+      throw new IllegalArgumentException(
+          "a fault must happen at least once, not " + times + " times");
     }
     lock.lock();
     try {

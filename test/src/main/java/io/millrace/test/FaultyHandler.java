@@ -52,7 +52,7 @@ final class FaultyHandler<Q extends ApiMessage> implements HandlerDecorator<Q> {
         yield inner.handle(request, context);
       }
       case Fault.Disconnect() -> new Reply.Close("the test injected a disconnect");
-      case Fault.LostAnswer() -> {
+      case Fault.LostResponse() -> {
         drop(inner.handle(request, context));
         yield new Reply.Close("the test injected a lost response");
       }

@@ -26,7 +26,7 @@ final class RunBrokers implements AutoCloseable, ExtensionContext.Store.Closeabl
 
   /// Returns the broker for a class with Spring. Contexts do not share a broker, because a cached
   /// context's listeners would take partitions from the context under test.
-  TestBroker behind(SpringContext spring, BrokerSpec spec) {
+  TestBroker forSpring(SpringContext spring, BrokerSpec spec) {
     Object context = spring.cached();
     for (Bound each : bound) {
       if (each.context.equals(context) && each.spec.equals(spec)) {

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 public final class TestBroker implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(100);
   private static final Path MEMORY = Path.of("/dev/shm");
   private static final String PREFIX = "millrace-test-";
@@ -73,7 +73,7 @@ public final class TestBroker implements AutoCloseable {
 
   /// A shutdown hook that stops an unclosed broker, whose data would otherwise stay in memory until
   /// the next reboot.
-  final Thread leftOver = new Thread(this::end, "left-over test broker");
+  final Thread shutdownHook = new Thread(this::end, "left-over test broker");
 
   private @Nullable Path directory;
   private @Nullable Client client;
@@ -105,7 +105,7 @@ public final class TestBroker implements AutoCloseable {
   /// Starts a cluster of brokers with ids from 1. Topics have up to three replicas.
   public static TestBroker start(int brokers, Map<String, String> settings) {
     TestBroker broker = new TestBroker(brokers, settings);
-    Runtime.getRuntime().addShutdownHook(broker.leftOver);
+    Runtime.getRuntime().addShutdownHook(broker.shutdownHook);
     boolean hasBegun = false;
     try {
       broker.begin();
@@ -184,7 +184,7 @@ public final class TestBroker implements AutoCloseable {
   /// Handles the next `times` requests of an API, but closes their connections instead of
   /// responding. The client cannot tell whether they took effect.
   public void loseAnswers(ApiKey api, int times) {
-    faults.add(api, new Faults.Fault.LostAnswer(), times);
+    faults.add(api, new Faults.Fault.LostResponse(), times);
   }
 
   /// Triggers a rebalance by making the next group member that sends a heartbeat rejoin.
@@ -240,7 +240,8 @@ public final class TestBroker implements AutoCloseable {
             throw new UncheckedIOException(e);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while starting or stopping a test broker", e);
+            throw new IllegalStateException(
+                "interrupted while starting or stopping a test broker", e);
           }
         });
   }
@@ -275,7 +276,7 @@ public final class TestBroker implements AutoCloseable {
     if (count == 0) {
       return found;
     }
-    Deadline deadline = client().in(PATIENCE);
+    Deadline deadline = client().in(WAIT_TIMEOUT);
     awaitTopic(topic, deadline);
     try (Records<String, String> records = client().topic(topic).read().follow()) {
       while (found.size() < count) {
@@ -283,7 +284,7 @@ public final class TestBroker implements AutoCloseable {
         if (next == null) {
           throw new AssertionError(
               "%s has %d records after %d s, not %d: %s"
-                  .formatted(topic, found.size(), PATIENCE.toSeconds(), count, found));
+                  .formatted(topic, found.size(), WAIT_TIMEOUT.toSeconds(), count, found));
         }
         found.add(next);
       }
@@ -301,7 +302,7 @@ public final class TestBroker implements AutoCloseable {
     if (!await(
         () -> topics.list().stream().anyMatch(each -> each.name().equals(topic)), deadline)) {
       throw new AssertionError(
-          "there is no topic %s after %d s".formatted(topic, PATIENCE.toSeconds()));
+          "there is no topic %s after %d s".formatted(topic, WAIT_TIMEOUT.toSeconds()));
     }
   }
 
@@ -311,7 +312,7 @@ public final class TestBroker implements AutoCloseable {
 
   /// Waits until a group has committed all records that are currently in a topic.
   public void awaitCommitted(String group, String topic) {
-    Deadline deadline = observer().in(PATIENCE);
+    Deadline deadline = observer().in(WAIT_TIMEOUT);
     awaitTopic(topic, deadline);
     List<TopicPartition> partitions = new ArrayList<>();
     for (int i = 0; i < observer().describe(topic).partitions().size(); i++) {
@@ -321,7 +322,7 @@ public final class TestBroker implements AutoCloseable {
     if (!awaitCommitted(group, ends, deadline)) {
       throw new AssertionError(
           "group %s has committed %s after %d s, not %s"
-              .formatted(group, committed(group), PATIENCE.toSeconds(), ends));
+              .formatted(group, committed(group), WAIT_TIMEOUT.toSeconds(), ends));
     }
   }
 
@@ -333,7 +334,7 @@ public final class TestBroker implements AutoCloseable {
           Map<TopicPartition, Long> reached = new TreeMap<>(starts);
           committed(group)
               .forEach((partition, offset) -> reached.merge(partition, offset, Math::max));
-          return isCommitted(ends, reached) || !hasMore(reached, ends);
+          return isCommitted(ends, reached) || !probeForRecords(reached, ends);
         },
         deadline);
   }
@@ -357,7 +358,8 @@ public final class TestBroker implements AutoCloseable {
 
   /// Whether the range contains records, not just transaction markers. Applications that commit the
   /// offset after their last record never commit past the markers.
-  private boolean hasMore(Map<TopicPartition, Long> committed, Map<TopicPartition, Long> ends) {
+  private boolean probeForRecords(
+      Map<TopicPartition, Long> committed, Map<TopicPartition, Long> ends) {
     Map<TopicPartition, Long> from = new TreeMap<>();
     ends.keySet().forEach(partition -> from.put(partition, committed.getOrDefault(partition, 0L)));
     try (RecordStream rest = observer().stream(from, ends)) {
@@ -438,7 +440,8 @@ public final class TestBroker implements AutoCloseable {
 
   private void checkFailures() {
     if (!failures.isEmpty()) {
-      AssertionError error = new AssertionError("the test broker has failed; this is a bug in Millrace");
+      AssertionError error =
+          new AssertionError("the test broker has failed; this is a bug in Millrace");
       failures.forEach(error::addSuppressed);
       failures.clear();
       throw error;
@@ -462,7 +465,7 @@ public final class TestBroker implements AutoCloseable {
   @Override
   public void close() {
     try {
-      Runtime.getRuntime().removeShutdownHook(leftOver);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
       return; // The JVM is exiting, and the shutdown hook stops the broker.
     }

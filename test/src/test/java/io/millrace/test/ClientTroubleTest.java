@@ -21,9 +21,9 @@ import io.millrace.client.fetch.PartitionFeed;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.fetch.Reset;
 import io.millrace.client.fetch.Sink;
-import io.millrace.client.internal.produce.Outgoing;
 import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.internal.produce.Producer;
+import io.millrace.client.internal.produce.SerializedRecord;
 import io.millrace.client.produce.Acks;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.work.Retry;
@@ -65,7 +65,8 @@ final class ClientTroubleTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final ProduceSettings PRODUCE =
       new ProduceSettings(Acks.ALL, Compression.NONE, 1 << 14, 1 << 20, LONG);
-  private static final Outgoing RECORD = new Outgoing(0, null, new byte[1], List.of(), 0);
+  private static final SerializedRecord RECORD =
+      new SerializedRecord(0, null, new byte[1], List.of(), 0);
 
   private static List<String> values(String prefix, int count) {
     return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
@@ -225,7 +226,9 @@ final class ClientTroubleTest {
       assertThat(good.join().offset()).isZero();
       assertThat(bad)
           .allSatisfy(
-              receipt -> assertThat(receipt.exceptionNow()).hasMessageEndingWith("partition 1 does not exist"));
+              receipt ->
+                  assertThat(receipt.exceptionNow())
+                      .hasMessageEndingWith("partition 1 does not exist"));
     }
   }
 

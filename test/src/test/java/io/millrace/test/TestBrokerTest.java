@@ -309,9 +309,9 @@ final class TestBrokerTest {
     TestBroker forgotten = TestBroker.start();
     Path directory = Objects.requireNonNull(forgotten.directory());
     assertThat(directory).exists();
-    assertThat(Runtime.getRuntime().removeShutdownHook(forgotten.leftOver)).isTrue();
-    forgotten.leftOver.start();
-    forgotten.leftOver.join();
+    assertThat(Runtime.getRuntime().removeShutdownHook(forgotten.shutdownHook)).isTrue();
+    forgotten.shutdownHook.start();
+    forgotten.shutdownHook.join();
     assertThat(directory).doesNotExist();
     forgotten.close();
   }

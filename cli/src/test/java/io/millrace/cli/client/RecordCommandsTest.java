@@ -104,7 +104,10 @@ final class RecordCommandsTest {
             typed("produce failed -i jsonl")
                 .input("{\"value\":5}\n{\"value\":6,\"partition\":7}")
                 .fails())
-        .contains("line 2 of standard input", "partition 7 does not exist", "The 1 record before it was stored");
+        .contains(
+            "line 2 of standard input",
+            "partition 7 does not exist",
+            "The 1 record before it was stored");
     assertThat(typed("consume failed").good()).isEqualTo("1\n2\n5\n");
   }
 

@@ -210,8 +210,8 @@ public final class Client implements AutoCloseable {
     }
   }
 
-  private Consuming consuming() {
-    return new Consuming(
+  private SubscriptionContext consuming() {
+    return new SubscriptionContext(
         cluster, settings.fetch(), settings.produce(), this::forward, this::closeFirst);
   }
 

@@ -2,7 +2,7 @@ package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.Observation;
-import io.millrace.client.internal.produce.Outgoing;
+import io.millrace.client.internal.produce.SerializedRecord;
 import io.millrace.client.observe.Tracer;
 import io.millrace.client.record.Format;
 import io.millrace.client.record.Header;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Serializes and deserializes a topic's records.
 record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
   /// @param chooser null for the default partitioner
-  Outgoing encode(
+  SerializedRecord encode(
       NewRecord<K, V> record, @Nullable PartitionChooser<K, V> chooser, Observation observation) {
     K key = record.key();
     V value = record.value();
@@ -35,7 +35,7 @@ record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
     }
     Instant time = record.time();
     Integer partition = record.partition();
-    return new Outgoing(
+    return new SerializedRecord(
         partition == null ? -1 : partition,
         keyBytes,
         valueBytes,

@@ -75,7 +75,7 @@ public final class Consumption<K, V> {
     void handle(List<StoredRecord<K, V>> records) throws Exception;
   }
 
-  private final Consuming client;
+  private final SubscriptionContext client;
   private final Sources<K, V> sources;
   private final String groupId;
   private @Nullable String instanceId;
@@ -98,7 +98,7 @@ public final class Consumption<K, V> {
   private PartitionsHandler onRevoked = PartitionsHandler.NONE;
   private @Nullable PartitionsHandler onLost;
 
-  Consumption(Consuming client, Sources<K, V> sources, String groupId) {
+  Consumption(SubscriptionContext client, Sources<K, V> sources, String groupId) {
     this.sources = sources;
     this.client = client;
     this.groupId = groupId;
@@ -293,8 +293,8 @@ public final class Consumption<K, V> {
     }
   }
 
-  private Bridges<K, V> bridges() {
-    return new Bridges<>(client, sources, groupId, deadLetters);
+  private HandlerAdapters<K, V> bridges() {
+    return new HandlerAdapters<>(client, sources, groupId, deadLetters);
   }
 
   private WorkSettings settings(Order lanes) {
@@ -333,10 +333,12 @@ public final class Consumption<K, V> {
     Offsets offsets = new Offsets(cluster, client.settings().committedOnly());
     Start start =
         isFromEnd
-            ? Starts.end(
+            ? StartPositions.end(
                 offsets,
                 cluster.partitionCounts(sources.pattern() == null ? sources.names() : null))
-            : since == null ? Starts.beginning(offsets) : Starts.since(offsets, since);
+            : since == null
+                ? StartPositions.beginning(offsets)
+                : StartPositions.since(offsets, since);
     return new GroupWork.Parts(
         cluster,
         new Fetcher(cluster, client.settings(), Reset.START),

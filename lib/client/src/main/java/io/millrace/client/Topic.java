@@ -3,8 +3,8 @@ package io.millrace.client;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.internal.observe.Observation;
-import io.millrace.client.internal.produce.Outgoing;
 import io.millrace.client.internal.produce.Producer;
+import io.millrace.client.internal.produce.SerializedRecord;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.PartitionChooser;
 import io.millrace.client.record.Receipt;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// one that Kafka's Java client would choose, and stay in order.
 public final class Topic<K, V> {
   private final Supplier<Producer> producer;
-  private final Supplier<Consuming> consuming;
+  private final Supplier<SubscriptionContext> consuming;
   private final Observation observation;
   private final Codec<K, V> codec;
   private final @Nullable PartitionChooser<K, V> chooser;
 
   Topic(
       Supplier<Producer> producer,
-      Supplier<Consuming> consuming,
+      Supplier<SubscriptionContext> consuming,
       Observation observation,
       Codec<K, V> codec,
       @Nullable PartitionChooser<K, V> chooser) {
@@ -90,12 +90,12 @@ public final class Topic<K, V> {
   }
 
   public CompletableFuture<Receipt> post(NewRecord<K, V> record) {
-    return producer.get().sendWhenRoom(name(), encode(record));
+    return producer.get().sendBlocking(name(), encode(record));
   }
 
   /// Reads the topic without a consumer group.
   public Reading<K, V> read() {
-    Consuming client = consuming.get();
+    SubscriptionContext client = consuming.get();
     return new Reading<>(client.cluster(), client.settings(), codec);
   }
 
@@ -108,7 +108,7 @@ public final class Topic<K, V> {
     return codec;
   }
 
-  Outgoing encode(NewRecord<K, V> record) {
+  SerializedRecord encode(NewRecord<K, V> record) {
     return codec.encode(record, chooser, observation);
   }
 }

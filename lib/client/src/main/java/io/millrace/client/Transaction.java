@@ -1,7 +1,7 @@
 package io.millrace.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.record.NewRecord;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// An open transaction.
 public final class Transaction {
   private final TransactionalProducer producer;
-  private final Map<TopicPartition, Done> offsets = new TreeMap<>();
+  private final Map<TopicPartition, CommitPosition> offsets = new TreeMap<>();
   private @Nullable String groupId;
   private volatile boolean hasEnded;
 
@@ -48,7 +48,7 @@ public final class Transaction {
     groupId = group;
     offsets.merge(
         new TopicPartition(record.topic(), record.partition()),
-        new Done(Uuid.ZERO, record.offset() + 1, record.leaderEpoch()),
+        new CommitPosition(Uuid.ZERO, record.offset() + 1, record.leaderEpoch()),
         (one, other) -> one.offset() >= other.offset() ? one : other);
   }
 

@@ -301,14 +301,14 @@ public final class Topics {
               .build();
       String what = "deleting records of " + partition;
       Attempts attempts = cluster.attempts(cluster.patience(), what);
-      while (!isTrimmed(partition, what, request, attempts)) {
+      while (!tryTrim(partition, what, request, attempts)) {
         cluster.metadata().refresh();
       }
     }
   }
 
   /// Makes one attempt. Returns false, after a backoff, if the caller has to retry.
-  private boolean isTrimmed(
+  private boolean tryTrim(
       TopicPartition partition, String what, DeleteRecordsRequest request, Attempts attempts) {
     String reason = "no leader is known";
     IOException cause = null;

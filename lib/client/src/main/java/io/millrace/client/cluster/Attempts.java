@@ -1,7 +1,7 @@
 package io.millrace.client.cluster;
 
 import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.connection.PoolClosedException;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
@@ -19,12 +19,12 @@ public final class Attempts {
   private final Host host;
   private final Deadline deadline;
   private final String what;
-  private final Trouble trouble;
+  private final RetryTracker trouble;
   private int failures;
   private boolean mayHaveHappened;
 
   /// @param what the operation, for error messages, such as "creating topic x"
-  Attempts(Host host, Deadline deadline, String what, Trouble trouble) {
+  Attempts(Host host, Deadline deadline, String what, RetryTracker trouble) {
     this.trouble = trouble;
     this.host = host;
     this.deadline = deadline;

@@ -108,7 +108,7 @@ public final class Cluster implements Closeable {
   /// Returns the retry state for one call. Persistent failures are reported as events.
   public Attempts attempts(Deadline deadline, String what) {
     CallbackScope.checkMayWait(what);
-    return new Attempts(host, deadline, what, observation.trouble(what));
+    return new Attempts(host, deadline, what, observation.retryTracker(what));
   }
 
   public ConnectionPool pool() {

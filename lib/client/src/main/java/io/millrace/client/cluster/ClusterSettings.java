@@ -43,7 +43,8 @@ public record ClusterSettings(
   public ClusterSettings {
     bootstrap = List.copyOf(bootstrap);
     if (bootstrap.isEmpty()) {
-      throw new IllegalArgumentException("no bootstrap address is set; expected one such as host:9092");
+      throw new IllegalArgumentException(
+          "no bootstrap address is set; expected one such as host:9092");
     }
   }
 }

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.internal.observe.Observation;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.connection.PoolClosedException;
 import io.millrace.connection.VersionedRequest;
@@ -47,19 +47,19 @@ public final class Metadata implements Closeable {
   private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
   /// A new topic takes time to propagate to every broker.
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
   /// Automatic topic creation takes longer.
-  private static final Duration PATIENCE_FOR_CREATION = Duration.ofSeconds(5);
+  private static final Duration CREATION_GRACE_PERIOD = Duration.ofSeconds(5);
 
   /// How long after its last use a missing topic stays in metadata requests.
-  private static final Duration MEMORY = Duration.ofSeconds(10);
+  private static final Duration MISSING_TOPIC_RETENTION = Duration.ofSeconds(10);
 
   private final Host host;
   private final ConnectionPool pool;
   private final ClusterSettings settings;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private final Trouble trouble;
+  private final RetryTracker trouble;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -76,7 +76,7 @@ public final class Metadata implements Closeable {
 
   /// The metadata errors, by topic.
   @GuardedBy("lock")
-  private final NavigableMap<String, TopicTrouble> troubles = new TreeMap<>();
+  private final NavigableMap<String, TopicError> topicErrors = new TreeMap<>();
 
   @GuardedBy("lock")
   private boolean isNeeded = true;
@@ -115,7 +115,7 @@ public final class Metadata implements Closeable {
 
   Metadata(Host host, ConnectionPool pool, ClusterSettings settings, Observation observation) {
     this.trouble =
-        observation.trouble(
+        observation.retryTracker(
             "the cluster at "
                 + settings.bootstrap().stream()
                     .map(String::valueOf)
@@ -203,8 +203,8 @@ public final class Metadata implements Closeable {
 
   @GuardedBy("lock")
   private void want(String topic) {
-    if (wanted.put(topic, host.clock().deadlineIn(MEMORY)) == null) {
-      troubles.remove(topic);
+    if (wanted.put(topic, host.clock().deadlineIn(MISSING_TOPIC_RETENTION)) == null) {
+      topicErrors.remove(topic);
       hurry();
     }
   }
@@ -216,9 +216,9 @@ public final class Metadata implements Closeable {
     if (mayCreate && settings.createsTopics()) {
       begun.add(topic);
     }
-    TopicTrouble problem = troubles.get(topic);
+    TopicError problem = topicErrors.get(topic);
     if (problem != null && problem.isFinal()) {
-      troubles.remove(topic);
+      topicErrors.remove(topic);
     }
     hurry();
   }
@@ -235,14 +235,16 @@ public final class Metadata implements Closeable {
     lock.lock();
     try {
       ClientException lockout = lockout(topic);
-      TopicTrouble problem = troubles.get(topic);
+      TopicError problem = topicErrors.get(topic);
       if (lockout != null || problem == null || !problem.isFinal()) {
         return lockout;
       }
       String reason =
           problem.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
               ? "there is no such topic"
-                  + (begun.contains(topic) ? ", and the cluster does not create topics automatically" : "")
+                  + (begun.contains(topic)
+                      ? ", and the cluster does not create topics automatically"
+                      : "")
               : null;
       return ClientException.Refused.because(named(topic), problem.code(), reason);
     } finally {
@@ -263,12 +265,12 @@ public final class Metadata implements Closeable {
   /// Waits for fresh metadata on the first use of a topic, and allows the cluster to create it if
   /// it is missing. Falls back to the cached metadata if no broker responds soon.
   public TopicView await(String topic, Deadline deadline) {
-    return await(topic, true, host.clock().deadlineIn(PATIENCE), deadline);
+    return await(topic, true, host.clock().deadlineIn(GRACE_PERIOD), deadline);
   }
 
   /// Like [#await(String, Deadline)], but never creates the topic.
   public TopicView describe(String topic, Deadline deadline) {
-    return await(topic, false, host.clock().deadlineIn(PATIENCE), deadline);
+    return await(topic, false, host.clock().deadlineIn(GRACE_PERIOD), deadline);
   }
 
   /// Like [#describe], but never falls back on the cached view, which may lack new partitions.
@@ -375,7 +377,7 @@ public final class Metadata implements Closeable {
     Deadline end = host.clock().deadlineIn(wait);
     lock.lock();
     try {
-      for (TopicTrouble problem : troubles.values()) {
+      for (TopicError problem : topicErrors.values()) {
         if (!host.clock().isPast(problem.until())) {
           end = end.earlier(problem.until());
         }
@@ -470,7 +472,7 @@ public final class Metadata implements Closeable {
   private boolean hasUndecidedTopic() {
     lock.lock();
     try {
-      return troubles.values().stream()
+      return topicErrors.values().stream()
           .anyMatch(each -> each.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !each.isFinal());
     } finally {
       lock.unlock();
@@ -559,7 +561,7 @@ public final class Metadata implements Closeable {
       List<String> due = new ArrayList<>();
       failed.forEach(
           (topic, error) -> {
-            TopicTrouble problem = troubles.get(topic);
+            TopicError problem = topicErrors.get(topic);
             if (error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
                 && problem != null
                 && !problem.isFinal()
@@ -586,7 +588,7 @@ public final class Metadata implements Closeable {
       ClusterView news, NavigableMap<String, ErrorCode> failed, Net.Endpoint witness) {
     ClusterView merged = view.with(news);
     lastFailure = null;
-    news.topics().keySet().forEach(troubles::remove);
+    news.topics().keySet().forEach(topicErrors::remove);
     for (var entry : failed.entrySet()) {
       note(entry.getKey(), entry.getValue(), witness, news.nodes().size());
       if (entry.getValue() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -600,11 +602,11 @@ public final class Metadata implements Closeable {
   /// topic is unused.
   @GuardedBy("lock")
   private void note(String topic, ErrorCode error, Net.Endpoint witness, int nodes) {
-    TopicTrouble problem = troubles.get(topic);
+    TopicError problem = topicErrors.get(topic);
     if (problem == null || problem.code() != error) {
-      Duration patience = begun.contains(topic) ? PATIENCE_FOR_CREATION : PATIENCE;
-      problem = new TopicTrouble(error, patience, host.clock());
-      troubles.put(topic, problem);
+      Duration patience = begun.contains(topic) ? CREATION_GRACE_PERIOD : GRACE_PERIOD;
+      problem = new TopicError(error, patience, host.clock());
+      topicErrors.put(topic, problem);
     } else if (problem.isFinal()
         && host.clock().isPast(wanted.getOrDefault(topic, problem.until()))) {
       wanted.remove(topic);

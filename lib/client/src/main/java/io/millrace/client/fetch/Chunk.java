@@ -23,7 +23,7 @@ public record Chunk(
   }
 
   /// Returns an empty chunk for corrupt records.
-  static Chunk damaged(PartitionFeed feed, long from, Intact.Damage damage) {
+  static Chunk damaged(PartitionFeed feed, long from, ValidBatches.Damage damage) {
     return new Chunk(
         feed, ByteBuffer.allocate(0), List.of(), from, damage.next(), damage.problem());
   }

@@ -28,30 +28,30 @@ final class FetchSession {
   private int epoch = FIRST_EPOCH;
 
   /// The last fetch parameters of each partition.
-  private final Map<TopicPartition, Asked> asked = new TreeMap<>();
+  private final Map<TopicPartition, Requested> asked = new TreeMap<>();
 
   /// The new or changed partitions that the last request listed.
-  private List<Asked> named = List.of();
+  private List<Requested> named = List.of();
 
   private final Map<Uuid, String> names = new HashMap<>();
 
   /// @param leaderEpoch lets the leader detect that the client's metadata differs from its own
   /// @param maxBytes the partition's size limit for one response
-  private record Asked(
-      PartitionFeed feed, PartitionFeed.Place place, int leaderEpoch, int maxBytes) {
-    static Asked of(PartitionFeed feed, ClusterView cluster) {
-      PartitionFeed.Place place = feed.place();
+  private record Requested(
+      PartitionFeed feed, PartitionFeed.FetchPosition place, int leaderEpoch, int maxBytes) {
+    static Requested of(PartitionFeed feed, ClusterView cluster) {
+      PartitionFeed.FetchPosition place = feed.place();
       TopicView topic = cluster.topic(feed.partition().topic());
       int leaderEpoch =
           topic == null || !topic.id().equals(place.topic()) || feed.preferredNode() >= 0
               ? -1
               : topic.partition(feed.partition().partition()).leaderEpoch();
-      return new Asked(feed, place, leaderEpoch, feed.enough());
+      return new Requested(feed, place, leaderEpoch, feed.maxFetchBytes());
     }
 
     /// Whether an earlier request already gave the broker these parameters. A new feed for the same
     /// partition is always listed, because it needs its own confirmation that the topic exists.
-    boolean isKnownBy(@Nullable Asked before) {
+    boolean isKnownBy(@Nullable Requested before) {
       return before != null
           && before.feed.equals(feed)
           && before.leaderEpoch == leaderEpoch
@@ -59,7 +59,7 @@ final class FetchSession {
           && before.place.equals(place);
     }
 
-    boolean isOfSameTopic(@Nullable Asked other) {
+    boolean isOfSameTopic(@Nullable Requested other) {
       return other != null && other.place.topic().equals(place.topic());
     }
 
@@ -75,17 +75,17 @@ final class FetchSession {
   /// Adds the session and the partitions to a request.
   FetchRequest.Builder add(
       FetchRequest.Builder request, List<PartitionFeed> feeds, ClusterView cluster) {
-    List<Asked> wanted = new ArrayList<>();
-    Map<TopicPartition, Asked> now = new TreeMap<>();
+    List<Requested> wanted = new ArrayList<>();
+    Map<TopicPartition, Requested> now = new TreeMap<>();
     for (PartitionFeed feed : feeds) {
       TopicPartition partition = feed.partition();
-      Asked each = Asked.of(feed, cluster);
+      Requested each = Requested.of(feed, cluster);
       now.put(partition, each);
       if (epoch == FIRST_EPOCH || !each.isKnownBy(asked.get(partition))) {
         wanted.add(each);
       }
     }
-    List<Asked> forgotten = new ArrayList<>();
+    List<Requested> forgotten = new ArrayList<>();
     if (epoch != FIRST_EPOCH) {
       forgotten.addAll(asked.values());
       forgotten.removeIf(before -> before.isOfSameTopic(now.get(before.feed.partition())));
@@ -100,7 +100,7 @@ final class FetchSession {
         .forgottenTopicsData(forgotten(forgotten));
   }
 
-  private static FetchPartition partition(Asked asked) {
+  private static FetchPartition partition(Requested asked) {
     return FetchPartition.builder()
         .partition(asked.index())
         .fetchOffset(asked.place.position())
@@ -114,7 +114,7 @@ final class FetchSession {
   /// changed since.
   List<PartitionFeed> named() {
     List<PartitionFeed> feeds = new ArrayList<>();
-    for (Asked each : named) {
+    for (Requested each : named) {
       if (each.feed.place().equals(each.place)) {
         feeds.add(each.feed);
       }
@@ -125,17 +125,17 @@ final class FetchSession {
   /// Returns the feed that requested a partition, or null if the response is obsolete because the
   /// feed has moved or was replaced.
   @Nullable PartitionFeed feed(TopicPartition partition) {
-    Asked last = asked.get(partition);
+    Requested last = asked.get(partition);
     return last == null || last.feed.isClosed() || !last.feed.place().equals(last.place)
         ? null
         : last.feed;
   }
 
-  private List<FetchTopic> topics(List<Asked> wanted) {
+  private List<FetchTopic> topics(List<Requested> wanted) {
     wanted.forEach(each -> names.put(each.place.topic(), each.feed.partition().topic()));
     return ByTopic.list(
         wanted,
-        Asked::topic,
+        Requested::topic,
         FetchSession::partition,
         (topic, partitions) ->
             FetchTopic.builder()
@@ -145,11 +145,11 @@ final class FetchSession {
                 .build());
   }
 
-  private static List<ForgottenTopic> forgotten(List<Asked> forgotten) {
+  private static List<ForgottenTopic> forgotten(List<Requested> forgotten) {
     return ByTopic.list(
         forgotten,
-        Asked::topic,
-        Asked::index,
+        Requested::topic,
+        Requested::index,
         (topic, partitions) ->
             ForgottenTopic.builder()
                 .topic(topic.name())

@@ -44,7 +44,7 @@ public final class Fetcher implements Closeable {
   /// A partition with a full buffer must be fetched again if its topic was recreated.
   private final Runnable onMetadata = this::wake;
 
-  private final Consumer<ClientException> onFailure = this::breakDown;
+  private final Consumer<ClientException> onFailure = this::failAll;
   private final Set<PartitionFeed> open = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isWatching = new AtomicBoolean();
   private volatile boolean isClosed;
@@ -59,7 +59,7 @@ public final class Fetcher implements Closeable {
     cluster.supervisor().onFailure(onFailure);
   }
 
-  private void breakDown(ClientException reason) {
+  private void failAll(ClientException reason) {
     open.forEach(feed -> feed.sink().fail(reason));
   }
 
@@ -116,7 +116,7 @@ public final class Fetcher implements Closeable {
   private void place(List<PartitionFeed> feeds) {
     Map<Integer, List<PartitionFeed>> byNode = new TreeMap<>();
     for (PartitionFeed feed : feeds) {
-      if (isOver(feed)) {
+      if (endIfUnusable(feed)) {
         continue;
       }
       ClusterView view = cluster.metadata().view();
@@ -144,7 +144,7 @@ public final class Fetcher implements Closeable {
 
   /// Notifies the sink if the topic was deleted or cannot be used, as after the client was closed
   /// or authentication failed. Returns whether fetching has ended.
-  private boolean isOver(PartitionFeed feed) {
+  private boolean endIfUnusable(PartitionFeed feed) {
     if (feed.isClosed()) {
       return true;
     }
@@ -207,7 +207,7 @@ public final class Fetcher implements Closeable {
       } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
         cluster.host().tasks().start("reset " + feed.partition(), () -> reset(feed));
       } else if (error == ErrorCode.CORRUPT_MESSAGE) {
-        damaged(feed, new Intact.Damage("is damaged on the broker", feed.position() + 1));
+        damaged(feed, new ValidBatches.Damage("is damaged on the broker", feed.position() + 1));
       } else if (error.isRetriable()
           || error == ErrorCode.FENCED_LEADER_EPOCH
           || error == ErrorCode.UNKNOWN_TOPIC_ID
@@ -223,7 +223,7 @@ public final class Fetcher implements Closeable {
     }
 
     @Override
-    public void damaged(PartitionFeed feed, Intact.Damage damage) {
+    public void damaged(PartitionFeed feed, ValidBatches.Damage damage) {
       feed.preferLeader();
       if (feed.countDamage() < ATTEMPTS) {
         cluster.metadata().refresh();

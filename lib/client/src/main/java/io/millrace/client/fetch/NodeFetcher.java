@@ -43,7 +43,7 @@ final class NodeFetcher implements Closeable {
     void refused(PartitionFeed feed, ErrorCode error);
 
     /// The fetched data starts with a corrupt batch.
-    void damaged(PartitionFeed feed, Intact.Damage damage);
+    void damaged(PartitionFeed feed, ValidBatches.Damage damage);
 
     /// The broker chose a preferred read replica.
     void prefer(PartitionFeed feed, int node);
@@ -174,7 +174,7 @@ final class NodeFetcher implements Closeable {
         feeds.values().removeIf(PartitionFeed::isClosed);
         List<PartitionFeed> wanted = new ArrayList<>();
         for (PartitionFeed feed : feeds.values()) {
-          if (isWanted(feed)) {
+          if (prepareFetch(feed)) {
             wanted.add(feed);
           }
         }
@@ -189,12 +189,12 @@ final class NodeFetcher implements Closeable {
     }
   }
 
-  private boolean isWanted(PartitionFeed feed) {
-    if (feed.hasRoom(this::wake)) {
+  private boolean prepareFetch(PartitionFeed feed) {
+    if (feed.checkSpace(this::wake)) {
       return true;
     }
     feed.follow(cluster.metadata().view().topicId(feed.partition().topic()));
-    return feed.hasRoom(this::wake);
+    return feed.checkSpace(this::wake);
   }
 
   private FetchResponse fetch(List<PartitionFeed> wanted) throws IOException {
@@ -301,11 +301,12 @@ final class NodeFetcher implements Closeable {
   }
 
   private void deliver(PartitionFeed feed, PartitionData data, ByteBuffer bytes) {
-    PartitionFeed.Place place = feed.place();
-    Intact intact =
-        Intact.of(
+    PartitionFeed.FetchPosition place = feed.place();
+    ValidBatches intact =
+        ValidBatches.of(
             bytes,
-            new Intact.Place(place.position(), feed.isBetweenBatches(), data.highWatermark()));
+            new ValidBatches.Position(
+                place.position(), feed.isBetweenBatches(), data.highWatermark()));
     if (intact.damage() != null) {
       remove(feed);
       owner.damaged(feed, intact.damage());

@@ -2,7 +2,7 @@ package io.millrace.client.fetch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.internal.observe.Observation;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -18,7 +18,7 @@ public final class PartitionFeed {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private Place place;
+  private FetchPosition place;
 
   /// Whether a broker has confirmed the current topic id.
   @GuardedBy("lock")
@@ -27,7 +27,7 @@ public final class PartitionFeed {
   /// The position in a topic that appears to have been replaced, until a broker confirms the new
   /// topic id. Brokers learn of changes at different times, so the old id may reappear.
   @GuardedBy("lock")
-  private @Nullable Place before;
+  private @Nullable FetchPosition before;
 
   @GuardedBy("lock")
   private long held;
@@ -52,7 +52,7 @@ public final class PartitionFeed {
   /// The end offset for this reader at the last fetch; -1 before the first.
   private volatile long end = -1;
 
-  private volatile @Nullable Trouble trouble;
+  private volatile @Nullable RetryTracker trouble;
 
   private volatile boolean isClosed;
 
@@ -60,12 +60,12 @@ public final class PartitionFeed {
   ///
   /// @param topic the topic id; zero while unknown
   /// @param epoch the last batch's leader epoch, which lets the leader detect log divergence
-  record Place(Uuid topic, long position, int epoch) {}
+  record FetchPosition(Uuid topic, long position, int epoch) {}
 
   PartitionFeed(TopicPartition partition, long position, ReadAhead ahead, Sink sink) {
     this.partition = partition;
     this.ahead = ahead;
-    this.place = new Place(Uuid.ZERO, position, -1);
+    this.place = new FetchPosition(Uuid.ZERO, position, -1);
     this.sink = sink;
   }
 
@@ -83,7 +83,7 @@ public final class PartitionFeed {
     return place().topic;
   }
 
-  Place place() {
+  FetchPosition place() {
     lock.lock();
     try {
       return place;
@@ -107,10 +107,10 @@ public final class PartitionFeed {
         isConfirmed = true;
       } else if (isConfirmed) {
         before = place;
-        place = new Place(topic, 0, -1);
+        place = new FetchPosition(topic, 0, -1);
         isConfirmed = false;
       } else {
-        place = new Place(topic, place.position, place.epoch);
+        place = new FetchPosition(topic, place.position, place.epoch);
       }
     } finally {
       lock.unlock();
@@ -156,7 +156,7 @@ public final class PartitionFeed {
   }
 
   /// Returns the partition's size limit for one response.
-  int enough() {
+  int maxFetchBytes() {
     return ahead.ofPartition();
   }
 
@@ -191,17 +191,17 @@ public final class PartitionFeed {
     return !isAtStart && place().epoch >= 0;
   }
 
-  Trouble trouble(Observation observation) {
-    Trouble known = trouble;
+  RetryTracker trouble(Observation observation) {
+    RetryTracker known = trouble;
     if (known == null) {
-      known = observation.trouble("fetching " + partition);
+      known = observation.retryTracker("fetching " + partition);
       trouble = known;
     }
     return known;
   }
 
   void endTrouble() {
-    Trouble known = trouble;
+    RetryTracker known = trouble;
     if (known != null) {
       known.end();
     }
@@ -211,7 +211,7 @@ public final class PartitionFeed {
   void moveTo(long offset, int leaderEpoch) {
     lock.lock();
     try {
-      place = new Place(place.topic, offset, leaderEpoch);
+      place = new FetchPosition(place.topic, offset, leaderEpoch);
     } finally {
       lock.unlock();
     }
@@ -234,7 +234,7 @@ public final class PartitionFeed {
       if (isClosed) {
         return;
       }
-      place = new Place(place.topic, chunk.next(), leaderEpoch);
+      place = new FetchPosition(place.topic, chunk.next(), leaderEpoch);
       isAtStart = false;
       damages = 0;
       held += chunk.bytes().remaining();
@@ -247,10 +247,10 @@ public final class PartitionFeed {
 
   /// Returns whether there is buffer space to fetch more. If not, registers `whenRoom` to run as
   /// soon as there is.
-  boolean hasRoom(Runnable whenRoom) {
+  boolean checkSpace(Runnable whenRoom) {
     lock.lock();
     try {
-      if (hasRoom()) {
+      if (checkSpace()) {
         return true;
       }
       onRoom = whenRoom;
@@ -263,8 +263,8 @@ public final class PartitionFeed {
   /// A topic that appears to be recreated is always fetched, because the old topic's records may
   /// stay buffered until that is confirmed.
   @GuardedBy("lock")
-  private boolean hasRoom() {
-    return held == 0 || before != null || (held < enough() && ahead.hasRoom());
+  private boolean checkSpace() {
+    return held == 0 || before != null || (held < maxFetchBytes() && ahead.hasRoom());
   }
 
   void release(int bytes) {
@@ -282,7 +282,7 @@ public final class PartitionFeed {
     Runnable waiting = null;
     lock.lock();
     try {
-      if (hasRoom()) {
+      if (checkSpace()) {
         waiting = onRoom;
         onRoom = null;
       }

@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ReadAhead {
   /// The minimum and maximum prefetch per partition. With less, large batches would arrive one by
   /// one.
-  private static final int LEAST = 256 << 10;
+  private static final int MIN_PER_PARTITION = 256 << 10;
 
-  private static final int MOST = 1 << 20;
+  private static final int MAX_PER_PARTITION = 1 << 20;
 
   /// The prefetch for a partition with an empty buffer when others have used up the budget, so that
   /// a slow reader stalls only itself.
-  private static final int ALWAYS = 16 << 10;
+  private static final int GUARANTEED_PER_PARTITION = 16 << 10;
 
   private static final int MAX_AT_ONCE = 50 << 20;
 
@@ -47,12 +47,14 @@ final class ReadAhead {
 
   /// Returns a partition's prefetch limit, which is also its size limit for one response.
   int ofPartition() {
-    return hasRoom() ? Math.clamp(limit / Math.max(1, partitions.get()), LEAST, MOST) : ALWAYS;
+    return hasRoom()
+        ? Math.clamp(limit / Math.max(1, partitions.get()), MIN_PER_PARTITION, MAX_PER_PARTITION)
+        : GUARANTEED_PER_PARTITION;
   }
 
   /// Returns the size limit for a whole response.
   int atOnce() {
-    return Math.clamp(limit - held.get(), LEAST, MAX_AT_ONCE);
+    return Math.clamp(limit - held.get(), MIN_PER_PARTITION, MAX_AT_ONCE);
   }
 
   void take(int bytes) {

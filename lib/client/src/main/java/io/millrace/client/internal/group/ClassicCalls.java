@@ -47,7 +47,7 @@ final class ClassicCalls {
         JoinGroupRequest.builder()
             .groupId(settings.groupId())
             .sessionTimeoutMs((int) settings.sessionTimeout().toMillis())
-            .rebalanceTimeoutMs((int) settings.announcedHandOver(cluster).toMillis())
+            .rebalanceTimeoutMs((int) settings.rebalanceTimeout(cluster).toMillis())
             .memberId(member.id())
             .groupInstanceId(settings.instanceId())
             .protocolType(TYPE)
@@ -96,7 +96,7 @@ final class ClassicCalls {
     return cluster
         .host()
         .clock()
-        .deadlineIn(cluster.settings().requestTimeout().plus(settings.announcedHandOver(cluster)));
+        .deadlineIn(cluster.settings().requestTimeout().plus(settings.rebalanceTimeout(cluster)));
   }
 
   ErrorCode beat(Member member) throws IOException {

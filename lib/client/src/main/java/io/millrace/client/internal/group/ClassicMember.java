@@ -7,7 +7,7 @@ import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.group.Assignor.Candidate;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
@@ -69,7 +69,7 @@ public final class ClassicMember implements Membership {
 
   /// The partition counts when this member computed the assignment; empty if it did not.
   @GuardedBy("lock")
-  private SortedMap<String, Integer> given = new TreeMap<>();
+  private SortedMap<String, Integer> assignedCounts = new TreeMap<>();
 
   /// Whether the coordinator has removed this member.
   @GuardedBy("lock")
@@ -83,7 +83,7 @@ public final class ClassicMember implements Membership {
 
   private List<Assignor> assignors = COOPERATIVE;
 
-  private final Trouble trouble;
+  private final RetryTracker trouble;
   private volatile List<String> topics;
 
   /// The topics in the last JoinGroup request.
@@ -94,7 +94,7 @@ public final class ClassicMember implements Membership {
     this.settings = settings;
     this.owner = owner;
     this.topics = settings.topics();
-    this.trouble = cluster.observation().trouble(settings.subject());
+    this.trouble = cluster.observation().retryTracker(settings.subject());
     // The group leader must detect new partitions.
     cluster.metadata().watch();
     this.calls = new ClassicCalls(cluster, settings);
@@ -132,7 +132,7 @@ public final class ClassicMember implements Membership {
     int failures = 0;
     while (awaitRebalance()) {
       try {
-        giveUpWhatIsLost();
+        releaseLostPartitions();
         if (!isCooperative()) {
           revoke(new TreeSet<>(owned));
         }
@@ -196,7 +196,7 @@ public final class ClassicMember implements Membership {
     }
   }
 
-  private void giveUpWhatIsLost() {
+  private void releaseLostPartitions() {
     lock.lock();
     try {
       if (!isLost) {
@@ -255,12 +255,12 @@ public final class ClassicMember implements Membership {
       assignors = EAGER;
       return false;
     }
-    if (!isUsable(error, "joining")) {
+    if (!checkResponse(error, "joining")) {
       return false;
     }
     setMember(joined.memberId(), joined.generationId());
     SyncGroupResponse synced = sync(joined);
-    if (!isUsable(ErrorCode.forCode(synced.errorCode()), "joining")) {
+    if (!checkResponse(ErrorCode.forCode(synced.errorCode()), "joining")) {
       return false;
     }
     setJoining(false);
@@ -282,7 +282,7 @@ public final class ClassicMember implements Membership {
   /// Handles a response's error code. Returns whether the request succeeded.
   ///
   /// @throws ClientException if the error ends the membership
-  private boolean isUsable(ErrorCode error, String what) {
+  private boolean checkResponse(ErrorCode error, String what) {
     switch (error) {
       case NONE -> {
         trouble.end();
@@ -385,7 +385,7 @@ public final class ClassicMember implements Membership {
   private void remember(SortedMap<String, Integer> counts) {
     lock.lock();
     try {
-      given = counts;
+      assignedCounts = counts;
     } finally {
       lock.unlock();
     }
@@ -425,9 +425,9 @@ public final class ClassicMember implements Membership {
       Member member = member();
       try {
         ErrorCode error = calls.beat(member);
-        if (isNews(member)) {
+        if (isCurrent(member)) {
           if (error == ErrorCode.REBALANCE_IN_PROGRESS
-              || hasNewPartitions()
+              || detectNewPartitions()
               || !topics.equals(joinedTopics)) {
             rebalanceAgain();
           } else {
@@ -446,7 +446,7 @@ public final class ClassicMember implements Membership {
   }
 
   /// Whether a heartbeat response still applies to this member's current state.
-  private boolean isNews(Member asked) {
+  private boolean isCurrent(Member asked) {
     lock.lock();
     try {
       return !isJoining && asked.equals(member());
@@ -456,11 +456,11 @@ public final class ClassicMember implements Membership {
   }
 
   /// Whether a partition count has changed since this member computed the assignment.
-  private boolean hasNewPartitions() {
+  private boolean detectNewPartitions() {
     SortedMap<String, Integer> before;
     lock.lock();
     try {
-      before = given;
+      before = assignedCounts;
     } finally {
       lock.unlock();
     }
@@ -474,7 +474,7 @@ public final class ClassicMember implements Membership {
   }
 
   private void checkBeat(ErrorCode error) {
-    if (!isUsable(error, "staying in")) {
+    if (!checkResponse(error, "staying in")) {
       cluster.forgetCoordinator(CoordinatorKind.GROUP, settings.groupId());
     }
   }

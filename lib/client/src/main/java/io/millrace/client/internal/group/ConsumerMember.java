@@ -5,7 +5,7 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Deadline;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerMember implements Membership {
   private static final int NEWEST = 1;
   private static final int LEAVE = -1;
-  private static final int LEAVE_FOR_A_WHILE = -2;
+  private static final int STATIC_LEAVE = -2;
   private static final int NOT_JOINED = 0;
 
   private final Cluster cluster;
@@ -91,7 +91,7 @@ public final class ConsumerMember implements Membership {
   @GuardedBy("lock")
   private boolean mustSubscribe;
 
-  private final Trouble trouble;
+  private final RetryTracker trouble;
 
   private record Part(Uuid topic, List<Integer> partitions) {}
 
@@ -100,7 +100,7 @@ public final class ConsumerMember implements Membership {
     this.settings = settings;
     this.owner = owner;
     this.topics = settings.topics();
-    this.trouble = cluster.observation().trouble(settings.subject());
+    this.trouble = cluster.observation().retryTracker(settings.subject());
     this.memberId =
         new Uuid(cluster.host().entropy().nextLong(), cluster.host().entropy().nextLong())
             .toString();
@@ -236,7 +236,7 @@ public final class ConsumerMember implements Membership {
       if (isFull || epoch == NOT_JOINED || (mustSubscribe && epoch > NOT_JOINED)) {
         mustSubscribe = false;
         request
-            .rebalanceTimeoutMs((int) settings.announcedHandOver(cluster).toMillis())
+            .rebalanceTimeoutMs((int) settings.rebalanceTimeout(cluster).toMillis())
             .subscribedTopicNames(topics);
       }
       if (epoch >= NOT_JOINED && (isFull || mustReport || epoch == NOT_JOINED)) {
@@ -346,9 +346,10 @@ public final class ConsumerMember implements Membership {
   /// The loop of the task that applies assignments.
   private void follow() throws InterruptedException {
     int failures = 0;
-    Trouble assignment = cluster.observation().trouble("the assignment of " + settings.subject());
-    while (awaitNews()) {
-      News news = takeNews();
+    RetryTracker assignment =
+        cluster.observation().retryTracker("the assignment of " + settings.subject());
+    while (awaitUpdate()) {
+      Update news = takeUpdate();
       try {
         if (news.isLost) {
           owner.lost(news.before);
@@ -374,12 +375,12 @@ public final class ConsumerMember implements Membership {
   /// @param before the partitions that this member owned
   /// @param isLost whether those partitions were lost
   /// @param target the target assignment; null if it has not changed
-  private record News(Set<TopicPartition> before, boolean isLost, @Nullable List<Part> target) {}
+  private record Update(Set<TopicPartition> before, boolean isLost, @Nullable List<Part> target) {}
 
-  private News takeNews() {
+  private Update takeUpdate() {
     lock.lock();
     try {
-      News news = new News(new TreeSet<>(owned), isLost, target);
+      Update news = new Update(new TreeSet<>(owned), isLost, target);
       if (isLost) {
         owned.clear();
       }
@@ -392,7 +393,7 @@ public final class ConsumerMember implements Membership {
   }
 
   /// Requeues an assignment, unless a newer one has arrived.
-  private void putBack(News news) {
+  private void putBack(Update news) {
     lock.lock();
     try {
       if (target == null && !isLost) {
@@ -403,7 +404,7 @@ public final class ConsumerMember implements Membership {
     }
   }
 
-  private boolean awaitNews() throws InterruptedException {
+  private boolean awaitUpdate() throws InterruptedException {
     lock.lock();
     try {
       while (!isClosing && target == null && !isLost) {
@@ -477,7 +478,7 @@ public final class ConsumerMember implements Membership {
   private boolean prepareToLeave() {
     lock.lock();
     try {
-      epoch = settings.instanceId() == null ? LEAVE : LEAVE_FOR_A_WHILE;
+      epoch = settings.instanceId() == null ? LEAVE : STATIC_LEAVE;
       return hasAsked;
     } finally {
       lock.unlock();

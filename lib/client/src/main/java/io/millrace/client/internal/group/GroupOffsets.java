@@ -59,15 +59,16 @@ public final class GroupOffsets {
   /// @throws ClientException if the commit fails for another reason, or no broker responds
   public ErrorCode commit(
       Map<TopicPartition, Long> offsets, Member member, @Nullable String instanceId) {
-    Map<TopicPartition, Done> done = new TreeMap<>();
-    offsets.forEach((partition, offset) -> done.put(partition, new Done(Uuid.ZERO, offset)));
+    Map<TopicPartition, CommitPosition> done = new TreeMap<>();
+    offsets.forEach(
+        (partition, offset) -> done.put(partition, new CommitPosition(Uuid.ZERO, offset)));
     return commitRead(done, member, instanceId);
   }
 
   /// Commits offsets with their topic ids and leader epochs. Clusters that support topic ids in
   /// commits reject offsets of a deleted topic.
   public ErrorCode commitRead(
-      Map<TopicPartition, Done> offsets, Member member, @Nullable String instanceId) {
+      Map<TopicPartition, CommitPosition> offsets, Member member, @Nullable String instanceId) {
     if (offsets.isEmpty()) {
       return ErrorCode.NONE;
     }
@@ -107,7 +108,8 @@ public final class GroupOffsets {
     throw ClientException.Refused.because(what, error, null);
   }
 
-  private static OffsetCommitRequestPartition partition(Map.Entry<TopicPartition, Done> done) {
+  private static OffsetCommitRequestPartition partition(
+      Map.Entry<TopicPartition, CommitPosition> done) {
     return OffsetCommitRequestPartition.builder()
         .partitionIndex(done.getKey().partition())
         .committedOffset(done.getValue().offset())
@@ -145,11 +147,13 @@ public final class GroupOffsets {
   }
 
   /// Returns the committed offsets of these partitions with their leader epochs.
-  public Map<TopicPartition, Done> committedWithEpochs(Collection<TopicPartition> partitions) {
+  public Map<TopicPartition, CommitPosition> committedWithEpochs(
+      Collection<TopicPartition> partitions) {
     return fetch(topics(partitions));
   }
 
-  private static Map<TopicPartition, Long> withoutEpochs(Map<TopicPartition, Done> committed) {
+  private static Map<TopicPartition, Long> withoutEpochs(
+      Map<TopicPartition, CommitPosition> committed) {
     Map<TopicPartition, Long> offsets = new TreeMap<>();
     committed.forEach((partition, done) -> offsets.put(partition, done.offset()));
     return offsets;
@@ -169,7 +173,7 @@ public final class GroupOffsets {
 
   /// Returns the partitions with an unstable offset, one that is part of an open transaction. Their
   /// start offset depends on its outcome.
-  public Set<TopicPartition> undecided(Collection<TopicPartition> partitions) {
+  public Set<TopicPartition> unstable(Collection<TopicPartition> partitions) {
     OffsetFetchResponse response =
         ask(topics(partitions), answer -> ErrorCode.forCode(group(answer).errorCode()));
     Set<TopicPartition> undecided = new TreeSet<>();
@@ -200,7 +204,8 @@ public final class GroupOffsets {
     return "asking for the offsets of group '" + groupId + "'";
   }
 
-  private Map<TopicPartition, Done> fetch(@Nullable List<OffsetFetchRequestTopics> topics) {
+  private Map<TopicPartition, CommitPosition> fetch(
+      @Nullable List<OffsetFetchRequestTopics> topics) {
     OffsetFetchResponse response =
         ask(
             topics,
@@ -215,13 +220,14 @@ public final class GroupOffsets {
     if (error != ErrorCode.NONE) {
       throw ClientException.Refused.because(asking(), error, null);
     }
-    Map<TopicPartition, Done> offsets = new TreeMap<>();
+    Map<TopicPartition, CommitPosition> offsets = new TreeMap<>();
     for (OffsetFetchResponseTopics topic : group(response).topics()) {
       for (OffsetFetchResponsePartitions partition : topic.partitions()) {
         if (partition.committedOffset() >= 0) {
           offsets.put(
               new TopicPartition(topic.name(), partition.partitionIndex()),
-              new Done(Uuid.ZERO, partition.committedOffset(), partition.committedLeaderEpoch()));
+              new CommitPosition(
+                  Uuid.ZERO, partition.committedOffset(), partition.committedLeaderEpoch()));
         }
       }
     }

@@ -28,7 +28,7 @@ public record GroupSettings(
   }
 
   /// Returns the rebalance timeout. It exceeds `handOver`, to leave time for the final commit.
-  Duration announcedHandOver(Cluster cluster) {
+  Duration rebalanceTimeout(Cluster cluster) {
     return handOver.plus(cluster.settings().requestTimeout());
   }
 }

@@ -2,7 +2,7 @@ package io.millrace.client.internal.group;
 
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.host.Clock;
 import io.millrace.host.StopSignal;
 import java.time.Duration;
@@ -25,7 +25,7 @@ public final class Subscriber implements Membership {
   private final GroupSettings settings;
   private final Owner owner;
   private final StopSignal stop;
-  private final Trouble missing;
+  private final RetryTracker missing;
   private final ReentrantLock lock = new ReentrantLock();
 
   /// Null until a topic matches.
@@ -36,7 +36,7 @@ public final class Subscriber implements Membership {
     this.settings = settings;
     this.owner = owner;
     this.stop = new StopSignal(cluster.host().clock());
-    this.missing = cluster.observation().trouble("the topics of " + settings.subject());
+    this.missing = cluster.observation().retryTracker("the topics of " + settings.subject());
   }
 
   /// Joins the group with the topics in `settings`.

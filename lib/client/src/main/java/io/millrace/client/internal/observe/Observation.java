@@ -17,8 +17,8 @@ public record Observation(
   /// Tracks the retries of an activity.
   ///
   /// @param subject the activity, such as `fetching orders-3`
-  public Trouble trouble(String subject) {
-    return new Trouble(this, subject);
+  public RetryTracker retryTracker(String subject) {
+    return new RetryTracker(this, subject);
   }
 
   /// Starts a span. Neither starting nor ending it throws.

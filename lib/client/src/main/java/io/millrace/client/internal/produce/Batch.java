@@ -39,7 +39,7 @@ final class Batch {
   int sequence = NO_SEQUENCE;
 
   /// The order in which the partition's batches were last sent.
-  long turn;
+  long sendOrder;
 
   /// Whether a response was lost, so the batch may have been stored.
   boolean mayBeStored;
@@ -65,7 +65,7 @@ final class Batch {
     return receipts.size();
   }
 
-  void add(Outgoing record, CompletableFuture<Receipt> receipt) {
+  void add(SerializedRecord record, CompletableFuture<Receipt> receipt) {
     if (builder == null) {
       throw new IllegalStateException("the batch is closed");
     }

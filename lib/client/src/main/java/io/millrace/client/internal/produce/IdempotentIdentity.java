@@ -114,7 +114,7 @@ final class IdempotentIdentity implements Identity {
   }
 
   @Override
-  public boolean admits(TopicPartition partition) {
+  public boolean tryAdmit(TopicPartition partition) {
     return true;
   }
 

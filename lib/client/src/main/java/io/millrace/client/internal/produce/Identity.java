@@ -20,7 +20,7 @@ interface Identity {
 
   /// Adds the partition to the transaction, if there is one. Returns whether a batch can be sent
   /// now; otherwise the queue waits for [Producer#placeWaiting].
-  boolean admits(TopicPartition partition);
+  boolean tryAdmit(TopicPartition partition);
 
   /// Returns the highest usable version of Produce.
   int newestProduce();

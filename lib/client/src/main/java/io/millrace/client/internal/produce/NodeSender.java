@@ -72,7 +72,7 @@ final class NodeSender implements Closeable {
   private final ProduceSettings settings;
   private final Identity identity;
   private final Owner owner;
-  private final Mailbox<Request> unanswered = new Mailbox<>();
+  private final Mailbox<Request> awaitingResponse = new Mailbox<>();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -191,7 +191,7 @@ final class NodeSender implements Closeable {
         send(open, version, shipments);
       }
     }
-    unanswered.finish();
+    awaitingResponse.finish();
     owner.unreachable(takeReady(), null);
   }
 
@@ -213,14 +213,14 @@ final class NodeSender implements Closeable {
 
   private ApiConnection connect() throws IOException {
     ApiConnection open = connection;
-    if (open == null || open.hasEnded() || !passesProbe(open)) {
+    if (open == null || open.hasEnded() || !probeIfIdle(open)) {
       open = cluster.pool().connect(node.endpoint(), cluster.requestDeadline());
       connection = open;
     }
     return open;
   }
 
-  private boolean passesProbe(ApiConnection open) {
+  private boolean probeIfIdle(ApiConnection open) {
     if (!cluster.host().clock().isPast(trustedUntil)) {
       return true;
     }
@@ -261,7 +261,7 @@ final class NodeSender implements Closeable {
         shipments.add(shipment);
         size += shipment.batch().size();
       }
-      if (queue.remains(this)) {
+      if (queue.hasMoreFor(this)) {
         left.add(queue);
       }
     }
@@ -285,10 +285,10 @@ final class NodeSender implements Closeable {
       if (settings.acks() == Acks.NONE) {
         trustedUntil = Deadline.after(now, IDLE_BEFORE_PROBE);
         open.sendUnacknowledged(version, request);
-        unanswered.put(new Request(null, shipments, now));
+        awaitingResponse.put(new Request(null, shipments, now));
       } else {
         PendingResponse response = open.send(ApiKey.PRODUCE, version, request, deadline(shipments));
-        unanswered.put(new Request(response, shipments, now));
+        awaitingResponse.put(new Request(response, shipments, now));
       }
     } catch (IOException e) {
       finish(shipments, shipment -> Outcome.lost(String.valueOf(e.getMessage())));
@@ -338,7 +338,9 @@ final class NodeSender implements Closeable {
 
   /// The loop of the reading task, which awaits responses in request order.
   private void read() throws InterruptedException {
-    for (Request request = unanswered.take(); request != null; request = unanswered.take()) {
+    for (Request request = awaitingResponse.take();
+        request != null;
+        request = awaitingResponse.take()) {
       if (request.response == null) {
         finish(request.shipments, shipment -> Outcome.stored(-1));
         continue;

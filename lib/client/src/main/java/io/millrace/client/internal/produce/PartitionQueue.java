@@ -44,13 +44,13 @@ final class PartitionQueue {
   record Shipment(PartitionQueue queue, Batch batch, ProducerId producer) {}
 
   /// The queue's scheduling state.
-  private enum Place {
+  private enum State {
     /// The queue is empty, or waits for responses.
-    NOWHERE,
+    IDLE,
     /// The queue is scheduled with a broker's sender.
-    SENDER,
+    SCHEDULED,
     /// The queue is backing off before a retry.
-    PAUSE,
+    BACKOFF,
     /// The queue waits for a producer id, or for its partition to be added to the transaction.
     PARKED
   }
@@ -60,33 +60,33 @@ final class PartitionQueue {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Announcements announcements;
+  private final Completions announcements;
   private final ReentrantLock lock = new ReentrantLock();
 
   /// The queued batches, oldest first. Only the last can be open.
   @GuardedBy("lock")
-  private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+  private final ArrayDeque<Batch> queued = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private final List<Batch> sent = new ArrayList<>();
+  private final List<Batch> inFlight = new ArrayList<>();
 
   /// The sender of the batches in flight.
   @GuardedBy("lock")
-  private @Nullable Object sentBy;
+  private @Nullable Object inFlightSender;
 
   @GuardedBy("lock")
-  private long turns;
+  private long sendCount;
 
   /// The failed batches and their outcomes.
   @GuardedBy("lock")
   private final List<Returned> returned = new ArrayList<>();
 
   @GuardedBy("lock")
-  private Place place = Place.NOWHERE;
+  private State state = State.IDLE;
 
   /// The only sender that may take batches.
   @GuardedBy("lock")
-  private @Nullable Object home;
+  private @Nullable Object assignedSender;
 
   @GuardedBy("lock")
   private boolean isFull;
@@ -101,12 +101,12 @@ final class PartitionQueue {
 
   /// Why the queue is closed; null while the topic exists.
   @GuardedBy("lock")
-  private @Nullable ClientException closed;
+  private @Nullable ClientException closeReason;
 
   private final Clock clock;
 
   @GuardedBy("lock")
-  private final BatchNumbers numbers;
+  private final SequenceNumbers sequences;
 
   @GuardedBy("lock")
   private int batchBytes;
@@ -122,7 +122,7 @@ final class PartitionQueue {
       ProduceSettings settings,
       Identity identity,
       BufferMemory memory,
-      Announcements announcements,
+      Completions announcements,
       Clock clock) {
     this.partition = partition;
     this.topicId = topicId;
@@ -131,7 +131,7 @@ final class PartitionQueue {
     this.memory = memory;
     this.announcements = announcements;
     this.clock = clock;
-    this.numbers = new BatchNumbers(clock);
+    this.sequences = new SequenceNumbers(clock);
     this.batchBytes = settings.batchBytes();
   }
 
@@ -145,20 +145,20 @@ final class PartitionQueue {
 
   /// Closes an earlier queue of the same partition and continues its sequence numbers. If they
   /// restarted, the broker would drop new batches as duplicates.
-  void succeed(PartitionQueue earlier, ClientException reason) {
+  void continueFrom(PartitionQueue earlier, ClientException reason) {
     lock.lock();
     try {
-      numbers.goOnFrom(earlier.endNumbers(reason));
+      sequences.continueFrom(earlier.closeAndGetSequences(reason));
     } finally {
       lock.unlock();
     }
   }
 
-  private BatchNumbers endNumbers(ClientException reason) {
+  private SequenceNumbers closeAndGetSequences(ClientException reason) {
     lock.lock();
     try {
-      closed = closed == null ? reason : closed;
-      return numbers;
+      closeReason = closeReason == null ? reason : closeReason;
+      return sequences;
     } finally {
       lock.unlock();
     }
@@ -168,20 +168,20 @@ final class PartitionQueue {
   int backlog() {
     lock.lock();
     try {
-      return batches.size() + returned.size();
+      return queued.size() + returned.size();
     } finally {
       lock.unlock();
     }
   }
 
-  Next append(Outgoing record, CompletableFuture<Receipt> receipt) {
+  Next append(SerializedRecord record, CompletableFuture<Receipt> receipt) {
     ClientException refusal;
     lock.lock();
     try {
-      if (closed == null) {
+      if (closeReason == null) {
         return add(record, receipt);
       }
-      refusal = identity.failed(closed);
+      refusal = identity.failed(closeReason);
     } finally {
       lock.unlock();
     }
@@ -191,8 +191,8 @@ final class PartitionQueue {
   }
 
   @GuardedBy("lock")
-  private Next add(Outgoing record, CompletableFuture<Receipt> receipt) {
-    Batch last = batches.peekLast();
+  private Next add(SerializedRecord record, CompletableFuture<Receipt> receipt) {
+    Batch last = queued.peekLast();
     if (last == null || !last.isOpen() || last.size() + record.size() > batchBytes) {
       last =
           new Batch(
@@ -200,11 +200,11 @@ final class PartitionQueue {
               identity.transactionalId() != null,
               Math.max(record.size(), lastBatchBytes),
               clock.deadlineIn(settings.deliveryTimeout()));
-      batches.addLast(last);
+      queued.addLast(last);
     }
     last.add(record, receipt);
-    if (place == Place.NOWHERE && returned.isEmpty()) {
-      place = Place.SENDER;
+    if (state == State.IDLE && returned.isEmpty()) {
+      state = State.SCHEDULED;
       return Next.PLACE;
     }
     if (!isFull && hasFullBatch()) {
@@ -217,7 +217,7 @@ final class PartitionQueue {
   /// Whether a request is worth sending while others are in flight.
   @GuardedBy("lock")
   private boolean hasFullBatch() {
-    return batches.size() > 1 || (!batches.isEmpty() && batches.element().size() > batchBytes / 4);
+    return queued.size() > 1 || (!queued.isEmpty() && queued.element().size() > batchBytes / 4);
   }
 
   boolean isFull() {
@@ -233,37 +233,37 @@ final class PartitionQueue {
   void moveTo(Object sender) {
     lock.lock();
     try {
-      home = sender;
+      assignedSender = sender;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Takes the next batch, or returns null if none can be sent now. [#remains] tells whether there
-  /// are more.
+  /// Takes the next batch, or returns null if none can be sent now. [#hasMoreFor] tells whether
+  /// there are more.
   @Nullable Shipment take(Object sender) {
     lock.lock();
     try {
       isFull = false;
-      if (!Objects.equals(home, sender) || place != Place.SENDER) {
+      if (!Objects.equals(assignedSender, sender) || state != State.SCHEDULED) {
         return null;
       }
-      place = Place.NOWHERE;
-      if (closed != null
-          || batches.isEmpty()
+      state = State.IDLE;
+      if (closeReason != null
+          || queued.isEmpty()
           || !returned.isEmpty()
-          || !mayFollow(sender)
-          || !isIdentified()) {
+          || !canPipeline(sender)
+          || !tryAdoptProducerId()) {
         return null;
       }
-      Batch batch = batches.removeFirst();
-      numbers.number(batch);
+      Batch batch = queued.removeFirst();
+      sequences.assign(batch);
       lastBatchBytes = Math.min(batch.size(), batchBytes);
-      sent.add(batch);
-      sentBy = sender;
-      batch.turn = ++turns;
-      place = batches.isEmpty() ? Place.NOWHERE : Place.SENDER;
-      return new Shipment(this, batch, numbers.producer());
+      inFlight.add(batch);
+      inFlightSender = sender;
+      batch.sendOrder = ++sendCount;
+      state = queued.isEmpty() ? State.IDLE : State.SCHEDULED;
+      return new Shipment(this, batch, sequences.producer());
     } finally {
       lock.unlock();
     }
@@ -272,15 +272,16 @@ final class PartitionQueue {
   /// Whether another batch may be sent while others are in flight. Two different leaders would not
   /// preserve the order.
   @GuardedBy("lock")
-  private boolean mayFollow(Object sender) {
-    return sent.isEmpty() || (Objects.equals(sentBy, sender) && numbers.allowSeveral());
+  private boolean canPipeline(Object sender) {
+    return inFlight.isEmpty()
+        || (Objects.equals(inFlightSender, sender) && sequences.allowsPipelining());
   }
 
   /// Whether batches remain for this sender after its last [#take].
-  boolean remains(Object sender) {
+  boolean hasMoreFor(Object sender) {
     lock.lock();
     try {
-      return Objects.equals(home, sender) && place == Place.SENDER;
+      return Objects.equals(assignedSender, sender) && state == State.SCHEDULED;
     } finally {
       lock.unlock();
     }
@@ -290,7 +291,7 @@ final class PartitionQueue {
   void pause() {
     lock.lock();
     try {
-      place = Place.PAUSE;
+      state = State.BACKOFF;
     } finally {
       lock.unlock();
     }
@@ -298,22 +299,22 @@ final class PartitionQueue {
 
   /// Ends the wait for the producer identity. Returns whether there are batches to send.
   boolean unpark() {
-    return leave(Place.PARKED);
+    return leave(State.PARKED);
   }
 
   /// Ends the backoff. Returns whether there are batches to send.
   boolean resume() {
-    return leave(Place.PAUSE);
+    return leave(State.BACKOFF);
   }
 
-  private boolean leave(Place from) {
+  private boolean leave(State from) {
     lock.lock();
     try {
-      if (place != from) {
+      if (state != from) {
         return false;
       }
-      place = batches.isEmpty() ? Place.NOWHERE : Place.SENDER;
-      return place == Place.SENDER;
+      state = queued.isEmpty() ? State.IDLE : State.SCHEDULED;
+      return state == State.SCHEDULED;
     } finally {
       lock.unlock();
     }
@@ -325,45 +326,45 @@ final class PartitionQueue {
   /// Every batch is registered with the transaction: a queue can stay scheduled from one
   /// transaction into the next, and a transaction that knows of no batch is not committed.
   @GuardedBy("lock")
-  private boolean isIdentified() {
+  private boolean tryAdoptProducerId() {
     ProducerId current = identity.current();
-    if (current == null || !identity.admits(partition)) {
-      place = Place.PARKED;
+    if (current == null || !identity.tryAdmit(partition)) {
+      state = State.PARKED;
       return false;
     }
     // Under a new id, the broker could not deduplicate a batch that it has already stored.
-    boolean keepsId = identity.transactionalId() == null && batches.element().mayBeStored;
-    if (!current.equals(numbers.base()) && !keepsId) {
-      if (!sent.isEmpty()) {
+    boolean keepsId = identity.transactionalId() == null && queued.element().mayBeStored;
+    if (!current.equals(sequences.base()) && !keepsId) {
+      if (!inFlight.isEmpty()) {
         return false;
       }
-      numbers.noteBase(current);
-      countAnew(current);
-    } else if (needsNewEpoch && !batches.element().mayBeStored) {
+      sequences.noteBase(current);
+      restartSequence(current);
+    } else if (needsNewEpoch && !queued.element().mayBeStored) {
       if (identity.transactionalId() != null) {
         // The transaction has failed, and its abort fails the remaining batches.
-        place = Place.PARKED;
+        state = State.PARKED;
         return false;
       }
-      if (!sent.isEmpty()) {
+      if (!inFlight.isEmpty()) {
         return false;
       }
-      if (!numbers.producer().hasNext()) {
-        identity.replace(numbers.base());
-        place = Place.PARKED;
+      if (!sequences.producer().hasNext()) {
+        identity.replace(sequences.base());
+        state = State.PARKED;
         return false;
       }
-      countAnew(numbers.producer().next());
+      restartSequence(sequences.producer().next());
     }
     return true;
   }
 
   @GuardedBy("lock")
-  private void countAnew(ProducerId under) {
-    numbers.restart(under);
+  private void restartSequence(ProducerId under) {
+    sequences.restart(under);
     needsNewEpoch = false;
     hasGap = false;
-    batches.forEach(batch -> batch.sequence = Batch.NO_SEQUENCE);
+    queued.forEach(batch -> batch.sequence = Batch.NO_SEQUENCE);
   }
 
   /// Records a batch's outcome, and completes the futures whose result is final.
@@ -381,14 +382,14 @@ final class PartitionQueue {
   private Next returned(Batch batch, Outcome outcome, boolean isLate, List<Runnable> news) {
     lock.lock();
     try {
-      sent.remove(batch);
+      inFlight.remove(batch);
       if (outcome.isStored()) {
-        numbers.noteStored();
+        sequences.noteStored();
         news.add(() -> finish(batch, () -> batch.complete(partition, outcome.baseOffset())));
       } else {
         returned.add(new Returned(batch, outcome));
       }
-      return sent.isEmpty() ? settle(isLate, news) : Next.NOTHING;
+      return inFlight.isEmpty() ? settle(isLate, news) : Next.NOTHING;
     } finally {
       lock.unlock();
     }
@@ -401,7 +402,7 @@ final class PartitionQueue {
     boolean hasFailed = !returned.isEmpty();
     List<Batch> again = new ArrayList<>();
     // A batch whose socket write failed returns before the responses to earlier requests.
-    returned.sort(Comparator.comparingLong(each -> each.batch.turn));
+    returned.sort(Comparator.comparingLong(each -> each.batch.sendOrder));
     for (Returned each : returned) {
       Batch batch = each.batch;
       Outcome outcome = each.outcome;
@@ -415,8 +416,8 @@ final class PartitionQueue {
       }
       boolean followsRepeated =
           outcome.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !again.isEmpty();
-      if (closed != null) {
-        fail(batch, closed, news);
+      if (closeReason != null) {
+        fail(batch, closeReason, news);
       } else if (outcome.isOutOfOrder()
           && batch.mayBeStored
           && again.isEmpty()
@@ -438,15 +439,15 @@ final class PartitionQueue {
     }
     returned.clear();
     for (int i = again.size() - 1; i >= 0; i--) {
-      batches.addFirst(again.get(i));
+      queued.addFirst(again.get(i));
     }
-    if (batches.isEmpty()) {
-      place = Place.NOWHERE;
+    if (queued.isEmpty()) {
+      state = State.IDLE;
     } else if (hasFailed) {
-      place = Place.PAUSE;
+      state = State.BACKOFF;
       return Next.PLACE_LATER;
-    } else if (place == Place.NOWHERE) {
-      place = Place.SENDER;
+    } else if (state == State.IDLE) {
+      state = State.SCHEDULED;
       return Next.PLACE;
     }
     return Next.NOTHING;
@@ -521,10 +522,12 @@ final class PartitionQueue {
     List<Runnable> news = new ArrayList<>();
     lock.lock();
     try {
-      while (!batches.isEmpty() && clock.isPast(batches.element().deadline)) {
-        Batch late = batches.removeFirst();
+      while (!queued.isEmpty() && clock.isPast(queued.element().deadline)) {
+        Batch late = queued.removeFirst();
         String why =
-            late.mayBeStored ? "an attempt to send it got no response" : "its leader did not accept it";
+            late.mayBeStored
+                ? "an attempt to send it got no response"
+                : "its leader did not accept it";
         fail(
             late,
             new ClientException.TimedOut(
@@ -561,11 +564,11 @@ final class PartitionQueue {
         return news;
       }
       returned.forEach(each -> fail(each.batch, reason, news));
-      batches.forEach(batch -> fail(batch, reason, news));
+      queued.forEach(batch -> fail(batch, reason, news));
       returned.clear();
-      batches.clear();
-      if (place == Place.PARKED) {
-        place = Place.NOWHERE;
+      queued.clear();
+      if (state == State.PARKED) {
+        state = State.IDLE;
       }
       return news;
     } finally {
@@ -578,7 +581,7 @@ final class PartitionQueue {
   void close(ClientException reason) {
     lock.lock();
     try {
-      closed = reason;
+      closeReason = reason;
     } finally {
       lock.unlock();
     }
@@ -589,7 +592,7 @@ final class PartitionQueue {
   boolean isIdle() {
     lock.lock();
     try {
-      return batches.isEmpty() && sent.isEmpty() && returned.isEmpty();
+      return queued.isEmpty() && inFlight.isEmpty() && returned.isEmpty();
     } finally {
       lock.unlock();
     }
@@ -599,8 +602,8 @@ final class PartitionQueue {
   void addUnfinished(Collection<CompletableFuture<Receipt>> receipts) {
     lock.lock();
     try {
-      batches.forEach(batch -> receipts.addAll(batch.receipts()));
-      sent.forEach(batch -> receipts.addAll(batch.receipts()));
+      queued.forEach(batch -> receipts.addAll(batch.receipts()));
+      inFlight.forEach(batch -> receipts.addAll(batch.receipts()));
       returned.forEach(each -> receipts.addAll(each.batch.receipts()));
     } finally {
       lock.unlock();

@@ -31,7 +31,8 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
 
   private volatile @Nullable StopSignal completion;
 
-  PendingReceipt(Observation observation, String topic, Outgoing record, boolean isWatched) {
+  PendingReceipt(
+      Observation observation, String topic, SerializedRecord record, boolean isWatched) {
     this.observation = observation;
     this.topic = topic;
     this.span = record.span();

@@ -8,7 +8,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.internal.observe.MetricValues;
 import io.millrace.client.internal.observe.Observation;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.client.observe.Metric;
 import io.millrace.client.record.Receipt;
@@ -44,17 +44,17 @@ public final class Producer implements Closeable {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Announcements announcements = new Announcements();
+  private final Completions announcements = new Completions();
   private final StopSignal stop;
   private final Map<String, TopicQueue> topics = new ConcurrentSkipListMap<>();
   private final Map<Integer, NodeSender> senders = new ConcurrentHashMap<>();
   private final Runnable onMetadata = this::placeWaiting;
-  private final Consumer<ClientException> onFailure = this::breakDown;
+  private final Consumer<ClientException> onFailure = this::failAll;
   private final Observation observation;
   private final MetricValues.Gauge buffered;
 
   /// The partitions whose last batch has failed.
-  private final Map<TopicPartition, Trouble> troubles = new ConcurrentHashMap<>();
+  private final Map<TopicPartition, RetryTracker> troubles = new ConcurrentHashMap<>();
 
   /// Whether new records are rejected.
   private volatile boolean isClosed;
@@ -84,7 +84,7 @@ public final class Producer implements Closeable {
   }
 
   /// Sends a record without blocking. The record fails if the buffer is full.
-  public CompletableFuture<Receipt> send(String topic, Outgoing record) {
+  public CompletableFuture<Receipt> send(String topic, SerializedRecord record) {
     CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, false);
     send(topic, record, receipt);
     return receipt;
@@ -92,7 +92,7 @@ public final class Producer implements Closeable {
 
   /// Sends a record without blocking. The callback is registered first, so that callbacks run in
   /// order.
-  public void send(String topic, Outgoing record, SendCallback callback) {
+  public void send(String topic, SerializedRecord record, SendCallback callback) {
     CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, true);
     var unused =
         receipt.whenComplete(
@@ -112,7 +112,7 @@ public final class Producer implements Closeable {
     send(topic, record, receipt);
   }
 
-  private void send(String topic, Outgoing record, CompletableFuture<Receipt> receipt) {
+  private void send(String topic, SerializedRecord record, CompletableFuture<Receipt> receipt) {
     if (isClosed) {
       receipt.completeExceptionally(closed());
     } else if (!memory.tryTake(record.size())) {
@@ -123,13 +123,13 @@ public final class Producer implements Closeable {
   }
 
   /// Sends a record, blocking while the buffer is full.
-  public CompletableFuture<Receipt> sendWhenRoom(String topic, Outgoing record) {
+  public CompletableFuture<Receipt> sendBlocking(String topic, SerializedRecord record) {
     reserve(record);
     return sendReserved(topic, record, false);
   }
 
   /// Sends a record and waits for its acknowledgement.
-  public Receipt sendAndWait(String topic, Outgoing record) {
+  public Receipt sendAndWait(String topic, SerializedRecord record) {
     reserve(record);
     try {
       return sendReserved(topic, record, true).join();
@@ -143,7 +143,7 @@ public final class Producer implements Closeable {
 
   /// Waits for buffer space and reserves it. The caller must then call [#sendReserved] or
   /// [#release].
-  void reserve(Outgoing record) {
+  void reserve(SerializedRecord record) {
     if (memory.tryTake(record.size())) {
       return;
     }
@@ -156,12 +156,13 @@ public final class Producer implements Closeable {
     }
   }
 
-  void release(Outgoing record) {
+  void release(SerializedRecord record) {
     memory.release(record.size());
   }
 
   /// @param isWatched whether the application learns of a failure without checking the future
-  CompletableFuture<Receipt> sendReserved(String topic, Outgoing record, boolean isWatched) {
+  CompletableFuture<Receipt> sendReserved(
+      String topic, SerializedRecord record, boolean isWatched) {
     if (isClosed) {
       ClientException refusal = closed();
       release(record);
@@ -180,7 +181,7 @@ public final class Producer implements Closeable {
 
   /// Fails all records, including those in flight, because the task that awaits their responses may
   /// have died.
-  private void breakDown(ClientException reason) {
+  private void failAll(ClientException reason) {
     isClosed = true;
     hasEnded = true;
     abandon(reason);
@@ -191,7 +192,7 @@ public final class Producer implements Closeable {
                 .toList());
   }
 
-  private void add(String name, Outgoing record, CompletableFuture<Receipt> receipt) {
+  private void add(String name, SerializedRecord record, CompletableFuture<Receipt> receipt) {
     TopicQueue topic = topic(name);
     if (topic.isMissing()) {
       leaveIfGone(topic);
@@ -333,9 +334,9 @@ public final class Producer implements Closeable {
             });
   }
 
-  private Trouble trouble(PartitionQueue queue) {
+  private RetryTracker trouble(PartitionQueue queue) {
     return troubles.computeIfAbsent(
-        queue.partition(), partition -> observation.trouble("sending to " + partition));
+        queue.partition(), partition -> observation.retryTracker("sending to " + partition));
   }
 
   private final class Owner implements NodeSender.Owner {
@@ -351,7 +352,7 @@ public final class Producer implements Closeable {
 
     @Override
     public void answered(PartitionQueue queue) {
-      Trouble over = troubles.isEmpty() ? null : troubles.remove(queue.partition());
+      RetryTracker over = troubles.isEmpty() ? null : troubles.remove(queue.partition());
       if (over != null) {
         over.end();
       }

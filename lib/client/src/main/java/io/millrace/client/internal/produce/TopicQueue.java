@@ -34,7 +34,7 @@ final class TopicQueue {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Announcements announcements;
+  private final Completions announcements;
   private final Listener listener;
   private final StickyPartition sticky;
   private final ReentrantLock lock = new ReentrantLock();
@@ -64,7 +64,7 @@ final class TopicQueue {
   private boolean isLookingUp;
 
   private record Partitions(TopicView topic, List<PartitionQueue> queues) {
-    boolean have(Outgoing record) {
+    boolean have(SerializedRecord record) {
       return record.partition() < queues.size();
     }
   }
@@ -76,7 +76,10 @@ final class TopicQueue {
 
   /// @param lookUps the number of partition lookups started before the record arrived
   private record Waiting(
-      Outgoing record, CompletableFuture<Receipt> receipt, Deadline deadline, long lookUps) {}
+      SerializedRecord record,
+      CompletableFuture<Receipt> receipt,
+      Deadline deadline,
+      long lookUps) {}
 
   TopicQueue(
       String name,
@@ -84,7 +87,7 @@ final class TopicQueue {
       ProduceSettings settings,
       Identity identity,
       BufferMemory memory,
-      Announcements announcements,
+      Completions announcements,
       Listener listener) {
     this.name = name;
     this.host = host;
@@ -108,7 +111,7 @@ final class TopicQueue {
 
   /// Adds a record. Returns whether it is the first to wait for metadata of the topic or of a new
   /// partition.
-  boolean add(Outgoing record, CompletableFuture<Receipt> receipt) {
+  boolean add(SerializedRecord record, CompletableFuture<Receipt> receipt) {
     Partitions known = partitions;
     if (known == null || !known.have(record)) {
       lock.lock();
@@ -128,7 +131,7 @@ final class TopicQueue {
     return false;
   }
 
-  private void add(Partitions known, Outgoing record, CompletableFuture<Receipt> receipt) {
+  private void add(Partitions known, SerializedRecord record, CompletableFuture<Receipt> receipt) {
     int index = record.partition();
     IntUnaryOperator partitioner = record.partitioner();
     if (index < 0 && partitioner != null) {
@@ -223,7 +226,7 @@ final class TopicQueue {
     for (Partitions each : former) {
       if (each.topic.id().equals(now.topic.id())) {
         for (int i = 0; i < Math.min(each.queues.size(), now.queues.size()); i++) {
-          now.queues.get(i).succeed(each.queues.get(i), replaced);
+          now.queues.get(i).continueFrom(each.queues.get(i), replaced);
         }
       }
     }

@@ -3,7 +3,7 @@ package io.millrace.client.internal.produce;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.ApiMessage;
@@ -133,7 +133,10 @@ final class TransactionCalls {
 
   /// Commits a group's offsets in the transaction.
   void addOffsets(
-      ProducerId producer, String groupId, Member member, Map<TopicPartition, Done> offsets) {
+      ProducerId producer,
+      String groupId,
+      Member member,
+      Map<TopicPartition, CommitPosition> offsets) {
     if (!isSecondVersion) {
       AddOffsetsToTxnRequest request =
           AddOffsetsToTxnRequest.builder()

@@ -131,7 +131,8 @@ final class TransactionIdentity implements Identity {
 
   @Override
   public void replace(ProducerId used) {
-    throw new IllegalStateException("the coordinator assigns the epochs of transactional producers");
+    throw new IllegalStateException(
+        "the coordinator assigns the epochs of transactional producers");
   }
 
   @Override
@@ -140,7 +141,7 @@ final class TransactionIdentity implements Identity {
   }
 
   @Override
-  public boolean admits(TopicPartition partition) {
+  public boolean tryAdmit(TopicPartition partition) {
     lock.lock();
     try {
       if (added.contains(partition)) {

@@ -2,7 +2,7 @@ package io.millrace.client.internal.produce;
 
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.record.Receipt;
 import io.millrace.protocol.TopicPartition;
@@ -104,7 +104,8 @@ public final class TransactionalProducer implements Closeable {
   ///
   /// @param isWanted whether the caller's transaction is still the open one, because the wait for
   ///   buffer space can outlast it
-  public CompletableFuture<Receipt> send(String topic, Outgoing record, BooleanSupplier isWanted) {
+  public CompletableFuture<Receipt> send(
+      String topic, SerializedRecord record, BooleanSupplier isWanted) {
     producer.reserve(record);
     sending.lock();
     try {
@@ -130,13 +131,15 @@ public final class TransactionalProducer implements Closeable {
 
   /// Commits a group's offsets in the transaction.
   public void commitOffsets(String groupId, Member member, Map<TopicPartition, Long> offsets) {
-    Map<TopicPartition, Done> done = new TreeMap<>();
-    offsets.forEach((partition, offset) -> done.put(partition, new Done(Uuid.ZERO, offset)));
+    Map<TopicPartition, CommitPosition> done = new TreeMap<>();
+    offsets.forEach(
+        (partition, offset) -> done.put(partition, new CommitPosition(Uuid.ZERO, offset)));
     commitRead(groupId, member, done);
   }
 
   /// Commits a group's offsets and their leader epochs in the transaction.
-  public void commitRead(String groupId, Member member, Map<TopicPartition, Done> offsets) {
+  public void commitRead(
+      String groupId, Member member, Map<TopicPartition, CommitPosition> offsets) {
     if (!offsets.isEmpty()) {
       hasOffsets = true;
       calls.addOffsets(last, groupId, member, offsets);

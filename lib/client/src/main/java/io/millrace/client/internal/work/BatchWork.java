@@ -55,7 +55,7 @@ final class BatchWork implements PartitionTask {
 
   BatchWork(
       Host host,
-      Held held,
+      AssignedPartition held,
       long start,
       Retry retry,
       Batching batching,

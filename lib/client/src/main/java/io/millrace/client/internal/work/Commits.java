@@ -2,7 +2,7 @@ package io.millrace.client.internal.work;
 
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.group.Membership;
 import io.millrace.client.internal.group.Membership.Member;
@@ -25,7 +25,7 @@ final class Commits {
   private final GroupOffsets offsets;
   private final @Nullable String instanceId;
   private final Supplier<@Nullable Membership> membership;
-  private final Consumer<Map<TopicPartition, Done>> onCommitted;
+  private final Consumer<Map<TopicPartition, CommitPosition>> onCommitted;
 
   /// Serializes commits, so that an older one cannot overwrite a newer one.
   private final ReentrantLock lock = new ReentrantLock();
@@ -38,7 +38,7 @@ final class Commits {
       GroupOffsets offsets,
       @Nullable String instanceId,
       Supplier<@Nullable Membership> membership,
-      Consumer<Map<TopicPartition, Done>> onCommitted) {
+      Consumer<Map<TopicPartition, CommitPosition>> onCommitted) {
     this.cluster = cluster;
     this.offsets = offsets;
     this.instanceId = instanceId;
@@ -49,11 +49,11 @@ final class Commits {
   /// Returns false if the partitions were reassigned or no longer exist.
   ///
   /// @param wanted evaluated for every attempt, because partitions may be revoked in between
-  boolean commit(Supplier<Map<TopicPartition, Done>> wanted) {
+  boolean commit(Supplier<Map<TopicPartition, CommitPosition>> wanted) {
     lock.lock();
     try {
       for (int i = 0; i < ATTEMPTS; i++) {
-        Map<TopicPartition, Done> done = wanted.get();
+        Map<TopicPartition, CommitPosition> done = wanted.get();
         if (done.isEmpty()) {
           return false;
         }
@@ -118,7 +118,7 @@ final class Commits {
   /// Commits an offset in a transaction.
   ///
   /// @throws ClientException.Aborted if the group currently rejects the offset
-  void commit(TransactionalProducer transaction, TopicPartition partition, Done done) {
+  void commit(TransactionalProducer transaction, TopicPartition partition, CommitPosition done) {
     Membership joined = membership.get();
     Member member = joined == null ? Member.NONE : joined.member();
     try {

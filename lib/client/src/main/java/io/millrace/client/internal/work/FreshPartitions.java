@@ -21,7 +21,8 @@ final class FreshPartitions {
   /// Callbacks to the group work.
   interface Owner {
     /// Starts the partitions that have a position. Returns the others that are still assigned.
-    List<Held> begin(List<Held> given, Map<TopicPartition, Long> positions);
+    List<AssignedPartition> begin(
+        List<AssignedPartition> given, Map<TopicPartition, Long> positions);
 
     void failed(ClientException reason);
   }
@@ -39,13 +40,14 @@ final class FreshPartitions {
   }
 
   /// Starts the partitions. Returns quickly; those that are not ready start in the background.
-  void begin(List<Held> fresh) throws InterruptedException {
+  void begin(List<AssignedPartition> fresh) throws InterruptedException {
     beginLater(beginBy(fresh, cluster.host().clock().deadlineIn(PATIENCE)), 0);
   }
 
   /// Returns the partitions whose leaders have not returned a start offset by the deadline.
-  private List<Held> beginBy(List<Held> fresh, Deadline deadline) throws InterruptedException {
-    List<Held> left = fresh;
+  private List<AssignedPartition> beginBy(List<AssignedPartition> fresh, Deadline deadline)
+      throws InterruptedException {
+    List<AssignedPartition> left = fresh;
     for (int failures = 0; !left.isEmpty(); failures++) {
       left = owner.begin(left, start.of(partitions(left), deadline));
       if (left.isEmpty() || cluster.host().clock().isPast(deadline)) {
@@ -57,15 +59,15 @@ final class FreshPartitions {
     return left;
   }
 
-  private static List<TopicPartition> partitions(List<Held> some) {
+  private static List<TopicPartition> partitions(List<AssignedPartition> some) {
     return some.stream().map(each -> each.partition).toList();
   }
 
   /// Queries each leader in its own task, and retries the remaining partitions with their current
   /// leaders.
-  private void beginLater(List<Held> left, int failures) {
-    Map<Integer, List<Held>> byLeader = new TreeMap<>();
-    for (Held each : left) {
+  private void beginLater(List<AssignedPartition> left, int failures) {
+    Map<Integer, List<AssignedPartition>> byLeader = new TreeMap<>();
+    for (AssignedPartition each : left) {
       Node leader = cluster.leader(each.partition);
       byLeader
           .computeIfAbsent(leader == null ? -1 : leader.id(), id -> new ArrayList<>())

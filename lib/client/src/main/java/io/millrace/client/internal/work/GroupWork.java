@@ -5,7 +5,7 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Fetcher;
 import io.millrace.client.fetch.PartitionFeed;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.FixedPartitions;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.group.Membership;
@@ -54,7 +54,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   private final GroupOffsets offsets;
   private final FreshPartitions fresh;
   private final boolean commitsStart;
-  private final Maker maker;
+  private final PartitionTaskFactory taskFactory;
   private final Listener listener;
   private final Commits commits;
   private final HandlerCalls calls;
@@ -66,7 +66,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final Map<TopicPartition, Held> held = new TreeMap<>();
+  private final Map<TopicPartition, AssignedPartition> held = new TreeMap<>();
 
   @GuardedBy("lock")
   private final Pauses pauses = new Pauses();
@@ -74,22 +74,22 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   private volatile @Nullable Membership membership;
 
   /// Callbacks from the assigned partitions.
-  private final class HeldOwner implements Held.Owner {
+  private final class PartitionOwner implements AssignedPartition.Owner {
     @Override
-    public void beginAnew(Held held, PartitionFeed feed) {
+    public void restartTask(AssignedPartition held, PartitionFeed feed) {
       fetcher.stop(feed);
       PartitionTask last = held.work;
       if (last != null) {
         cluster
             .host()
             .tasks()
-            .start("restart " + held.partition, () -> GroupWork.this.beginAnew(held, last));
+            .start("restart " + held.partition, () -> GroupWork.this.restartTask(held, last));
       }
     }
 
     @Override
-    public boolean isHeldNow(Held held) {
-      return GroupWork.this.isHeldNow(held);
+    public boolean isStillAssigned(AssignedPartition held) {
+      return GroupWork.this.isStillAssigned(held);
     }
 
     @Override
@@ -100,9 +100,11 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   private final class FreshOwner implements FreshPartitions.Owner {
     @Override
-    public List<Held> begin(List<Held> given, Map<TopicPartition, Long> positions) {
-      Map<TopicPartition, Done> starts = new TreeMap<>();
-      positions.forEach((partition, offset) -> starts.put(partition, new Done(Uuid.ZERO, offset)));
+    public List<AssignedPartition> begin(
+        List<AssignedPartition> given, Map<TopicPartition, Long> positions) {
+      Map<TopicPartition, CommitPosition> starts = new TreeMap<>();
+      positions.forEach(
+          (partition, offset) -> starts.put(partition, new CommitPosition(Uuid.ZERO, offset)));
       return GroupWork.this.begin(given, starts, false);
     }
 
@@ -112,8 +114,8 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private Held held(TopicPartition partition) {
-    return new Held(partition, cluster, offsets, commits, new HeldOwner());
+  private AssignedPartition held(TopicPartition partition) {
+    return new AssignedPartition(partition, cluster, offsets, commits, new PartitionOwner());
   }
 
   /// Creates work that calls the handler for each record.
@@ -166,7 +168,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         parts,
         settings,
         calls ->
-            new TransactionMaker(
+            new TransactionTaskFactory(
                 parts.cluster, produce, parts.offsets, settings.retry(), calls, handler));
   }
 
@@ -192,26 +194,28 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private GroupWork(Parts parts, WorkSettings settings, Function<HandlerCalls, Maker> maker) {
+  private GroupWork(
+      Parts parts, WorkSettings settings, Function<HandlerCalls, PartitionTaskFactory> maker) {
     this.cluster = parts.cluster;
     this.settings = settings;
     this.fetcher = parts.fetcher;
     this.offsets = parts.offsets;
     this.calls = new HandlerCalls(cluster.observation(), offsets.groupId(), settings);
     this.rebalances = new Rebalances(parts.rebalances, calls, cluster.observation().events());
-    this.maker = maker.apply(calls);
+    this.taskFactory = maker.apply(calls);
     this.commitsStart = parts.start.movesWithTime();
     this.listener = parts.listener;
     this.commits =
         new Commits(cluster, offsets, parts.instanceId, () -> membership, this::noteCommitted);
     this.stop = new StopSignal(cluster.host().clock());
     this.fresh = new FreshPartitions(cluster, parts.start, stop, new FreshOwner());
-    this.committing = cluster.host().tasks().start("commits", this::commitNowAndThen);
+    this.committing = cluster.host().tasks().start("commits", this::autoCommit);
     MetricValues metrics = cluster.observation().metrics();
     this.gauges =
         List.of(
             metrics.register(Metric.ASSIGNED_PARTITIONS, () -> partitions().size()),
-            metrics.register(Metric.LAG, () -> all().stream().mapToLong(Held::lag).sum()));
+            metrics.register(
+                Metric.LAG, () -> all().stream().mapToLong(AssignedPartition::lag).sum()));
     cluster.supervisor().onFailure(onClientFailure);
   }
 
@@ -231,10 +235,10 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private List<Held> hold(Set<TopicPartition> partitions) {
+  private List<AssignedPartition> hold(Set<TopicPartition> partitions) {
     lock.lock();
     try {
-      List<Held> given = new ArrayList<>();
+      List<AssignedPartition> given = new ArrayList<>();
       // Ignore assignments while leaving the group.
       if (!stop.isGiven()) {
         partitions.forEach(partition -> given.add(held(partition)));
@@ -247,13 +251,13 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   }
 
   /// Fetches the committed offsets. Retries until stopped, because the group relies on this member.
-  private Map<TopicPartition, Done> committed(Set<TopicPartition> partitions)
+  private Map<TopicPartition, CommitPosition> committed(Set<TopicPartition> partitions)
       throws InterruptedException {
     int failures = 0;
     do {
       try {
-        maker.takeOver(partitions);
-        Map<TopicPartition, Done> committed = offsets.committedWithEpochs(partitions);
+        taskFactory.takeOver(partitions);
+        Map<TopicPartition, CommitPosition> committed = offsets.committedWithEpochs(partitions);
         describeTopics(committed);
         return committed;
       } catch (ClientException.TimedOut e) {
@@ -265,7 +269,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   /// Fetches missing metadata, because a committed leader epoch is used only if the metadata
   /// confirms it.
-  private void describeTopics(Map<TopicPartition, Done> committed) {
+  private void describeTopics(Map<TopicPartition, CommitPosition> committed) {
     committed.entrySet().stream()
         .filter(each -> each.getValue().leaderEpoch() >= 0)
         .map(each -> each.getKey().topic())
@@ -282,26 +286,28 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   }
 
   /// Starts the partitions that have a position. Returns the others that are still assigned.
-  private List<Held> begin(
-      List<Held> given, Map<TopicPartition, Done> positions, boolean areCommitted) {
-    List<Held> left = new ArrayList<>();
-    Map<TopicPartition, Held> begun = new TreeMap<>();
+  private List<AssignedPartition> begin(
+      List<AssignedPartition> given,
+      Map<TopicPartition, CommitPosition> positions,
+      boolean areCommitted) {
+    List<AssignedPartition> left = new ArrayList<>();
+    Map<TopicPartition, AssignedPartition> begun = new TreeMap<>();
     Map<TopicPartition, Long> starts = new TreeMap<>();
     Map<TopicPartition, Integer> epochs = new TreeMap<>();
     lock.lock();
     try {
-      for (Held each : given) {
-        Done position = positions.get(each.partition);
-        if (!isHeld(each)) {
+      for (AssignedPartition each : given) {
+        CommitPosition position = positions.get(each.partition);
+        if (!isAssigned(each)) {
           continue;
         } else if (position == null) {
           left.add(each);
           continue;
         }
-        int epoch = each.plausible(position.leaderEpoch());
+        int epoch = each.validatedEpoch(position.leaderEpoch());
         each.epochs.begin(position.offset(), epoch);
         each.start = position.offset();
-        PartitionTask work = maker.make(each, position.offset());
+        PartitionTask work = taskFactory.create(each, position.offset());
         work.setPaused(pauses.has(each.partition));
         each.work = work;
         each.committed = areCommitted ? position.offset() : -1;
@@ -312,7 +318,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
       // Hold the lock: a revocation must find the partition's feed, and close it before the next
       // one starts.
       for (PartitionFeed feed : fetcher.start(starts, epochs, begun::get)) {
-        Held each = Objects.requireNonNull(begun.get(feed.partition()));
+        AssignedPartition each = Objects.requireNonNull(begun.get(feed.partition()));
         each.feed = feed;
         if (!areCommitted && commitsStart) {
           Objects.requireNonNull(each.work).renewCommit(feed);
@@ -331,15 +337,15 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   }
 
   /// Restarts a partition whose offsets are no longer valid, and commits the new position.
-  private void beginAnew(Held old, PartitionTask work) throws InterruptedException {
+  private void restartTask(AssignedPartition old, PartitionTask work) throws InterruptedException {
     work.stop();
     finish(old, work, cluster.host().clock().deadlineIn(settings.handOver()));
     long done = work.release();
-    for (int failures = 0; isHeldNow(old); failures++) {
+    for (int failures = 0; isStillAssigned(old); failures++) {
       try {
-        Done next = old.restart(done);
-        if (commits.commit(() -> isHeldNow(old) ? Map.of(old.partition, next) : Map.of())) {
-          List<Held> unused = begin(replace(old), Map.of(old.partition, next), true);
+        CommitPosition next = old.restart(done);
+        if (commits.commit(() -> isStillAssigned(old) ? Map.of(old.partition, next) : Map.of())) {
+          List<AssignedPartition> unused = begin(replace(old), Map.of(old.partition, next), true);
           return;
         }
       } catch (ClientException.TimedOut e) {
@@ -354,7 +360,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private void finish(Held each, PartitionTask work, Deadline deadline) {
+  private void finish(AssignedPartition each, PartitionTask work, Deadline deadline) {
     if (!work.finish(deadline)) {
       cluster
           .observation()
@@ -368,13 +374,13 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private List<Held> replace(Held old) {
+  private List<AssignedPartition> replace(AssignedPartition old) {
     lock.lock();
     try {
-      if (!isHeld(old)) {
+      if (!isAssigned(old)) {
         return List.of();
       }
-      Held next = held(old.partition);
+      AssignedPartition next = held(old.partition);
       held.put(next.partition, next);
       return List.of(next);
     } finally {
@@ -384,14 +390,14 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   /// Whether this assignment is still current and the work is not closing.
   @GuardedBy("lock")
-  private boolean isHeld(Held one) {
+  private boolean isAssigned(AssignedPartition one) {
     return !stop.isGiven() && one.equals(held.get(one.partition));
   }
 
-  private boolean isHeldNow(Held one) {
+  private boolean isStillAssigned(AssignedPartition one) {
     lock.lock();
     try {
-      return isHeld(one);
+      return isAssigned(one);
     } finally {
       lock.unlock();
     }
@@ -399,10 +405,10 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   @Override
   public void revoked(Set<TopicPartition> partitions) {
-    List<Held> taken = take(partitions);
+    List<AssignedPartition> taken = take(partitions);
     Deadline deadline = cluster.host().clock().deadlineIn(settings.handOver());
     // Stop all partitions before waiting for any.
-    for (Held each : taken) {
+    for (AssignedPartition each : taken) {
       stopReading(each);
       PartitionTask work = each.work;
       if (work != null) {
@@ -410,19 +416,19 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
       }
     }
     try {
-      for (Held each : taken) {
+      for (AssignedPartition each : taken) {
         PartitionTask work = each.work;
         if (work != null) {
           finish(each, work, deadline);
         }
       }
       rebalances.revoked(taken);
-      Map<Held, Long> reached = new LinkedHashMap<>();
-      for (Held each : taken) {
+      Map<AssignedPartition, Long> reached = new LinkedHashMap<>();
+      for (AssignedPartition each : taken) {
         PartitionTask work = each.work;
         reached.put(each, work == null ? -1 : work.release());
       }
-      Map<TopicPartition, Done> done = new TreeMap<>();
+      Map<TopicPartition, CommitPosition> done = new TreeMap<>();
       reached.forEach(
           (each, offset) -> {
             // At-most-once has committed ahead, so rewind: the next owner gets the records that
@@ -435,7 +441,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
       commits.commit(() -> done);
       // Commit outdated partitions separately: they need an offset fetch, whose failure must not
       // affect the others.
-      Map<TopicPartition, Done> restarts = new TreeMap<>();
+      Map<TopicPartition, CommitPosition> restarts = new TreeMap<>();
       reached.forEach(
           (each, offset) -> {
             if (each.isOutdated()) {
@@ -452,19 +458,19 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private void stopReading(Held each) {
+  private void stopReading(AssignedPartition each) {
     PartitionFeed feed = each.feed;
     if (feed != null) {
       fetcher.stop(feed);
     }
   }
 
-  private List<Held> take(Set<TopicPartition> partitions) {
+  private List<AssignedPartition> take(Set<TopicPartition> partitions) {
     lock.lock();
     try {
-      List<Held> taken = new ArrayList<>();
+      List<AssignedPartition> taken = new ArrayList<>();
       for (TopicPartition partition : new TreeSet<>(partitions)) {
-        Held each = held.remove(partition);
+        AssignedPartition each = held.remove(partition);
         if (each != null) {
           taken.add(each);
         }
@@ -477,7 +483,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   @Override
   public void lost(Set<TopicPartition> partitions) {
-    List<Held> taken = take(partitions);
+    List<AssignedPartition> taken = take(partitions);
     taken.forEach(this::abandon);
     try {
       rebalances.lost(taken);
@@ -486,7 +492,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private void abandon(Held each) {
+  private void abandon(AssignedPartition each) {
     stopReading(each);
     PartitionTask work = each.work;
     if (work != null) {
@@ -510,7 +516,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private List<Held> all() {
+  private List<AssignedPartition> all() {
     lock.lock();
     try {
       return List.copyOf(held.values());
@@ -526,7 +532,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     lock.lock();
     try {
       pauses.set(partitions, isPaused);
-      for (Held each : held.values()) {
+      for (AssignedPartition each : held.values()) {
         PartitionTask work = each.work;
         if (work != null) {
           work.setPaused(pauses.has(each.partition));
@@ -556,11 +562,11 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   /// Whether the current thread is running one of the handlers, and so must not wait for the work
   /// to end.
   public boolean runsOnThisThread() {
-    return calls.runOnThisThread();
+    return calls.isRunningOnThisThread();
   }
 
   /// The loop of the auto-commit task.
-  private void commitNowAndThen() throws InterruptedException {
+  private void autoCommit() throws InterruptedException {
     Deadline renewal = cluster.host().clock().deadlineIn(RENEWAL_INTERVAL);
     while (!stop.await(settings.commitInterval())) {
       try {
@@ -579,9 +585,9 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   /// Returns the committed offsets, to be committed again. Tasks that commit their own offsets
   /// renew them themselves.
-  private Map<TopicPartition, Done> renewCommits() {
-    Map<TopicPartition, Done> again = new TreeMap<>();
-    for (Held each : all()) {
+  private Map<TopicPartition, CommitPosition> renewCommits() {
+    Map<TopicPartition, CommitPosition> again = new TreeMap<>();
+    for (AssignedPartition each : all()) {
       PartitionTask work = each.work;
       PartitionFeed feed = each.feed;
       if (work == null || feed == null || each.isOutdated()) {
@@ -604,8 +610,8 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   }
 
   /// Returns the finished offsets that are not committed yet.
-  private Map<TopicPartition, Done> done() {
-    Map<TopicPartition, Done> done = new TreeMap<>();
+  private Map<TopicPartition, CommitPosition> done() {
+    Map<TopicPartition, CommitPosition> done = new TreeMap<>();
     lock.lock();
     try {
       held.forEach(
@@ -622,12 +628,12 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private void noteCommitted(Map<TopicPartition, Done> offsets) {
+  private void noteCommitted(Map<TopicPartition, CommitPosition> offsets) {
     lock.lock();
     try {
       offsets.forEach(
           (partition, done) -> {
-            Held each = held.get(partition);
+            AssignedPartition each = held.get(partition);
             if (each != null) {
               each.committed = Math.max(each.committed, done.offset());
             }
@@ -639,7 +645,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   /// The non-blocking part of [#close].
   public void stopHandingOut() {
-    for (Held each : all()) {
+    for (AssignedPartition each : all()) {
       PartitionTask work = each.work;
       if (work != null) {
         work.stop();

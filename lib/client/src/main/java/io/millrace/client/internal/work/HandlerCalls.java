@@ -58,7 +58,7 @@ public final class HandlerCalls {
 
   /// Whether the current thread is running this subscription's code, and so must not wait for it to
   /// end.
-  boolean runOnThisThread() {
+  boolean isRunningOnThisThread() {
     Running running = RUNNING.get();
     return running != null && running.calls.equals(this);
   }

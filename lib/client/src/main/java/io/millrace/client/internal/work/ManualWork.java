@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /// A partition task whose records count as done only when the application commits a [Checkpoint].
 final class ManualWork implements PartitionTask {
-  private final Held held;
+  private final AssignedPartition held;
   private final PartitionTask work;
 
   /// The highest offset that the application has asked to commit; initially the start offset.
@@ -23,7 +23,10 @@ final class ManualWork implements PartitionTask {
 
   /// @param maker creates the task that dispatches the records in order
   ManualWork(
-      Held held, long start, CheckpointHandler handler, Function<Handler, PartitionTask> maker) {
+      AssignedPartition held,
+      long start,
+      CheckpointHandler handler,
+      Function<Handler, PartitionTask> maker) {
     this.held = held;
     this.wanted = new AtomicLong(start);
     this.work =

@@ -1,6 +1,6 @@
 package io.millrace.client.internal.work;
 
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.protocol.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param topic the topic id of the records that the task has received; zero before the first
 /// @param named the current topic id according to the metadata; zero if unknown
 /// @param beginning the position at which the fetcher has restarted; null if it has not
-record Origin(Uuid topic, Uuid named, @Nullable Done beginning) {
+record Origin(Uuid topic, Uuid named, @Nullable CommitPosition beginning) {
   /// Whether the metadata shows that the topic was recreated. The fetcher may not have switched
   /// yet.
   boolean isReplaced() {

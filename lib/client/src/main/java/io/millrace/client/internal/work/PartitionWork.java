@@ -43,7 +43,7 @@ final class PartitionWork implements PartitionTask {
   private final HandlerCalls calls;
   private final Handler handler;
   private final Group group;
-  private final int mostWaiting;
+  private final int maxWaiting;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -61,11 +61,11 @@ final class PartitionWork implements PartitionTask {
 
   /// The highest offset handed out; initially `start - 1`.
   @GuardedBy("lock")
-  private long highestBegun;
+  private long highestStarted;
 
   /// No record above this offset is started.
   @GuardedBy("lock")
-  private long last = Long.MAX_VALUE;
+  private long maxOffsetToStart = Long.MAX_VALUE;
 
   /// The number of records that must finish before the partition is released.
   @GuardedBy("lock")
@@ -99,9 +99,9 @@ final class PartitionWork implements PartitionTask {
     this.calls = calls;
     this.handler = handler;
     this.group = group;
-    this.mostWaiting = Math.max(MIN_WAITING, WAITING_PER_HANDLER * settings.concurrency());
+    this.maxWaiting = Math.max(MIN_WAITING, WAITING_PER_HANDLER * settings.concurrency());
     this.progress = new Progress(start);
-    this.highestBegun = start - 1;
+    this.highestStarted = start - 1;
     host.tasks().start("work on " + partition, this::distribute);
   }
 
@@ -193,7 +193,7 @@ final class PartitionWork implements PartitionTask {
     ArrayDeque<Item> lane;
     lock.lock();
     try {
-      while (waiting >= mostWaiting && !isStopping) {
+      while (waiting >= maxWaiting && !isStopping) {
         changed.await();
       }
       if (isStopping || unreadable != null) {
@@ -293,7 +293,7 @@ final class PartitionWork implements PartitionTask {
   @GuardedBy("lock")
   private void leave(Item item) {
     progress.leave(item.entry);
-    if (item.entry.offset <= last) {
+    if (item.entry.offset <= maxOffsetToStart) {
       toFinish--;
       changed.signalAll();
     }
@@ -327,8 +327,8 @@ final class PartitionWork implements PartitionTask {
       }
       return null;
     }
-    highestBegun = Math.max(highestBegun, item.entry.offset);
-    if (waiting-- == mostWaiting) {
+    highestStarted = Math.max(highestStarted, item.entry.offset);
+    if (waiting-- == maxWaiting) {
       changed.signalAll();
     }
     return item;
@@ -336,7 +336,9 @@ final class PartitionWork implements PartitionTask {
 
   @GuardedBy("lock")
   private boolean mayBegin(long offset) {
-    return offset <= last && !isPaused && (unreadable == null || offset < unreadable.offset());
+    return offset <= maxOffsetToStart
+        && !isPaused
+        && (unreadable == null || offset < unreadable.offset());
   }
 
   /// Like [#sleep], but releases the slot for other handlers meanwhile.
@@ -389,8 +391,8 @@ final class PartitionWork implements PartitionTask {
     try {
       isStopping = true;
       chunks.close();
-      last = highestBegun;
-      toFinish = progress.openUpTo(last);
+      maxOffsetToStart = highestStarted;
+      toFinish = progress.openUpTo(maxOffsetToStart);
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -405,7 +407,7 @@ final class PartitionWork implements PartitionTask {
         host.clock().await(lock, changed, deadline);
       }
       if (toFinish > 0) {
-        last = -1;
+        maxOffsetToStart = -1;
       }
       return toFinish <= 0;
     } catch (InterruptedException e) {
@@ -420,7 +422,7 @@ final class PartitionWork implements PartitionTask {
   public long release() {
     lock.lock();
     try {
-      return settings.commitsFirst() ? highestBegun + 1 : progress.doneTo();
+      return settings.commitsFirst() ? highestStarted + 1 : progress.doneTo();
     } finally {
       lock.unlock();
     }
@@ -432,7 +434,7 @@ final class PartitionWork implements PartitionTask {
     try {
       isStopping = true;
       chunks.close();
-      last = -1;
+      maxOffsetToStart = -1;
       changed.signalAll();
     } finally {
       lock.unlock();

@@ -28,10 +28,10 @@ final class Rebalances {
 
   /// Registers and announces partitions under one lock, so that their revocation cannot be
   /// announced first.
-  List<Held> assign(Supplier<List<Held>> hold) {
+  List<AssignedPartition> assign(Supplier<List<AssignedPartition>> hold) {
     lock.lock();
     try {
-      List<Held> given = hold.get();
+      List<AssignedPartition> given = hold.get();
       tell(Kind.PARTITIONS_ASSIGNED, "assigned ", "onAssigned", handlers.assigned(), given);
       return given;
     } finally {
@@ -39,18 +39,22 @@ final class Rebalances {
     }
   }
 
-  void revoked(List<Held> taken) {
+  void revoked(List<AssignedPartition> taken) {
     tell(Kind.PARTITIONS_REVOKED, "revoked ", "onRevoked", handlers.revoked(), taken);
   }
 
-  void lost(List<Held> taken) {
+  void lost(List<AssignedPartition> taken) {
     String text =
         "this member is out of the group, and others may handle the uncommitted records of ";
     tell(Kind.PARTITIONS_LOST, text, "onLost", handlers.lost(), taken);
   }
 
   private void tell(
-      Kind kind, String text, String name, PartitionsHandler handler, List<Held> changed) {
+      Kind kind,
+      String text,
+      String name,
+      PartitionsHandler handler,
+      List<AssignedPartition> changed) {
     if (changed.isEmpty()) {
       return;
     }

@@ -7,7 +7,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Chunk;
 import io.millrace.client.fetch.ChunkReader;
 import io.millrace.client.fetch.PartitionFeed;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.observe.Metric;
@@ -52,10 +52,10 @@ final class TransactionWork implements PartitionTask {
   private final TopicPartition partition;
   private final Retry retry;
   private final HandlerCalls calls;
-  private final Trouble trouble;
+  private final RetryTracker trouble;
   private final TransactionHandler handler;
   private final Group group;
-  private final TransactionLimit limit;
+  private final TransactionTimeout limit;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -127,11 +127,13 @@ final class TransactionWork implements PartitionTask {
     this.next = start;
     this.position = start;
     this.trouble =
-        cluster.observation().trouble("the transactions of " + calls.subject() + ", " + partition);
+        cluster
+            .observation()
+            .retryTracker("the transactions of " + calls.subject() + ", " + partition);
     this.retry = retry;
     this.handler = handler;
     this.group = group;
-    this.limit = new TransactionLimit(cluster.host().clock());
+    this.limit = new TransactionTimeout(cluster.host().clock());
     cluster.host().tasks().start("transactions of " + partition, this::run);
   }
 

@@ -102,7 +102,7 @@ final class EventsTest {
     assertThat(lines()).containsExactly("the client's listener failed");
   }
 
-  private void retryFor(Trouble trouble, int seconds) {
+  private void retryFor(RetryTracker trouble, int seconds) {
     for (int i = 0; i < seconds; i++) {
       trouble.retry("refused", null);
       clock.sleep(Duration.ofSeconds(1));
@@ -112,7 +112,7 @@ final class EventsTest {
 
   @Test
   void retriesAreLoggedOnlyWhenTheyLast() {
-    Trouble trouble = observation.trouble("sending");
+    RetryTracker trouble = observation.retryTracker("sending");
     retryFor(trouble, 3);
     retryFor(trouble, 3);
     assertThat(logged).isEmpty();

@@ -15,7 +15,8 @@ final class BatchTest {
     Batch batch = new Batch(Compression.NONE, false, 100, Deadline.NEVER);
     for (int i = 0; i < 5; i++) {
       batch.add(
-          new Outgoing(0, null, new byte[] {(byte) i}, List.of(), 0), new CompletableFuture<>());
+          new SerializedRecord(0, null, new byte[] {(byte) i}, List.of(), 0),
+          new CompletableFuture<>());
     }
     batch.sequence = 7;
     assertThat(batch.bytes(new ProducerId(1, (short) 0)).hasRemaining()).isTrue();

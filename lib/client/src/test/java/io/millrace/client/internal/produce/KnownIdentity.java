@@ -25,7 +25,7 @@ class KnownIdentity implements Identity {
   }
 
   @Override
-  public boolean admits(TopicPartition partition) {
+  public boolean tryAdmit(TopicPartition partition) {
     return true;
   }
 

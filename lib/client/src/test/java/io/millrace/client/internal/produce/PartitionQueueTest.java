@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class PartitionQueueTest {
-  private static final Outgoing RECORD = new Outgoing(0, null, new byte[1], List.of(), 0);
+  private static final SerializedRecord RECORD =
+      new SerializedRecord(0, null, new byte[1], List.of(), 0);
 
   private final StoppedClock clock = new StoppedClock();
   private final PartitionQueue queue = queue(1);
@@ -34,7 +35,7 @@ final class PartitionQueueTest {
         new ProduceSettings(Acks.ALL, Compression.NONE, batchBytes, 1 << 20, Duration.ofMinutes(2)),
         identity,
         new BufferMemory(clock, 1 << 20),
-        new Announcements(),
+        new Completions(),
         clock);
   }
 
@@ -77,7 +78,7 @@ final class PartitionQueueTest {
     for (int i = 0; i < 256; i++) {
       large.append(RECORD, new CompletableFuture<>());
     }
-    large.append(new Outgoing(0, null, new byte[limit], List.of(), 0), refused);
+    large.append(new SerializedRecord(0, null, new byte[limit], List.of(), 0), refused);
     while (large.backlog() > 0) {
       var next = Objects.requireNonNull(large.take(this));
       boolean isTooLarge = next.batch().bytes(next.producer()).remaining() > limit;

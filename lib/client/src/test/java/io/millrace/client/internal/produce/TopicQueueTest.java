@@ -29,7 +29,7 @@ final class TopicQueueTest {
           SETTINGS,
           new Failing(),
           new BufferMemory(host.clock(), 1 << 20),
-          new Announcements(),
+          new Completions(),
           (queue, next) -> {});
 
   private final class Failing extends KnownIdentity {
@@ -44,7 +44,7 @@ final class TopicQueueTest {
   @Test
   void aRecordCountsAsUnfinishedUntilItsFailureIsKnown() {
     CompletableFuture<Receipt> receipt = new CompletableFuture<>();
-    assertThat(topic.add(new Outgoing(0, null, null, List.of(), 0), receipt)).isTrue();
+    assertThat(topic.add(new SerializedRecord(0, null, null, List.of(), 0), receipt)).isTrue();
     topic.expire(new ClientException.Closed("the client was closed"));
     assertThat(unfinished).containsExactly(receipt);
     assertThat(receipt).isCompletedExceptionally();
@@ -55,7 +55,7 @@ final class TopicQueueTest {
     topic.update(
         new TopicView("steps", id, false, List.of(leader)),
         new ClientException.Aborted("replaced", null));
-    topic.add(new Outgoing(0, null, null, List.of(), 0), new CompletableFuture<>());
+    topic.add(new SerializedRecord(0, null, null, List.of(), 0), new CompletableFuture<>());
     PartitionQueue queue = topic.queues().getFirst();
     queue.moveTo(this);
     Batch batch = Objects.requireNonNull(queue.take(this)).batch();

@@ -2,7 +2,7 @@ package io.millrace.client.internal.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.protocol.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ final class OriginTest {
   /// after the restart.
   @Test
   void offsetsBeforeALostEndStillMeanSomething() {
-    Origin origin = new Origin(FIRST, FIRST, new Done(FIRST, 150));
+    Origin origin = new Origin(FIRST, FIRST, new CommitPosition(FIRST, 150));
     assertThat(origin.isGone()).isFalse();
     assertThat(origin.inLog(121)).isEqualTo(121);
     assertThat(origin.inLog(160)).isEqualTo(150);
@@ -26,19 +26,22 @@ final class OriginTest {
     assertThat(new Origin(FIRST, FIRST, null).isGone()).isFalse();
     assertThat(new Origin(FIRST, Uuid.ZERO, null).isGone()).isFalse();
     assertThat(new Origin(FIRST, SECOND, null).isGone()).isTrue();
-    assertThat(new Origin(FIRST, FIRST, new Done(SECOND, 0)).isGone()).isTrue();
-    assertThat(new Origin(FIRST, SECOND, new Done(FIRST, 150)).isGone()).isTrue();
+    assertThat(new Origin(FIRST, FIRST, new CommitPosition(SECOND, 0)).isGone()).isTrue();
+    assertThat(new Origin(FIRST, SECOND, new CommitPosition(FIRST, 150)).isGone()).isTrue();
   }
 
   /// Clusters reject commits for a deleted topic.
   @Test
   void aTopicThatWasMadeAnewTwiceIsTheLast() {
-    assertThat(new Origin(FIRST, THIRD, new Done(SECOND, 0)).successor()).isEqualTo(THIRD);
-    assertThat(new Origin(FIRST, THIRD, new Done(FIRST, 150)).successor()).isEqualTo(THIRD);
+    assertThat(new Origin(FIRST, THIRD, new CommitPosition(SECOND, 0)).successor())
+        .isEqualTo(THIRD);
+    assertThat(new Origin(FIRST, THIRD, new CommitPosition(FIRST, 150)).successor())
+        .isEqualTo(THIRD);
     assertThat(new Origin(FIRST, THIRD, null).successor()).isEqualTo(THIRD);
-    assertThat(new Origin(FIRST, FIRST, new Done(SECOND, 0)).successor())
+    assertThat(new Origin(FIRST, FIRST, new CommitPosition(SECOND, 0)).successor())
         .as("metadata of a node that has not heard of it")
         .isEqualTo(SECOND);
-    assertThat(new Origin(FIRST, Uuid.ZERO, new Done(SECOND, 0)).successor()).isEqualTo(SECOND);
+    assertThat(new Origin(FIRST, Uuid.ZERO, new CommitPosition(SECOND, 0)).successor())
+        .isEqualTo(SECOND);
   }
 }

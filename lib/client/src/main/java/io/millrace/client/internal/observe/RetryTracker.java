@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks the retries of one activity, such as sending to a partition. A leader change causes a few
 /// retries, so they become a warning only if they persist.
-public final class Trouble {
+public final class RetryTracker {
   private static final Duration ROUTINE = Duration.ofSeconds(3);
 
   private final Observation observation;
@@ -18,7 +18,7 @@ public final class Trouble {
 
   private volatile boolean wasLogged;
 
-  Trouble(Observation observation, String subject) {
+  RetryTracker(Observation observation, String subject) {
     this.observation = observation;
     this.subject = subject;
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param partitioner maps the partition count to a partition; null for the default partitioner
 /// @param span ended when the record is acknowledged or fails
 @SuppressWarnings("ArrayRecordComponent") // records are never compared
-public record Outgoing(
+public record SerializedRecord(
     int partition,
     byte @Nullable [] key,
     byte @Nullable [] value,
@@ -22,7 +22,7 @@ public record Outgoing(
     Tracer.Span span) {
   private static final int OVERHEAD = 24;
 
-  public Outgoing(
+  public SerializedRecord(
       int partition,
       byte @Nullable [] key,
       byte @Nullable [] value,

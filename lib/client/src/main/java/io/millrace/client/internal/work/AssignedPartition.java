@@ -6,7 +6,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Chunk;
 import io.millrace.client.fetch.PartitionFeed;
 import io.millrace.client.fetch.Sink;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.protocol.TopicPartition;
@@ -19,14 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A partition assigned to this member. Passes its records to its task, and decides which offsets
 /// may be committed: they become invalid when the topic is recreated.
-final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
+final class AssignedPartition implements Sink, PartitionWork.Group, TransactionWork.Group {
   /// Callbacks from a partition to the group work.
   interface Owner {
-    /// The task must stop, and start again at the position that [Held#restart] returns.
-    void beginAnew(Held held, PartitionFeed feed);
+    /// The task must stop, and start again at the position that [AssignedPartition#restart]
+    /// returns.
+    void restartTask(AssignedPartition held, PartitionFeed feed);
 
     /// Whether the partition is still assigned.
-    boolean isHeldNow(Held held);
+    boolean isStillAssigned(AssignedPartition held);
 
     void failed(TopicPartition partition, ClientException reason);
   }
@@ -53,9 +54,9 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
   private volatile Uuid topic = Uuid.ZERO;
 
   /// The position to restart at; null unless a restart is pending.
-  private volatile @Nullable Done beginning;
+  private volatile @Nullable CommitPosition restartPosition;
 
-  Held(
+  AssignedPartition(
       TopicPartition partition,
       Cluster cluster,
       GroupOffsets offsets,
@@ -80,8 +81,8 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
 
   @Override
   public void renewed(PartitionFeed old) {
-    beginning = new Done(old.topic(), 0);
-    owner.beginAnew(this, old);
+    restartPosition = new CommitPosition(old.topic(), 0);
+    owner.restartTask(this, old);
   }
 
   @Override
@@ -90,8 +91,8 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
       take(Chunk.gap(moving, from, to));
     } else if (to < from) {
       topic = moving.topic();
-      beginning = new Done(topic, to);
-      owner.beginAnew(this, moving);
+      restartPosition = new CommitPosition(topic, to);
+      owner.restartTask(this, moving);
     }
   }
 
@@ -106,13 +107,13 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
   }
 
   /// Returns the position to commit once all records before `offset` are done.
-  Done doneTo(long offset) {
-    return new Done(topic, offset, plausible(epochs.before(offset)));
+  CommitPosition doneTo(long offset) {
+    return new CommitPosition(topic, offset, validatedEpoch(epochs.before(offset)));
   }
 
   /// Returns the epoch, or -1 if the metadata does not confirm it. A batch's checksum does not
   /// cover its epoch, and committed offsets may come from another cluster.
-  int plausible(int epoch) {
+  int validatedEpoch(int epoch) {
     TopicView view = cluster.metadata().view().topic(partition.topic());
     return view != null && epoch <= view.partition(partition.partition()).leaderEpoch()
         ? epoch
@@ -132,32 +133,33 @@ final class Held implements Sink, PartitionWork.Group, TransactionWork.Group {
   }
 
   private Origin origin() {
-    return new Origin(topic, cluster.metadata().view().topicId(partition.topic()), beginning);
+    return new Origin(topic, cluster.metadata().view().topicId(partition.topic()), restartPosition);
   }
 
   /// Whether the task must restart.
   boolean isOutdated() {
-    return beginning != null || origin().isReplaced();
+    return restartPosition != null || origin().isReplaced();
   }
 
   /// Returns the position at which an outdated partition must restart. The old committed offset
   /// could skip records: the first ones of a recreated topic, or those appended after a truncation.
   ///
   /// @param done the offset that the task has reached; -1 if the task commits its own offsets
-  Done restart(long done) {
+  CommitPosition restart(long done) {
     Origin origin = origin();
     if (!origin.isGone()) {
-      return new Done(topic, origin.inLog(done < 0 ? Math.max(start, committed()) : done));
+      return new CommitPosition(
+          topic, origin.inLog(done < 0 ? Math.max(start, committed()) : done));
     }
     // Another member may already be consuming the new topic. Its commit shows as an offset below
     // the one committed for the old topic.
     long stored = committed();
-    return new Done(origin.successor(), stored < committed ? Math.max(0, stored) : 0);
+    return new CommitPosition(origin.successor(), stored < committed ? Math.max(0, stored) : 0);
   }
 
   @Override
   public boolean commit(long offset) {
-    return commitWhile(() -> owner.isHeldNow(this), () -> offset);
+    return commitWhile(() -> owner.isStillAssigned(this), () -> offset);
   }
 
   /// Commits an offset. Both arguments are evaluated for each attempt, under the commit lock.

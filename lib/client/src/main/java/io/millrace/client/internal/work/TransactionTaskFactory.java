@@ -12,16 +12,16 @@ import java.util.Collection;
 ///
 /// The transactional id is derived from the partition, so the next owner ends any transaction that
 /// this member left open.
-record TransactionMaker(
+record TransactionTaskFactory(
     Cluster cluster,
     ProduceSettings produce,
     GroupOffsets offsets,
     Retry retry,
     HandlerCalls calls,
     TransactionHandler handler)
-    implements Maker {
+    implements PartitionTaskFactory {
   @Override
-  public PartitionTask make(Held held, long start) {
+  public PartitionTask create(AssignedPartition held, long start) {
     return new TransactionWork(
         cluster, produce, id(held.partition), start, retry, calls, handler, held);
   }
@@ -34,8 +34,8 @@ record TransactionMaker(
   /// Without fencing, the coordinator would not return it until the transaction times out.
   @Override
   public void takeOver(Collection<TopicPartition> partitions) {
-    for (TopicPartition partition : offsets.undecided(partitions)) {
-      TransactionalProducer.takeOver(cluster, id(partition), TransactionLimit.FIRST);
+    for (TopicPartition partition : offsets.unstable(partitions)) {
+      TransactionalProducer.takeOver(cluster, id(partition), TransactionTimeout.FIRST);
     }
   }
 }

@@ -7,7 +7,7 @@ import java.time.Duration;
 ///
 /// A transaction left open by a crash blocks all readers of committed records, so the timeout
 /// starts as short as in Kafka Streams. It grows if handlers need more time. Not thread-safe.
-final class TransactionLimit {
+final class TransactionTimeout {
   static final Duration FIRST = Duration.ofSeconds(10);
 
   /// The maximum that brokers allow by default.
@@ -19,7 +19,7 @@ final class TransactionLimit {
   private long begunNanos;
   private boolean isTooShort;
 
-  TransactionLimit(Clock clock) {
+  TransactionTimeout(Clock clock) {
     this.clock = clock;
   }
 

@@ -11,7 +11,7 @@ import java.util.Set;
 /// A topic's metadata error, and whether it is final. A lagging or partitioned broker reports a new
 /// topic as missing. So a retriable error becomes final only after it has persisted and a majority
 /// of brokers have returned it. Guarded by the lock of [Metadata].
-final class TopicTrouble {
+final class TopicError {
   /// This many brokers suffice in a cluster of any size.
   private static final int MAX_WITNESSES = 3;
 
@@ -25,7 +25,7 @@ final class TopicTrouble {
   private boolean isFinal;
 
   /// @param patience how long a retriable error is assumed to be temporary
-  TopicTrouble(ErrorCode code, Duration patience, Clock clock) {
+  TopicError(ErrorCode code, Duration patience, Clock clock) {
     this.code = code;
     this.isFinal = !code.isRetriable();
     this.until = clock.deadlineIn(isFinal ? Duration.ZERO : patience);

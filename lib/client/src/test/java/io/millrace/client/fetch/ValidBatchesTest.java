@@ -7,13 +7,13 @@ import io.millrace.protocol.record.RecordBatches;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-final class IntactTest {
+final class ValidBatchesTest {
   private static final int RECORDS = 10;
 
   /// Three batches, the first of which begins at offset 100.
   private final ByteBuffer bytes = ByteBuffer.allocate(3 * batch(0).remaining());
 
-  IntactTest() {
+  ValidBatchesTest() {
     for (int i = 0; i < 3; i++) {
       bytes.put(batch(100 + i * RECORDS));
     }
@@ -28,13 +28,13 @@ final class IntactTest {
     return batch.build();
   }
 
-  private Intact read(long from, boolean isBetween) {
-    return Intact.of(bytes, new Intact.Place(from, isBetween, 130));
+  private ValidBatches read(long from, boolean isBetween) {
+    return ValidBatches.of(bytes, new ValidBatches.Position(from, isBetween, 130));
   }
 
   @Test
   void whatIsWholeIsRead() {
-    assertThat(read(105, false)).isEqualTo(new Intact(bytes, 130, 3, null));
+    assertThat(read(105, false)).isEqualTo(new ValidBatches(bytes, 130, 3, null));
     bytes.limit(bytes.limit() - 1);
     assertThat(read(105, false).next()).as("the last batch is there in part").isEqualTo(120);
   }
@@ -55,7 +55,7 @@ final class IntactTest {
       bytes.position(size);
       assertThat(read(110, true).damage())
           .as("bit %d", bit)
-          .extracting(Intact.Damage::next)
+          .extracting(ValidBatches.Damage::next)
           .isEqualTo(120L);
       bytes.position(0).put(at, before);
     }
@@ -71,6 +71,6 @@ final class IntactTest {
   void behindTheLastBatchTheNextOffsetIsTried() {
     bytes.limit(bytes.remaining() / 3).put(30, (byte) 1);
     assertThat(read(100, false).damage())
-        .isEqualTo(new Intact.Damage("has a batch with a wrong checksum", 101));
+        .isEqualTo(new ValidBatches.Damage("has a batch with a wrong checksum", 101));
   }
 }

@@ -8,8 +8,8 @@ import io.millrace.protocol.Uuid;
 ///   unknown
 /// @param offset the next offset to read
 /// @param leaderEpoch the leader epoch of the previous record (KIP-320); -1 if unknown
-public record Done(Uuid topic, long offset, int leaderEpoch) {
-  public Done(Uuid topic, long offset) {
+public record CommitPosition(Uuid topic, long offset, int leaderEpoch) {
+  public CommitPosition(Uuid topic, long offset) {
     this(topic, offset, -1);
   }
 }

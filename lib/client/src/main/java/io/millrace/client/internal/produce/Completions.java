@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /// Completes the futures of records outside the queues' locks. A flush also waits for these
 /// completions, because the application may exit afterwards and cut its callbacks short.
-final class Announcements {
+final class Completions {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
 

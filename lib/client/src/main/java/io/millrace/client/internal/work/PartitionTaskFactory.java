@@ -4,8 +4,8 @@ import io.millrace.protocol.TopicPartition;
 import java.util.Collection;
 
 /// Creates the task for each assigned partition.
-interface Maker {
-  PartitionTask make(Held held, long start);
+interface PartitionTaskFactory {
+  PartitionTask create(AssignedPartition held, long start);
 
   /// Ends transactions that previous owners may have left open. Called before the committed offsets
   /// are fetched.

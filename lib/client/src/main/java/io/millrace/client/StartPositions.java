@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The start positions for a group without committed offsets.
-final class Starts {
-  private Starts() {}
+final class StartPositions {
+  private StartPositions() {}
 
   /// A start position that depends on when it is resolved.
   private interface Moving extends Start {

@@ -7,10 +7,10 @@ import java.time.Duration;
 
 /// Assigns sequence numbers to a partition's batches, so that the broker can detect duplicates and
 /// reordering. Guarded by its [PartitionQueue].
-final class BatchNumbers {
+final class SequenceNumbers {
   /// How long a broker is assumed to remember an idle producer. The default
   /// `producer.id.expiration.ms` is one day.
-  private static final Duration MEMORY = Duration.ofHours(1);
+  private static final Duration PRODUCER_ID_LIFETIME = Duration.ofHours(1);
 
   private final Clock clock;
   private ProducerId producer = ProducerId.NONE;
@@ -22,7 +22,7 @@ final class BatchNumbers {
   /// The time until which the broker is assumed to know the producer id.
   private Deadline knownUntil;
 
-  BatchNumbers(Clock clock) {
+  SequenceNumbers(Clock clock) {
     this.clock = clock;
     this.knownUntil = clock.deadlineIn(Duration.ZERO);
   }
@@ -40,7 +40,7 @@ final class BatchNumbers {
   }
 
   /// Continues the sequence of an earlier queue.
-  void goOnFrom(BatchNumbers earlier) {
+  void continueFrom(SequenceNumbers earlier) {
     base = earlier.base;
     producer = earlier.producer;
     next = earlier.next;
@@ -56,7 +56,7 @@ final class BatchNumbers {
   }
 
   /// Assigns the next sequence number to a batch that has none.
-  void number(Batch batch) {
+  void assign(Batch batch) {
     if (batch.sequence == Batch.NO_SEQUENCE && !producer.equals(ProducerId.NONE)) {
       batch.sequence = next;
       next = RecordBatches.incrementSequence(next, batch.count());
@@ -64,12 +64,12 @@ final class BatchNumbers {
   }
 
   void noteStored() {
-    knownUntil = clock.deadlineIn(MEMORY);
+    knownUntil = clock.deadlineIn(PRODUCER_ID_LIFETIME);
   }
 
   /// Whether several batches may be in flight. A broker that does not know the producer accepts any
   /// sequence number, so it could accept the second batch after rejecting the first.
-  boolean allowSeveral() {
+  boolean allowsPipelining() {
     return producer.equals(ProducerId.NONE) || !clock.isPast(knownUntil);
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// @param forward sends a record to a topic and waits for the acknowledgement
 /// @param register registers a subscription to be closed before the connections. Throws
 ///   [io.millrace.client.error.ClientException.Closed] if the client is already closing
-record Consuming(
+record SubscriptionContext(
     Cluster cluster,
     FetchSettings settings,
     ProduceSettings produce,

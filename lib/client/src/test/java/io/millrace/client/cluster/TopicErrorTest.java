@@ -8,12 +8,12 @@ import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-final class TopicTroubleTest {
+final class TopicErrorTest {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final StoppedClock clock = new StoppedClock();
-  private final TopicTrouble missing =
-      new TopicTrouble(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, PATIENCE, clock);
+  private final TopicError missing =
+      new TopicError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, PATIENCE, clock);
 
   private boolean isFinalAfter(Duration pause, int witness, int nodes) {
     clock.sleep(pause);
@@ -43,7 +43,7 @@ final class TopicTroubleTest {
 
   @Test
   void aRefusalIsFinalAtOnce() {
-    assertThat(new TopicTrouble(ErrorCode.TOPIC_AUTHORIZATION_FAILED, PATIENCE, clock).isFinal())
+    assertThat(new TopicError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, PATIENCE, clock).isFinal())
         .isTrue();
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param next the offset after the last valid batch; the fetch offset if there is none
 /// @param epoch the leader epoch of the last valid batch; -1 if there is none
 /// @param damage what is wrong with the first batch; null if it is valid
-record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
+record ValidBatches(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
   /// @param next the offset at which reading can resume
   record Damage(String problem, long next) {}
 
@@ -24,25 +24,25 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
   /// @param from the next offset
   /// @param isBetween whether the preceding batch was read, so that `from` is a batch boundary
   /// @param end the partition's end offset just before the broker read; -1 if not reported
-  record Place(long from, boolean isBetween, long end) {}
+  record Position(long from, boolean isBetween, long end) {}
 
-  static Intact of(ByteBuffer bytes, Place place) {
+  static ValidBatches of(ByteBuffer bytes, Position place) {
     BatchCursor batch = RecordBatches.over(bytes);
-    Place now = place;
+    Position now = place;
     int epoch = -1;
     int size = 0;
     String problem = null;
     while (problem == null && batch.next()) {
       problem = problem(batch, now);
       if (problem == null) {
-        now = new Place(batch.nextOffset(), true, place.end);
+        now = new Position(batch.nextOffset(), true, place.end);
         epoch = batch.partitionLeaderEpoch();
         size += batch.sizeInBytes();
       }
     }
     if (size > 0) {
       // The last batch may be partial. If it is corrupt, the next response starts with it.
-      return new Intact(bytes.slice(bytes.position(), size), now.from, epoch, null);
+      return new ValidBatches(bytes.slice(bytes.position(), size), now.from, epoch, null);
     }
     if (problem == null) {
       problem =
@@ -54,12 +54,12 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
             case UNKNOWN_MAGIC -> "has a batch in the unknown format " + batch.magic();
           };
     }
-    return new Intact(
+    return new ValidBatches(
         ByteBuffer.allocate(0), place.from, -1, new Damage(problem, nextIntact(bytes, place)));
   }
 
   /// Returns why a batch cannot be the next one, or null if it can.
-  private static @Nullable String problem(BatchCursor batch, Place place) {
+  private static @Nullable String problem(BatchCursor batch, Position place) {
     if (!batch.isCrcValid()) {
       return "has a batch with a wrong checksum";
     }
@@ -74,7 +74,7 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
   }
 
   /// Whether a batch skips offsets and thereby overlaps the valid batch after it.
-  private static boolean isContradicted(BatchCursor batch, Place place) {
+  private static boolean isContradicted(BatchCursor batch, Position place) {
     if (batch.baseOffset() <= place.from) {
       return false;
     }
@@ -87,7 +87,7 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
 
   /// Returns the offset of the next valid batch. If there is none, returns the next offset: the
   /// broker's index may lead past the corruption.
-  private static long nextIntact(ByteBuffer bytes, Place place) {
+  private static long nextIntact(ByteBuffer bytes, Position place) {
     BatchCursor batch = RecordBatches.over(bytes);
     // Try the length field first, because a scan can mistake a batch's payload for a batch.
     if (batch.next() && isIntact(batch, batch.position() + batch.sizeInBytes(), place)) {
@@ -101,7 +101,7 @@ record Intact(ByteBuffer bytes, long next, int epoch, @Nullable Damage damage) {
     return place.from + 1;
   }
 
-  private static boolean isIntact(BatchCursor batch, int at, Place place) {
+  private static boolean isIntact(BatchCursor batch, int at, Position place) {
     return batch.moveTo(at) == BatchStatus.COMPLETE
         && batch.baseOffset() > place.from
         && problem(batch, place) == null;

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// failed permanently.
 ///
 /// @param deadLetters the dead-letter topic, or null to skip such records
-record Bridges<K, V>(
-    Consuming client, Sources<K, V> sources, String groupId, @Nullable String deadLetters) {
+record HandlerAdapters<K, V>(
+    SubscriptionContext client,
+    Sources<K, V> sources,
+    String groupId,
+    @Nullable String deadLetters) {
   /// An exception may quote the whole record, and the dead letter has to fit into its topic.
   private static final int MAX_REASON_LENGTH = 1000;
 
@@ -35,7 +38,7 @@ record Bridges<K, V>(
 
       @Override
       public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-        putAside(record, reason);
+        deadLetterOrSkip(record, reason);
       }
     };
   }
@@ -49,7 +52,7 @@ record Bridges<K, V>(
 
       @Override
       public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-        putAside(record, reason);
+        deadLetterOrSkip(record, reason);
       }
     };
   }
@@ -69,7 +72,7 @@ record Bridges<K, V>(
 
       @Override
       public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-        putAside(record, reason);
+        deadLetterOrSkip(record, reason);
       }
     };
   }
@@ -84,12 +87,12 @@ record Bridges<K, V>(
 
       @Override
       public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-        putAside(record, reason);
+        deadLetterOrSkip(record, reason);
       }
     };
   }
 
-  private void putAside(StoredRecord<byte[], byte[]> record, Throwable reason) {
+  private void deadLetterOrSkip(StoredRecord<byte[], byte[]> record, Throwable reason) {
     Observation observation = client.cluster().observation();
     String subject = "group '%s', %s-%d".formatted(groupId, record.topic(), record.partition());
     String why = String.valueOf(reason);
