@@ -12,6 +12,7 @@ import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.fetch.Reset;
 import io.millrace.client.internal.fetch.LastRecords;
 import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.ClientLog;
 import io.millrace.client.internal.produce.Producer;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.internal.telemetry.MetricsPush;
@@ -81,8 +82,8 @@ public final class Client implements AutoCloseable {
     return on(
         new JdkHost(
             (task, failure) ->
-                System.getLogger(Client.class.getName())
-                    .log(System.Logger.Level.ERROR, task + " failed", failure)),
+                ClientLog.log(
+                    Client.class.getName(), System.Logger.Level.ERROR, task + " failed", failure)),
         settings);
   }
 

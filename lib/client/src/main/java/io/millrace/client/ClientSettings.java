@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.client.cluster.ClusterSettings;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.FetchSettings;
+import io.millrace.client.internal.Durations;
 import io.millrace.client.internal.observe.Observers;
 import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.internal.record.CodecLibraries;
@@ -75,7 +76,7 @@ public final class ClientSettings {
 
   /// Sets the maximum time from sending a record to its acknowledgement, including all retries.
   public ClientSettings deliveryTimeout(Duration limit) {
-    deliveryTimeout = limit;
+    deliveryTimeout = Durations.bounded(limit);
     return this;
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.produce.SerializedRecord;
 import io.millrace.client.observe.Tracer;
@@ -76,7 +77,7 @@ record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
           new TopicPartition(raw.topic(), raw.partition()),
           raw.offset(),
           raw.offset() + 1,
-          "cannot be decoded with the topic's format: " + e,
+          "cannot be decoded with the topic's format: " + Failures.describe(e),
           e);
     }
   }

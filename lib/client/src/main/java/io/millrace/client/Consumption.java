@@ -5,6 +5,7 @@ import io.millrace.client.cluster.TopicView;
 import io.millrace.client.fetch.Fetcher;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.client.fetch.Reset;
+import io.millrace.client.internal.Durations;
 import io.millrace.client.internal.group.FixedPartitions;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.group.GroupSettings;
@@ -143,8 +144,8 @@ public final class Consumption<K, V> {
   }
 
   /// Sets the callback for partitions revoked from this member, including on close. It runs after
-  /// their handlers have returned and before their offsets are committed. If it throws, the offsets
-  /// are not committed.
+  /// their handlers have returned and before the last commit, which is skipped if it throws. Most
+  /// of their records are already covered by the periodic commits.
   public Consumption<K, V> onRevoked(PartitionsHandler handler) {
     onRevoked = handler;
     return this;
@@ -160,7 +161,14 @@ public final class Consumption<K, V> {
 
   /// Sends records whose last attempt has failed to a dead-letter topic, timestamped with the time
   /// of the failure. Headers carry the record's origin, its original timestamp and the reason.
+  ///
+  /// @throws IllegalArgumentException if the subscription reads that topic by name
   public Consumption<K, V> deadLetters(String toTopic) {
+    if (sources.names().stream().anyMatch(name -> name.equals(toTopic))) {
+      throw new IllegalArgumentException(
+          "group '%s' reads topic '%s', so its dead letters would loop forever: choose another dead-letter topic"
+              .formatted(groupId, toTopic));
+    }
     deadLetters = toTopic;
     return this;
   }
@@ -190,13 +198,14 @@ public final class Consumption<K, V> {
   /// Applies only to clusters without the consumer protocol (KIP-848). Otherwise the cluster sets
   /// the timeout, and the client logs a warning.
   public Consumption<K, V> sessionTimeout(Duration limit) {
-    sessionTimeout = limit;
+    sessionTimeout = Durations.forProtocol(limit);
     return this;
   }
 
-  /// Sets how long running handlers get to finish when their partition is revoked.
+  /// Sets how long running handlers get to finish when their partition is revoked. A rebalance
+  /// callback gets the same time again, and at least a second.
   public Consumption<K, V> handOver(Duration limit) {
-    handOver = limit;
+    handOver = Durations.bounded(limit);
     return this;
   }
 
@@ -209,7 +218,9 @@ public final class Consumption<K, V> {
   }
 
   /// Starts a group without committed offsets at the latest offset. Partitions and topics added
-  /// while the subscription runs are read from the beginning.
+  /// while the subscription runs are read from the beginning, as are new partitions of a topic for
+  /// which the group has offsets. If a group with offsets skips records of another topic, the
+  /// client logs a warning.
   public Consumption<K, V> fromEnd() {
     isFromEnd = true;
     return this;
@@ -235,7 +246,8 @@ public final class Consumption<K, V> {
   /// time. When a batch runs out of attempts, its records are retried individually, so that only
   /// the failing ones are dead-lettered or skipped.
   ///
-  /// @param maxWait how long a batch with fewer than `maxRecords` waits for more
+  /// @param maxWait how long a batch with fewer than `maxRecords` waits for more. It is handed out
+  ///   earlier if the records would exceed `bufferBytes`
   public Subscription startBatches(int maxRecords, Duration maxWait, BatchHandler<K, V> handler) {
     if (isAtMostOnce) {
       throw new IllegalStateException("batches are handled at least once: remove atMostOnce()");
@@ -299,7 +311,7 @@ public final class Consumption<K, V> {
 
   private WorkSettings settings(Order lanes) {
     boolean canGiveUp = deadLetters != null || leavesOut;
-    if (!canGiveUp && (retry.attempts() != 0 || isFinal != null)) {
+    if (!canGiveUp && (retry.attempts() > 0 || isFinal != null)) {
       throw new IllegalStateException(
           (isFinal == null
                   ? "records are tried " + retry.attempts() + " times"
@@ -308,7 +320,7 @@ public final class Consumption<K, V> {
     }
     reportIf(deadLetters != null && leavesOut, "leaveOut", "records go to the dead-letter topic");
     reportIf(
-        canGiveUp && retry.attempts() == 0 && isFinal == null,
+        canGiveUp && retry.attempts() <= 0 && isFinal == null,
         deadLetters != null ? "deadLetters" : "leaveOut",
         "a failing handler is retried forever, so it applies only to unreadable records. Add retry(Retry.FOREVER.times(N)) or noRetryIf");
     boolean isMember = partitions.isEmpty();
@@ -331,18 +343,22 @@ public final class Consumption<K, V> {
   private GroupWork.Parts parts(Subscription subscription) {
     Cluster cluster = client.cluster();
     Offsets offsets = new Offsets(cluster, client.settings().committedOnly());
+    GroupOffsets group = new GroupOffsets(cluster, groupId);
     Start start =
         isFromEnd
             ? StartPositions.end(
                 offsets,
-                cluster.partitionCounts(sources.pattern() == null ? sources.names() : null))
+                cluster.partitionCounts(sources.pattern() == null ? sources.names() : null),
+                group,
+                !partitions.isEmpty(),
+                cluster.observation().events())
             : since == null
                 ? StartPositions.beginning(offsets)
                 : StartPositions.since(offsets, since);
     return new GroupWork.Parts(
         cluster,
         new Fetcher(cluster, client.settings(), Reset.START),
-        new GroupOffsets(cluster, groupId),
+        group,
         start,
         subscription::failed,
         partitions.isEmpty() ? instanceId : null,

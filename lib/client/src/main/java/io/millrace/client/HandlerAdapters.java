@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.internal.work.CheckpointHandler;
@@ -95,7 +96,7 @@ record HandlerAdapters<K, V>(
   private void deadLetterOrSkip(StoredRecord<byte[], byte[]> record, Throwable reason) {
     Observation observation = client.cluster().observation();
     String subject = "group '%s', %s-%d".formatted(groupId, record.topic(), record.partition());
-    String why = String.valueOf(reason);
+    String why = Failures.describe(reason);
     why = why.length() > MAX_REASON_LENGTH ? why.substring(0, MAX_REASON_LENGTH) + "..." : why;
     if (deadLetters == null) {
       observation.metrics().add(Metric.RECORDS_LEFT_OUT, 1);

@@ -1,12 +1,16 @@
 package io.millrace.client;
 
 import io.millrace.client.fetch.Offsets;
+import io.millrace.client.internal.group.GroupOffsets;
+import io.millrace.client.internal.observe.Events;
 import io.millrace.client.internal.work.Start;
+import io.millrace.client.observe.ClientEvent.Kind;
 import io.millrace.protocol.TopicPartition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The start positions for a group without committed offsets.
@@ -33,18 +37,52 @@ final class StartPositions {
   /// because a new partition receives records before the group assigns it.
   ///
   /// @param existing the topics' current partition counts
-  static Start end(Offsets offsets, Map<String, Integer> existing) {
+  /// @param isShared whether other programs may read other partitions under the same group id, so
+  ///   that offsets for a topic do not show that its other partitions are new
+  static Start end(
+      Offsets offsets,
+      Map<String, Integer> existing,
+      GroupOffsets group,
+      boolean isShared,
+      Events events) {
+    // Ask before joining. Later, the first commits of a new group would make its other partitions
+    // look new.
+    Set<String> known = group.topicsWithOffsets();
     return (Moving)
         (partitions, deadline) -> {
           List<TopicPartition> old = new ArrayList<>();
           List<TopicPartition> added = new ArrayList<>();
           for (TopicPartition each : partitions) {
-            (each.partition() < existing.getOrDefault(each.topic(), 0) ? old : added).add(each);
+            boolean isAdded =
+                each.partition() >= existing.getOrDefault(each.topic(), 0)
+                    || (!isShared && known.contains(each.topic()));
+            (isAdded ? added : old).add(each);
           }
           Offsets once = offsets.onceUntil(deadline);
           Map<TopicPartition, Long> positions = new TreeMap<>(once.end(old));
+          if (!known.isEmpty()) {
+            reportSkipped(once.start(positions.keySet()), positions, group.groupId(), events);
+          }
           positions.putAll(once.start(added));
           return positions;
         };
+  }
+
+  private static void reportSkipped(
+      Map<TopicPartition, Long> starts,
+      Map<TopicPartition, Long> ends,
+      String groupId,
+      Events events) {
+    ends.forEach(
+        (partition, end) -> {
+          long start = starts.getOrDefault(partition, 0L);
+          if (start < end) {
+            String text =
+                "fromEnd() skips offsets %d to %d, because the group has offsets only for other partitions. To read them, stop the group and seek to offset %d"
+                    .formatted(start, end - 1, start);
+            events.report(
+                Kind.RECORDS_SKIPPED, "group '" + groupId + "', " + partition, text, null);
+          }
+        });
   }
 }

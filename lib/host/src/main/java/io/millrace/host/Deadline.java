@@ -12,7 +12,7 @@ public record Deadline(long atNanos, boolean isNever) {
     if (duration.toSeconds() >= Long.MAX_VALUE / 1_000_000_000L) {
       return NEVER;
     }
-    return new Deadline(nowNanos + Math.max(0, duration.toNanos()), false);
+    return new Deadline(nowNanos + (duration.isNegative() ? 0 : duration.toNanos()), false);
   }
 
   public boolean hasPassed(long nowNanos) {

@@ -91,6 +91,9 @@ public final class AccessRules {
 
   /// Creates ACLs. Those that already exist are ignored.
   public void add(List<AccessRule> rules) {
+    if (rules.isEmpty()) {
+      return;
+    }
     String what = "creating ACLs";
     CreateAclsResponse response =
         cluster.atAny(
@@ -125,6 +128,9 @@ public final class AccessRules {
 
   /// Deletes ACLs.
   public void remove(List<AccessRule> rules) {
+    if (rules.isEmpty()) {
+      return;
+    }
     String what = "deleting ACLs";
     DeleteAclsResponse response =
         cluster.atAny(

@@ -108,9 +108,14 @@ public final class Topics {
     if (result.errorCode() == ErrorCode.TOPIC_ALREADY_EXISTS.code()
         && answer.isRepeated()
         && isNew) {
-      return; // An earlier attempt created it.
+      // An earlier attempt created it.
+      cluster
+          .metadata()
+          .noteCreated(topic.name(), find(topic.name()).map(TopicView::id).orElse(Uuid.ZERO));
+      return;
     }
     ClientException.Refused.ensureDone(what, result.errorCode(), result.errorMessage());
+    cluster.metadata().noteCreated(topic.name(), result.topicId());
   }
 
   private int timeoutMs() {
@@ -167,12 +172,15 @@ public final class Topics {
     boolean isGone =
         error == ErrorCode.UNKNOWN_TOPIC_ID || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (isGone && answer.isRepeated() && !id.isZero()) {
-      return; // An earlier attempt deleted it.
+      // An earlier attempt deleted it.
+      cluster.metadata().noteDeleted(topic, id);
+      return;
     }
     ClientException.Refused.ensureDone(
         what,
         isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code() : error.code(),
         isGone ? "there is no such topic" : result.errorMessage());
+    cluster.metadata().noteDeleted(topic, id);
   }
 
   /// Increases a topic's partition count. Afterwards a key may map to a different partition.

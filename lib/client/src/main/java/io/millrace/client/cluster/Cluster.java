@@ -2,6 +2,7 @@ package io.millrace.client.cluster;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.ClientLog;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.connection.SupportedVersions;
@@ -81,8 +82,8 @@ public final class Cluster implements Closeable {
           .protect(
               host,
               warning ->
-                  System.getLogger(Cluster.class.getName())
-                      .log(System.Logger.Level.WARNING, warning));
+                  ClientLog.log(
+                      Cluster.class.getName(), System.Logger.Level.WARNING, warning, null));
     } catch (IOException e) {
       throw ClientException.Refused.because(
           "setting up TLS", ErrorCode.INVALID_CONFIG, e.getMessage());

@@ -1,5 +1,6 @@
 package io.millrace.client.cluster;
 
+import io.millrace.client.internal.Durations;
 import io.millrace.client.internal.observe.Observers;
 import io.millrace.host.Net;
 import io.millrace.security.ClientSecurity;
@@ -42,6 +43,8 @@ public record ClusterSettings(
 
   public ClusterSettings {
     bootstrap = List.copyOf(bootstrap);
+    requestTimeout = Durations.forProtocol(requestTimeout);
+    discoveryInterval = Durations.forProtocol(discoveryInterval);
     if (bootstrap.isEmpty()) {
       throw new IllegalArgumentException(
           "no bootstrap address is set; expected one such as host:9092");

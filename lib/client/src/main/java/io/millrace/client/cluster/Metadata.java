@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -31,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,8 @@ public final class Metadata implements Closeable {
   /// How long after its last use a missing topic stays in metadata requests.
   private static final Duration MISSING_TOPIC_RETENTION = Duration.ofSeconds(10);
 
+  private static final int MAX_DELETED = 1000;
+
   private final Host host;
   private final ConnectionPool pool;
   private final ClusterSettings settings;
@@ -77,6 +81,11 @@ public final class Metadata implements Closeable {
   /// The metadata errors, by topic.
   @GuardedBy("lock")
   private final NavigableMap<String, TopicError> topicErrors = new TreeMap<>();
+
+  /// The ids of the last topics that this client knows to be deleted. A lagging broker still
+  /// reports them.
+  @GuardedBy("lock")
+  private final LinkedHashSet<Uuid> deleted = new LinkedHashSet<>();
 
   @GuardedBy("lock")
   private boolean isNeeded = true;
@@ -327,6 +336,51 @@ public final class Metadata implements Closeable {
     listeners.forEach(Runnable::run);
   }
 
+  /// Drops a topic that this client has deleted, so that later records are for a new topic.
+  ///
+  /// @param id the deleted topic's id; zero if unknown
+  public void noteDeleted(String topic, Uuid id) {
+    forget(topic, cached -> id.isZero() || cached.equals(id));
+  }
+
+  /// Drops what is known about earlier topics with the name of one that this client has created.
+  ///
+  /// @param id the new topic's id; zero if unknown
+  public void noteCreated(String topic, Uuid id) {
+    forget(topic, cached -> !id.isZero() && !cached.equals(id));
+  }
+
+  private void forget(String topic, Predicate<Uuid> isGone) {
+    lock.lock();
+    try {
+      Uuid cached = view.topicId(topic);
+      if (!cached.isZero() && isGone.test(cached)) {
+        view = view.without(topic);
+        deleted.add(cached);
+        if (deleted.size() > MAX_DELETED) {
+          deleted.removeFirst();
+        }
+      }
+      if (wanted.containsKey(topic)) {
+        topicErrors.remove(topic);
+        hurry();
+      }
+    } finally {
+      lock.unlock();
+    }
+    listeners.forEach(Runnable::run);
+  }
+
+  /// Whether this client has deleted or replaced the topic with this id.
+  public boolean isDeleted(Uuid id) {
+    lock.lock();
+    try {
+      return deleted.contains(id);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// The loop of the refresh task.
   private void follow() throws InterruptedException {
     int failures = 0;
@@ -523,7 +577,9 @@ public final class Metadata implements Closeable {
     for (MetadataResponse.MetadataResponseTopic topic : response.topics()) {
       String name = String.valueOf(topic.name());
       ErrorCode error = ErrorCode.forCode(topic.errorCode());
-      if (error == ErrorCode.NONE) {
+      if (error == ErrorCode.NONE && isDeleted(topic.topicId())) {
+        failed.put(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      } else if (error == ErrorCode.NONE) {
         topics.put(name, TopicView.of(topic));
       } else {
         failed.put(name, error);
@@ -587,6 +643,12 @@ public final class Metadata implements Closeable {
   private ClusterView merge(
       ClusterView news, NavigableMap<String, ErrorCode> failed, Net.Endpoint witness) {
     ClusterView merged = view.with(news);
+    // The topic may have been deleted since the response was checked.
+    for (TopicView topic : news.topics().values()) {
+      if (deleted.contains(topic.id())) {
+        merged = merged.without(topic.name());
+      }
+    }
     lastFailure = null;
     news.topics().keySet().forEach(topicErrors::remove);
     for (var entry : failed.entrySet()) {

@@ -2,6 +2,7 @@ package io.millrace.client.cluster;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.Events;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.host.Tasks;
 import java.util.List;
@@ -46,7 +47,8 @@ public final class Supervisor implements Tasks {
   }
 
   private void stopClient(String task, Throwable cause) {
-    String text = "it has stopped, because its task '" + task + "' failed: " + cause;
+    String text =
+        "it has stopped, because its task '" + task + "' failed: " + Failures.describe(cause);
     ClientException reason = new ClientException.Closed("the client: " + text, cause);
     if (failure.compareAndSet(null, reason)) {
       events.report(ClientEvent.Kind.CLIENT_FAILED, "the client", text, cause);

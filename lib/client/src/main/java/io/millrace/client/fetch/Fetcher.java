@@ -71,6 +71,11 @@ public final class Fetcher implements Closeable {
     }
   }
 
+  /// Returns the approximate prefetch limit for all partitions together.
+  public long bufferBytes() {
+    return settings.bufferBytes();
+  }
+
   Cluster cluster() {
     return cluster;
   }

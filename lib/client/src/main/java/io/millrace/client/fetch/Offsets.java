@@ -84,7 +84,7 @@ public final class Offsets {
   public Map<TopicPartition, Long> since(Collection<TopicPartition> partitions, Instant time) {
     // Get the end offsets first, so that records arriving between the two requests are not skipped.
     Map<TopicPartition, Long> ends = end(partitions);
-    Map<TopicPartition, Long> found = at(ends.keySet(), Math.max(0, time.toEpochMilli()));
+    Map<TopicPartition, Long> found = at(ends.keySet(), epochMillis(time));
     found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
     return found;
   }
@@ -287,5 +287,15 @@ public final class Offsets {
       }
     }
     return reason;
+  }
+
+  /// Clamps the time, because `Instant.MIN` and `Instant.MAX` overflow.
+  private static long epochMillis(Instant time) {
+    if (time.isBefore(Instant.EPOCH)) {
+      return 0;
+    }
+    return time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))
+        ? Long.MAX_VALUE
+        : time.toEpochMilli();
   }
 }

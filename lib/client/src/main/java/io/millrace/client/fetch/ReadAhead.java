@@ -52,9 +52,9 @@ final class ReadAhead {
         : GUARANTEED_PER_PARTITION;
   }
 
-  /// Returns the size limit for a whole response.
+  /// Returns the size limit for a whole response. Several brokers may respond at the same time.
   int atOnce() {
-    return Math.clamp(limit - held.get(), MIN_PER_PARTITION, MAX_AT_ONCE);
+    return Math.clamp(Math.min(limit - held.get(), limit / 4), MIN_PER_PARTITION, MAX_AT_ONCE);
   }
 
   void take(int bytes) {

@@ -47,6 +47,10 @@ public record ClientEvent(
     /// A callback or a tracer threw an exception.
     CALLBACK_FAILED,
     /// An internal task failed because of a bug or a lack of memory. The client has stopped.
-    CLIENT_FAILED
+    CLIENT_FAILED,
+    /// A handler call has not returned for a minute. Records ordered after it wait.
+    HANDLER_BLOCKED,
+    /// A send callback or a rebalance callback has not returned in time.
+    CALLBACK_BLOCKED
   }
 }

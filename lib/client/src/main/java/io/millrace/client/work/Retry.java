@@ -1,10 +1,11 @@
 package io.millrace.client.work;
 
+import io.millrace.client.internal.Durations;
 import java.time.Duration;
 
 /// The retry policy for failed handler calls: the backoff and the number of attempts.
 ///
-/// @param attempts the maximum number of attempts, including the first; 0 for no limit
+/// @param attempts the maximum number of attempts, including the first; 0 or less for no limit
 public record Retry(Duration first, Duration longest, int attempts) {
   /// Retries until the handler succeeds, with a backoff from 100 ms to one minute. No record is
   /// skipped, and records ordered after the failing one wait.
@@ -15,7 +16,7 @@ public record Retry(Duration first, Duration longest, int attempts) {
     return new Retry(first, longest, 0);
   }
 
-  /// Returns this policy limited to `count` attempts in total.
+  /// Returns this policy limited to `count` attempts in total. A count of 0 or less means no limit.
   public Retry times(int count) {
     return new Retry(first, longest, count);
   }
@@ -25,7 +26,8 @@ public record Retry(Duration first, Duration longest, int attempts) {
   }
 
   public Duration pause(int failures) {
-    Duration pause = first.multipliedBy(1L << Math.min(failures - 1, 20));
-    return pause.compareTo(longest) < 0 ? pause : longest;
+    Duration max = Durations.bounded(longest);
+    Duration pause = Durations.bounded(first).multipliedBy(1L << Math.clamp(failures - 1L, 0, 20));
+    return pause.compareTo(max) < 0 ? pause : max;
   }
 }

@@ -171,6 +171,23 @@ public final class GroupOffsets {
     return withoutEpochs(fetch(null));
   }
 
+  /// Returns the topics for which the group has offsets, without waiting for open transactions.
+  /// Returns none if the coordinator refuses; joining the group reports that error.
+  public Set<String> topicsWithOffsets() {
+    OffsetFetchResponse response =
+        ask(null, answer -> ErrorCode.forCode(group(answer).errorCode()));
+    Set<String> names = new TreeSet<>();
+    for (OffsetFetchResponseTopics topic : group(response).topics()) {
+      for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+        if (partition.committedOffset() >= 0
+            || partition.errorCode() == ErrorCode.UNSTABLE_OFFSET_COMMIT.code()) {
+          names.add(topic.name());
+        }
+      }
+    }
+    return names;
+  }
+
   /// Returns the partitions with an unstable offset, one that is part of an open transaction. Their
   /// start offset depends on its outcome.
   public Set<TopicPartition> unstable(Collection<TopicPartition> partitions) {

@@ -1,6 +1,7 @@
 package io.millrace.client.internal.group;
 
 import io.millrace.client.cluster.Cluster;
+import io.millrace.client.internal.Durations;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,6 @@ public record GroupSettings(
 
   /// Returns the rebalance timeout. It exceeds `handOver`, to leave time for the final commit.
   Duration rebalanceTimeout(Cluster cluster) {
-    return handOver.plus(cluster.settings().requestTimeout());
+    return Durations.forProtocol(handOver.plus(cluster.settings().requestTimeout()));
   }
 }

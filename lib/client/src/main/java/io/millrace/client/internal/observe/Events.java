@@ -85,12 +85,7 @@ public final class Events {
     }
   }
 
-  /// Replaces control characters: messages can quote record contents, which must not forge log
-  /// lines.
   private static void log(Level level, String message, @Nullable Throwable cause) {
-    System.Logger logger = System.getLogger(LOGGER);
-    if (logger.isLoggable(level)) {
-      logger.log(level, message.replaceAll("\\p{Cntrl}", " "), cause);
-    }
+    ClientLog.log(LOGGER, level, message, cause);
   }
 }

@@ -42,6 +42,6 @@ public record Observation(
   }
 
   private void tracerFailed(Throwable e) {
-    events.report(Kind.CALLBACK_FAILED, "the tracer", "it threw " + e, e);
+    events.report(Kind.CALLBACK_FAILED, "the tracer", "it threw " + Failures.describe(e), e);
   }
 }

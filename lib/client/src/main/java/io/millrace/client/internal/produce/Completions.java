@@ -2,8 +2,12 @@ package io.millrace.client.internal.produce;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Events;
+import io.millrace.client.observe.ClientEvent.Kind;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.StopSignal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +20,8 @@ import java.util.function.Supplier;
 /// Completes the futures of records outside the queues' locks. A flush also waits for these
 /// completions, because the application may exit afterwards and cut its callbacks short.
 final class Completions {
+  private static final int BLOCKED_AFTER_SECONDS = 5;
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
 
@@ -25,6 +31,42 @@ final class Completions {
 
   @GuardedBy("lock")
   private long count;
+
+  /// Whether a completion has been running for too long.
+  private volatile boolean isBlocked;
+
+  boolean isBlocked() {
+    return isBlocked;
+  }
+
+  /// Reports completions that do not return, until `stop` is given. It needs its own task, because
+  /// every other task of the producer runs callbacks.
+  void watch(StopSignal stop, Events events) throws InterruptedException {
+    long previous = 0;
+    long seconds = 0;
+    while (!stop.await(Duration.ofSeconds(1))) {
+      long oldest = oldest();
+      seconds = oldest != 0 && oldest == previous ? seconds + 1 : 0;
+      previous = oldest;
+      isBlocked = seconds >= BLOCKED_AFTER_SECONDS;
+      if (seconds % 60 == BLOCKED_AFTER_SECONDS) {
+        String text =
+            "a send callback has not returned for %d s, and later records wait for it. Move slow work to another thread"
+                .formatted(seconds);
+        events.report(Kind.CALLBACK_BLOCKED, "the producer", text, null);
+      }
+    }
+  }
+
+  /// Returns the ticket number of the oldest running completion; 0 if there is none.
+  private long oldest() {
+    lock.lock();
+    try {
+      return running.isEmpty() ? 0 : running.keySet().iterator().next();
+    } finally {
+      lock.unlock();
+    }
+  }
 
   /// Applies a change, and then runs the completions that it returns.
   void of(Supplier<List<Runnable>> change) {

@@ -60,7 +60,7 @@ final class PartitionQueue {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Completions announcements;
+  private final Completions completions;
   private final ReentrantLock lock = new ReentrantLock();
 
   /// The queued batches, oldest first. Only the last can be open.
@@ -122,14 +122,14 @@ final class PartitionQueue {
       ProduceSettings settings,
       Identity identity,
       BufferMemory memory,
-      Completions announcements,
+      Completions completions,
       Clock clock) {
     this.partition = partition;
     this.topicId = topicId;
     this.settings = settings;
     this.identity = identity;
     this.memory = memory;
-    this.announcements = announcements;
+    this.completions = completions;
     this.clock = clock;
     this.sequences = new SequenceNumbers(clock);
     this.batchBytes = settings.batchBytes();
@@ -370,7 +370,7 @@ final class PartitionQueue {
   /// Records a batch's outcome, and completes the futures whose result is final.
   Next returned(Batch batch, Outcome outcome, boolean isLate) {
     Next[] next = {Next.NOTHING};
-    announcements.of(
+    completions.of(
         () -> {
           List<Runnable> news = new ArrayList<>();
           next[0] = returned(batch, outcome, isLate, news);
@@ -515,7 +515,7 @@ final class PartitionQueue {
 
   /// Fails the batches whose delivery timeout has expired.
   void expire() {
-    announcements.of(this::takeLate);
+    completions.of(this::takeLate);
   }
 
   private List<Runnable> takeLate() {
@@ -527,7 +527,9 @@ final class PartitionQueue {
         String why =
             late.mayBeStored
                 ? "an attempt to send it got no response"
-                : "its leader did not accept it";
+                : completions.isBlocked()
+                    ? "a send callback has not returned, which blocks sending"
+                    : "its leader did not accept it";
         fail(
             late,
             new ClientException.TimedOut(
@@ -544,14 +546,14 @@ final class PartitionQueue {
 
   /// Fails all batches that are not in flight.
   void abandon(ClientException reason) {
-    announcements.of(() -> takeAll(() -> reason));
+    completions.of(() -> takeAll(() -> reason));
   }
 
   /// Fails all batches that are not in flight if the producer identity has failed. The error is
   /// read under the lock, so that one transaction's error cannot fail the next one's batches.
   void abandonIfRefused() {
     if (identity.refusal() != null) {
-      announcements.of(() -> takeAll(identity::refusal));
+      completions.of(() -> takeAll(identity::refusal));
     }
   }
 

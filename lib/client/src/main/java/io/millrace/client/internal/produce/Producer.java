@@ -6,6 +6,7 @@ import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.MetricValues;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.observe.RetryTracker;
@@ -44,7 +45,7 @@ public final class Producer implements Closeable {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Completions announcements = new Completions();
+  private final Completions completions = new Completions();
   private final StopSignal stop;
   private final Map<String, TopicQueue> topics = new ConcurrentSkipListMap<>();
   private final Map<Integer, NodeSender> senders = new ConcurrentHashMap<>();
@@ -81,6 +82,10 @@ public final class Producer implements Closeable {
     cluster.supervisor().onFailure(onFailure);
     cluster.metadata().onChange(onMetadata);
     cluster.host().tasks().start("expiry of records", this::expire);
+    cluster
+        .host()
+        .tasks()
+        .start("watch of callbacks", () -> completions.watch(stop, observation.events()));
   }
 
   /// Sends a record without blocking. The record fails if the buffer is full.
@@ -105,7 +110,7 @@ public final class Producer implements Closeable {
                     .report(
                         ClientEvent.Kind.CALLBACK_FAILED,
                         "topic '" + topic + "'",
-                        "a callback threw " + e,
+                        "a callback threw " + Failures.describe(e),
                         e);
               }
             });
@@ -185,7 +190,7 @@ public final class Producer implements Closeable {
     isClosed = true;
     hasEnded = true;
     abandon(reason);
-    announcements.of(
+    completions.of(
         () ->
             unfinished().stream()
                 .<Runnable>map(receipt -> () -> receipt.completeExceptionally(reason))
@@ -228,7 +233,7 @@ public final class Producer implements Closeable {
             name,
             key ->
                 new TopicQueue(
-                    key, cluster.host(), settings, identity, memory, announcements, this::next));
+                    key, cluster.host(), settings, identity, memory, completions, this::next));
   }
 
   private void update(TopicQueue topic, TopicView view) {
@@ -375,6 +380,7 @@ public final class Producer implements Closeable {
   void placeWaiting() {
     Metadata metadata = cluster.metadata();
     for (TopicQueue topic : topics.values()) {
+      topic.dropIfDeleted(metadata::isDeleted);
       TopicView view = metadata.view().topic(topic.name());
       if (view != null) {
         update(topic, view);
@@ -418,11 +424,11 @@ public final class Producer implements Closeable {
       CallbackScope.checkMayWait("flush");
     }
     awaitReceipts(Deadline.NEVER);
-    announcements.await(cluster.host().clock(), Deadline.NEVER);
+    completions.await(cluster.host().clock(), Deadline.NEVER);
   }
 
   private void awaitReceipts(Deadline deadline) {
-    unfinished().forEach(receipt -> announcements.await(receipt, cluster.host().clock(), deadline));
+    unfinished().forEach(receipt -> completions.await(receipt, cluster.host().clock(), deadline));
   }
 
   private List<CompletableFuture<Receipt>> unfinished() {
@@ -449,7 +455,7 @@ public final class Producer implements Closeable {
     Clock clock = cluster.host().clock();
     awaitReceipts(
         clock.deadlineIn(settings.deliveryTimeout().plus(cluster.settings().requestTimeout())));
-    announcements.await(clock, cluster.requestDeadline());
+    completions.await(clock, cluster.requestDeadline());
     hasEnded = true;
     // Fail records that were added while closing.
     abandon(closed());

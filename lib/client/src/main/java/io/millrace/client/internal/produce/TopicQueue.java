@@ -4,10 +4,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.record.Receipt;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Distributes a topic's records to its partitions, and holds records until their partition is
@@ -34,7 +37,7 @@ final class TopicQueue {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Completions announcements;
+  private final Completions completions;
   private final Listener listener;
   private final StickyPartition sticky;
   private final ReentrantLock lock = new ReentrantLock();
@@ -87,14 +90,14 @@ final class TopicQueue {
       ProduceSettings settings,
       Identity identity,
       BufferMemory memory,
-      Completions announcements,
+      Completions completions,
       Listener listener) {
     this.name = name;
     this.host = host;
     this.settings = settings;
     this.identity = identity;
     this.memory = memory;
-    this.announcements = announcements;
+    this.completions = completions;
     this.listener = listener;
     this.sticky = new StickyPartition(host.entropy(), settings.batchBytes() / 4);
   }
@@ -160,7 +163,8 @@ final class TopicQueue {
       index = partitioner.applyAsInt(count);
     } catch (Throwable e) {
       ClientException refusal =
-          new ClientException.Refused(ErrorCode.INVALID_RECORD, what + " threw " + e);
+          new ClientException.Refused(
+              ErrorCode.INVALID_RECORD, what + " threw " + Failures.describe(e));
       refusal.addSuppressed(e);
       throw refusal;
     }
@@ -195,7 +199,7 @@ final class TopicQueue {
                 settings,
                 identity,
                 memory,
-                announcements,
+                completions,
                 host.clock()));
       }
       Partitions now = new Partitions(topic, List.copyOf(queues));
@@ -244,6 +248,31 @@ final class TopicQueue {
     }
   }
 
+  /// Fails the records that are queued for a topic that no longer exists. Later records wait for
+  /// the metadata of a new topic with this name.
+  void dropIfDeleted(Predicate<Uuid> isDeleted) {
+    Partitions old = partitions;
+    if (old == null || !isDeleted.test(old.topic.id())) {
+      return;
+    }
+    lock.lock();
+    try {
+      Partitions now = partitions;
+      if (now == null || !now.topic.id().equals(old.topic.id())) {
+        return;
+      }
+      old = now;
+      retire(old);
+      partitions = null;
+    } finally {
+      lock.unlock();
+    }
+    ClientException reason =
+        ClientException.Refused.because(
+            "topic '" + name + "'", ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "it was deleted");
+    old.queues.forEach(queue -> queue.close(reason));
+  }
+
   boolean isMissing() {
     return isMissing;
   }
@@ -256,7 +285,7 @@ final class TopicQueue {
   /// with this name.
   void leave(ClientException reason) {
     List<PartitionQueue> useless = new ArrayList<>();
-    announcements.of(
+    completions.of(
         () -> {
           lock.lock();
           try {
@@ -321,7 +350,7 @@ final class TopicQueue {
   }
 
   private void tell(Verdict verdict) {
-    announcements.of(
+    completions.of(
         () -> {
           lock.lock();
           try {

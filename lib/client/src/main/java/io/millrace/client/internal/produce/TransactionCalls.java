@@ -3,6 +3,7 @@ package io.millrace.client.internal.produce;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.Durations;
 import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.connection.VersionedRequest;
@@ -88,7 +89,7 @@ final class TransactionCalls {
     InitProducerIdRequest request =
         InitProducerIdRequest.builder()
             .transactionalId(id)
-            .transactionTimeoutMs((int) timeout.toMillis())
+            .transactionTimeoutMs((int) Durations.forProtocol(timeout).toMillis())
             .producerId(last.id())
             .producerEpoch(last.epoch())
             .build();

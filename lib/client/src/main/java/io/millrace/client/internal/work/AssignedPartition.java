@@ -11,6 +11,7 @@ import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -75,8 +76,20 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
     epochs.note(chunk);
     PartitionTask taker = work;
     if (taker != null) {
-      taker.take(chunk);
+      taker.take(detached(chunk));
     }
+  }
+
+  /// Copies a chunk that is a small part of its response. A paused or failing partition would
+  /// otherwise keep the whole response in memory.
+  private static Chunk detached(Chunk chunk) {
+    ByteBuffer bytes = chunk.bytes();
+    if (!bytes.hasArray() || bytes.remaining() >= bytes.array().length / 2) {
+      return chunk;
+    }
+    ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+    return new Chunk(
+        chunk.feed(), copy, chunk.aborted(), chunk.from(), chunk.next(), chunk.damage());
   }
 
   @Override

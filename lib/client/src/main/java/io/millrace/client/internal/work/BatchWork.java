@@ -2,7 +2,6 @@ package io.millrace.client.internal.work;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Chunk;
-import io.millrace.client.fetch.ChunkReader;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Retry;
 import io.millrace.host.Clock;
@@ -20,13 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// failed batch are retried individually, so that only the failing ones are dead-lettered or
 /// skipped.
 final class BatchWork implements PartitionTask {
-  /// A batch of this size is full, regardless of its record count.
-  private static final long MAX_BYTES = 64 << 20;
-
   private final Clock clock;
   private final Retry retry;
   private final Batching batching;
   private final Slots slots;
+  private final RecordBudget.Share budget;
   private final HandlerCalls calls;
   private final Consumer<ClientException> onFailure;
   private final ReentrantLock lock = new ReentrantLock();
@@ -46,8 +43,7 @@ final class BatchWork implements PartitionTask {
 
   // Accessed only by this partition's task.
   private final ArrayDeque<StoredRecord<byte[], byte[]>> pending = new ArrayDeque<>();
-  private long pendingBytes;
-  private long readTo;
+  private final UnreadChunks unread;
   private Deadline due = Deadline.NEVER;
 
   /// The read error to throw once the pending records are done.
@@ -60,15 +56,17 @@ final class BatchWork implements PartitionTask {
       Retry retry,
       Batching batching,
       Slots slots,
+      RecordBudget.Share budget,
       HandlerCalls calls) {
     this.clock = host.clock();
     this.retry = retry;
     this.batching = batching;
     this.slots = slots;
+    this.budget = budget;
     this.calls = calls;
     this.onFailure = held::failed;
     this.doneTo = start;
-    this.readTo = start;
+    this.unread = new UnreadChunks(start);
     host.tasks().start("batches of " + held.partition, this::run);
   }
 
@@ -78,9 +76,9 @@ final class BatchWork implements PartitionTask {
   }
 
   private void run() throws InterruptedException {
-    try {
+    try (unread) {
       while (gather() && handleNext()) {
-        due = pending.isEmpty() ? Deadline.NEVER : due;
+        due = Deadline.NEVER;
       }
     } catch (ClientException e) {
       onFailure.accept(e);
@@ -90,49 +88,53 @@ final class BatchWork implements PartitionTask {
   /// Reads chunks until a batch is due. Returns false if the partition is revoked.
   private boolean gather() throws InterruptedException {
     while (true) {
+      read();
       if (pending.isEmpty()) {
-        doneTo = readTo;
+        doneTo = unread.position();
         if (damage != null) {
           throw damage;
         }
       }
-      Chunk chunk;
+      boolean wantsMore = wantsMore();
       lock.lock();
       try {
-        boolean wantsMore =
-            pending.size() < batching.maxRecords() && pendingBytes < MAX_BYTES && damage == null;
-        while (!isStopping && wantsMore && chunks.isEmpty() && !clock.isPast(due)) {
+        while (!isStopping
+            && wantsMore
+            && unread.isEmpty()
+            && chunks.isEmpty()
+            && !clock.isPast(due)) {
           clock.await(lock, changed, due);
         }
-        if (isStopping || !wantsMore || chunks.isEmpty()) {
+        if (isStopping || !wantsMore || (unread.isEmpty() && chunks.isEmpty())) {
           return !isStopping;
         }
-        chunk = chunks.removeFirst();
+        chunks.forEach(unread::add);
+        chunks.clear();
       } finally {
         lock.unlock();
       }
-      read(chunk);
     }
   }
 
-  private void read(Chunk chunk) {
-    try (ChunkReader reader = chunk.records()) {
-      for (var record = reader.next(); record != null; record = reader.next()) {
+  /// A batch is also full if the subscription has no memory for more records.
+  private boolean wantsMore() {
+    return pending.size() < batching.maxRecords() && damage == null && budget.hasRoom();
+  }
+
+  private void read() {
+    try {
+      while (wantsMore()) {
+        StoredRecord<byte[], byte[]> record = unread.next();
+        if (record == null) {
+          return;
+        }
         due = pending.isEmpty() ? clock.deadlineIn(batching.maxWait()) : due;
         pending.addLast(record);
-        pendingBytes += size(record);
-        readTo = record.offset() + 1;
+        budget.add(RecordBudget.size(record));
       }
-      readTo = Math.max(readTo, chunk.next());
     } catch (ClientException e) {
       damage = e;
     }
-    chunk.release();
-  }
-
-  private static long size(StoredRecord<byte[], byte[]> record) {
-    return (record.key() == null ? 0 : record.key().length)
-        + (record.value() == null ? 0L : record.value().length);
   }
 
   /// Returns false if the partition is revoked.
@@ -141,7 +143,7 @@ final class BatchWork implements PartitionTask {
       return false;
     }
     try {
-      return handle(pending.stream().limit(batching.maxRecords()).toList());
+      return handle(List.copyOf(pending));
     } finally {
       slots.release();
       change(() -> isHandling = false);
@@ -191,8 +193,8 @@ final class BatchWork implements PartitionTask {
   }
 
   private void noteDone() {
-    pendingBytes -= size(pending.removeFirst());
-    doneTo = pending.isEmpty() ? readTo : pending.getFirst().offset();
+    budget.release(RecordBudget.size(pending.removeFirst()));
+    doneTo = pending.isEmpty() ? unread.position() : pending.getFirst().offset();
   }
 
   /// Dispatches a record as a batch of one.
@@ -247,6 +249,7 @@ final class BatchWork implements PartitionTask {
   @Override
   public void stop() {
     change(() -> isStopping = true);
+    budget.close();
   }
 
   @Override

@@ -95,7 +95,7 @@ final class Commits {
     }
   }
 
-  private void report(@Nullable String reason, @Nullable Throwable cause) {
+  void report(@Nullable String reason, @Nullable Throwable cause) {
     cluster.observation().metrics().add(Metric.COMMIT_FAILURES, 1);
     cluster
         .observation()

@@ -29,7 +29,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,9 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   /// The offsets of an empty group expire, after one minute at the earliest.
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
+
+  /// How long closing waits to leave a group whose coordinator did not answer the last commit.
+  private static final Duration LEAVE_AFTER_TIMEOUT = Duration.ofSeconds(1);
 
   private final Cluster cluster;
   private final WorkSettings settings;
@@ -72,6 +77,12 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   private final Pauses pauses = new Pauses();
 
   private volatile @Nullable Membership membership;
+
+  /// Shared by revocations. Closing takes it exclusively, to wait for those in progress.
+  private final ReadWriteLock revoking = new ReentrantReadWriteLock();
+
+  /// Whether closing has given up on a commit.
+  private volatile boolean isCoordinatorGone;
 
   /// Callbacks from the assigned partitions.
   private final class PartitionOwner implements AssignedPartition.Owner {
@@ -121,6 +132,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   /// Creates work that calls the handler for each record.
   public static GroupWork of(Parts parts, WorkSettings settings, Handler handler) {
     Slots slots = new Slots(settings.concurrency());
+    RecordBudget budget = budget(parts, settings);
     Host host = parts.cluster.host();
     return new GroupWork(
         parts,
@@ -128,12 +140,21 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         calls ->
             (held, start) ->
                 new PartitionWork(
-                    host, held.partition, start, settings, slots, calls, handler, held));
+                    host,
+                    held.partition,
+                    start,
+                    settings,
+                    slots,
+                    budget.newShare(),
+                    calls,
+                    handler,
+                    held));
   }
 
   /// Creates work whose handler commits manually.
   public static GroupWork manual(Parts parts, WorkSettings settings, CheckpointHandler handler) {
     Slots slots = new Slots(settings.concurrency());
+    RecordBudget budget = budget(parts, settings);
     Host host = parts.cluster.host();
     return new GroupWork(
         parts,
@@ -146,19 +167,36 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
                     handler,
                     each ->
                         new PartitionWork(
-                            host, held.partition, start, settings, slots, calls, each, held)));
+                            host,
+                            held.partition,
+                            start,
+                            settings,
+                            slots,
+                            budget.newShare(),
+                            calls,
+                            each,
+                            held)));
   }
 
   /// Creates work that calls the handler with batches of records.
   public static GroupWork inBatches(Parts parts, WorkSettings settings, Batching batching) {
     Slots slots = new Slots(settings.concurrency());
+    RecordBudget budget = budget(parts, settings);
     Host host = parts.cluster.host();
     return new GroupWork(
         parts,
         settings,
         calls ->
             (held, start) ->
-                new BatchWork(host, held, start, settings.retry(), batching, slots, calls));
+                new BatchWork(
+                    host,
+                    held,
+                    start,
+                    settings.retry(),
+                    batching,
+                    slots,
+                    budget.newShare(),
+                    calls));
   }
 
   /// Creates work that handles records in transactions.
@@ -169,7 +207,19 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         settings,
         calls ->
             new TransactionTaskFactory(
-                parts.cluster, produce, parts.offsets, settings.retry(), calls, handler));
+                parts.cluster,
+                produce,
+                parts.offsets,
+                settings.retry(),
+                budget(parts, settings),
+                calls,
+                handler));
+  }
+
+  /// Decoded records get half of the buffer size, because the partitions' equal shares can take as
+  /// much again.
+  private static RecordBudget budget(Parts parts, WorkSettings settings) {
+    return new RecordBudget(parts.fetcher.bufferBytes() / 2, settings.concurrency());
   }
 
   /// The collaborators that every group needs.
@@ -201,15 +251,17 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     this.fetcher = parts.fetcher;
     this.offsets = parts.offsets;
     this.calls = new HandlerCalls(cluster.observation(), offsets.groupId(), settings);
-    this.rebalances = new Rebalances(parts.rebalances, calls, cluster.observation().events());
+    this.stop = new StopSignal(cluster.host().clock());
+    this.rebalances = new Rebalances(parts.rebalances, calls, cluster, settings.handOver(), stop);
     this.taskFactory = maker.apply(calls);
     this.commitsStart = parts.start.movesWithTime();
     this.listener = parts.listener;
     this.commits =
         new Commits(cluster, offsets, parts.instanceId, () -> membership, this::noteCommitted);
-    this.stop = new StopSignal(cluster.host().clock());
+
     this.fresh = new FreshPartitions(cluster, parts.start, stop, new FreshOwner());
     this.committing = cluster.host().tasks().start("commits", this::autoCommit);
+    cluster.host().tasks().start("watch of handlers", this::watchHandlers);
     MetricValues metrics = cluster.observation().metrics();
     this.gauges =
         List.of(
@@ -405,6 +457,15 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   @Override
   public void revoked(Set<TopicPartition> partitions) {
+    revoking.readLock().lock();
+    try {
+      handOver(partitions);
+    } finally {
+      revoking.readLock().unlock();
+    }
+  }
+
+  private void handOver(Set<TopicPartition> partitions) {
     List<AssignedPartition> taken = take(partitions);
     Deadline deadline = cluster.host().clock().deadlineIn(settings.handOver());
     // Stop all partitions before waiting for any.
@@ -428,6 +489,35 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         PartitionTask work = each.work;
         reached.put(each, work == null ? -1 : work.release());
       }
+      if (stop.isGiven()) {
+        commitOnClose(reached);
+      } else {
+        commitReached(reached);
+      }
+    } catch (ClientException e) {
+      // Tasks that were not awaited must not keep running alongside the next owner.
+      taken.forEach(this::abandon);
+      listener.failed(null, e);
+    }
+  }
+
+  /// Waits only one request timeout, because a process that is stopping may soon be killed.
+  private void commitOnClose(Map<AssignedPartition, Long> reached) {
+    Errand commit = new Errand(cluster.host(), "last commit", () -> commitReached(reached));
+    if (!commit.await(cluster.requestDeadline())) {
+      isCoordinatorGone = true;
+      // A commit that arrived after closing could overwrite a newer offset.
+      commit.cancel();
+      committing.cancel();
+      commits.report(
+          "the coordinator did not respond within %d ms (requestTimeout) while closing"
+              .formatted(cluster.settings().requestTimeout().toMillis()),
+          null);
+    }
+  }
+
+  private void commitReached(Map<AssignedPartition, Long> reached) {
+    try {
       Map<TopicPartition, CommitPosition> done = new TreeMap<>();
       reached.forEach(
           (each, offset) -> {
@@ -449,11 +539,9 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
             }
           });
       commits.commit(() -> restarts);
-    } catch (ClientException.TimedOut e) {
+    } catch (ClientException.TimedOut | ClientException.Interrupted e) {
       // The next owner handles these records again.
     } catch (ClientException e) {
-      // Tasks that were not awaited must not keep running alongside the next owner.
-      taken.forEach(this::abandon);
       listener.failed(null, e);
     }
   }
@@ -565,6 +653,12 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     return calls.isRunningOnThisThread();
   }
 
+  private void watchHandlers() throws InterruptedException {
+    while (!stop.await(Duration.ofSeconds(1))) {
+      calls.reportBlocked();
+    }
+  }
+
   /// The loop of the auto-commit task.
   private void autoCommit() throws InterruptedException {
     Deadline renewal = cluster.host().clock().deadlineIn(RENEWAL_INTERVAL);
@@ -577,6 +671,8 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         }
       } catch (ClientException.TimedOut e) {
         // The next commit covers these offsets.
+      } catch (ClientException.Interrupted e) {
+        return; // Closing has given up on the coordinator.
       } catch (ClientException e) {
         listener.failed(null, e);
       }
@@ -660,20 +756,34 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     try {
       revoked(Set.copyOf(partitions()));
     } finally {
-      Membership joined = membership;
-      if (joined != null) {
-        joined.close();
-      }
+      leave();
     }
     // Drop partitions that were assigned while closing.
     lost(Set.copyOf(partitions()));
     fetcher.close();
     gauges.forEach(MetricValues.Gauge::close);
     cluster.supervisor().ignore(onClientFailure);
-    try {
-      committing.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  }
+
+  /// If the coordinator does not respond, it removes the member when its session times out.
+  private void leave() {
+    Errand leaving =
+        new Errand(
+            cluster.host(),
+            "leaving",
+            () -> {
+              Membership joined = membership;
+              if (joined != null) {
+                joined.close();
+              }
+              committing.join();
+            });
+    revoking.writeLock().lock();
+    revoking.writeLock().unlock();
+    rebalances.awaitCallback();
+    Duration limit = isCoordinatorGone ? LEAVE_AFTER_TIMEOUT : cluster.settings().requestTimeout();
+    if (!leaving.await(cluster.host().clock().deadlineIn(limit))) {
+      committing.cancel();
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.client.internal.work;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.MetricValues;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.observe.ClientEvent.Kind;
@@ -8,9 +9,13 @@ import io.millrace.client.observe.Metric;
 import io.millrace.client.observe.Tracer;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Retry;
+import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Calls a subscription's handlers and decides how to proceed after a failure. Counts and traces
@@ -18,7 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class HandlerCalls {
   private static final ThreadLocal<Running> RUNNING = new ThreadLocal<>();
 
+  private static final Duration BLOCKED_AFTER = Duration.ofMinutes(1);
+
   private record Running(HandlerCalls calls, int attempt) {}
+
+  /// @param warnAt when to report that the call has not returned
+  private record Call(StoredRecord<byte[], byte[]> first, long beginNanos, Deadline warnAt) {}
 
   /// Application code.
   interface Body {
@@ -43,6 +53,10 @@ public final class HandlerCalls {
   private final Observation observation;
   private final String groupId;
   private final WorkSettings settings;
+  private final AtomicLong callCount = new AtomicLong();
+
+  /// The handler calls in progress, by number.
+  private final Map<Long, Call> inProgress = new ConcurrentHashMap<>();
 
   HandlerCalls(Observation observation, String groupId, WorkSettings settings) {
     this.observation = observation;
@@ -83,7 +97,11 @@ public final class HandlerCalls {
   @Nullable Throwable call(List<StoredRecord<byte[], byte[]>> records, int attempt, Body handler) {
     Tracer.Span span = observation.trace(tracer -> tracer.handling(groupId, records));
     long begin = observation.clock().nanos();
+    Long number = callCount.incrementAndGet();
+    inProgress.put(
+        number, new Call(records.getFirst(), begin, Deadline.after(begin, BLOCKED_AFTER)));
     Throwable failure = run(attempt, handler);
+    inProgress.remove(number);
     MetricValues metrics = observation.metrics();
     metrics.add(Metric.HANDLER_MICROS, (observation.clock().nanos() - begin) / 1000);
     if (failure == null) {
@@ -93,6 +111,23 @@ public final class HandlerCalls {
     }
     span.end(failure);
     return failure;
+  }
+
+  /// Reports each call that has not returned, once a minute.
+  void reportBlocked() {
+    long now = observation.clock().nanos();
+    inProgress.forEach(
+        (number, call) -> {
+          if (call.warnAt.hasPassed(now)) {
+            inProgress.replace(
+                number, new Call(call.first, call.beginNanos, Deadline.after(now, BLOCKED_AFTER)));
+            String text =
+                "the handler of offset %d has not returned for %d s. Records ordered after it wait, and no later offset is committed"
+                    .formatted(
+                        call.first.offset(), Duration.ofNanos(now - call.beginNanos).toSeconds());
+            observation.events().report(Kind.HANDLER_BLOCKED, subject(call.first), text, null);
+          }
+        });
   }
 
   /// Reports a failure and decides how to proceed.
@@ -112,7 +147,8 @@ public final class HandlerCalls {
         .report(
             Kind.HANDLER_FAILED,
             subject(first),
-            "attempt %d at %s failed with %s. %s".formatted(attempt, what, failure, next),
+            "attempt %d at %s failed with %s. %s"
+                .formatted(attempt, what, Failures.describe(failure), next),
             failure);
     return verdict;
   }
@@ -123,7 +159,7 @@ public final class HandlerCalls {
       return Verdict.GIVE_UP;
     }
     // If attempts are limited, decoding is retried too, because a format may depend on a registry.
-    if (settings.retry().attempts() == 0 && isRefusedByFormat(records, failure)) {
+    if (settings.retry().attempts() <= 0 && isRefusedByFormat(records, failure)) {
       return settings.canGiveUp() ? Verdict.GIVE_UP : Verdict.STOP;
     }
     return Verdict.RETRY;
@@ -133,7 +169,9 @@ public final class HandlerCalls {
     try {
       return settings.isFinal().test(failure);
     } catch (Throwable e) {
-      observation.events().report(Kind.CALLBACK_FAILED, subject(), "noRetryIf threw " + e, e);
+      observation
+          .events()
+          .report(Kind.CALLBACK_FAILED, subject(), "noRetryIf threw " + Failures.describe(e), e);
       return false;
     }
   }

@@ -28,6 +28,9 @@ final class PartitionWork implements PartitionTask {
 
   private static final int MIN_WAITING = 1000;
 
+  /// The approximate size of a lane's task, which a record keeps while it waits for a retry.
+  private static final int TASK_BYTES = 1024;
+
   /// The group operations that the partition needs.
   interface Group {
     /// Commits an offset. Returns false if the partition is no longer assigned.
@@ -40,6 +43,7 @@ final class PartitionWork implements PartitionTask {
   private final TopicPartition partition;
   private final WorkSettings settings;
   private final Slots slots;
+  private final RecordBudget.Share budget;
   private final HandlerCalls calls;
   private final Handler handler;
   private final Group group;
@@ -81,7 +85,7 @@ final class PartitionWork implements PartitionTask {
   @GuardedBy("lock")
   private ClientException.@Nullable Unreadable unreadable;
 
-  private record Item(StoredRecord<byte[], byte[]> record, Entry entry) {}
+  private record Item(StoredRecord<byte[], byte[]> record, Entry entry, long size) {}
 
   PartitionWork(
       Host host,
@@ -89,6 +93,7 @@ final class PartitionWork implements PartitionTask {
       long start,
       WorkSettings settings,
       Slots slots,
+      RecordBudget.Share budget,
       HandlerCalls calls,
       Handler handler,
       Group group) {
@@ -96,6 +101,7 @@ final class PartitionWork implements PartitionTask {
     this.partition = partition;
     this.settings = settings;
     this.slots = slots;
+    this.budget = budget;
     this.calls = calls;
     this.handler = handler;
     this.group = group;
@@ -189,6 +195,8 @@ final class PartitionWork implements PartitionTask {
   /// Queues a record. Returns false if the partition is being revoked or has reached an unreadable
   /// record.
   private boolean add(StoredRecord<byte[], byte[]> record) throws InterruptedException {
+    long size = RecordBudget.size(record) + TASK_BYTES;
+    budget.acquire(size);
     ByteBuffer key = lane(record);
     ArrayDeque<Item> lane;
     lock.lock();
@@ -197,9 +205,10 @@ final class PartitionWork implements PartitionTask {
         changed.await();
       }
       if (isStopping || unreadable != null) {
+        budget.release(size);
         return false;
       }
-      Item item = new Item(record, progress.begin(record.offset()));
+      Item item = new Item(record, progress.begin(record.offset()), size);
       waiting++;
       lane = key == null ? null : lanes.get(key);
       if (lane != null) {
@@ -267,6 +276,7 @@ final class PartitionWork implements PartitionTask {
       if (isDone) {
         toFinish--;
         progress.end(item.entry);
+        budget.release(item.size);
       } else {
         leave(item);
         // The rest of the lane also goes to the next owner, unless it is already committed.
@@ -293,6 +303,7 @@ final class PartitionWork implements PartitionTask {
   @GuardedBy("lock")
   private void leave(Item item) {
     progress.leave(item.entry);
+    budget.release(item.size);
     if (item.entry.offset <= maxOffsetToStart) {
       toFinish--;
       changed.signalAll();
@@ -391,6 +402,7 @@ final class PartitionWork implements PartitionTask {
     try {
       isStopping = true;
       chunks.close();
+      budget.close();
       maxOffsetToStart = highestStarted;
       toFinish = progress.openUpTo(maxOffsetToStart);
       changed.signalAll();
@@ -434,6 +446,7 @@ final class PartitionWork implements PartitionTask {
     try {
       isStopping = true;
       chunks.close();
+      budget.close();
       maxOffsetToStart = -1;
       changed.signalAll();
     } finally {

@@ -17,13 +17,22 @@ record TransactionTaskFactory(
     ProduceSettings produce,
     GroupOffsets offsets,
     Retry retry,
+    RecordBudget budget,
     HandlerCalls calls,
     TransactionHandler handler)
     implements PartitionTaskFactory {
   @Override
   public PartitionTask create(AssignedPartition held, long start) {
     return new TransactionWork(
-        cluster, produce, id(held.partition), start, retry, calls, handler, held);
+        cluster,
+        produce,
+        id(held.partition),
+        start,
+        retry,
+        budget.newShare(),
+        calls,
+        handler,
+        held);
   }
 
   private String id(TopicPartition partition) {

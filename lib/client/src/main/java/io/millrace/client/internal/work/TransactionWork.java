@@ -5,7 +5,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Chunk;
-import io.millrace.client.fetch.ChunkReader;
 import io.millrace.client.fetch.PartitionFeed;
 import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.internal.produce.ProduceSettings;
@@ -51,6 +50,7 @@ final class TransactionWork implements PartitionTask {
   private final String transactionalId;
   private final TopicPartition partition;
   private final Retry retry;
+  private final RecordBudget.Share budget;
   private final HandlerCalls calls;
   private final RetryTracker trouble;
   private final TransactionHandler handler;
@@ -95,6 +95,8 @@ final class TransactionWork implements PartitionTask {
   /// partition's task.
   private List<StoredRecord<byte[], byte[]>> records = List.of();
 
+  private final UnreadChunks unread;
+
   /// The number of those records that are done.
   private int done;
 
@@ -116,6 +118,7 @@ final class TransactionWork implements PartitionTask {
       String transactionalId,
       long start,
       Retry retry,
+      RecordBudget.Share budget,
       HandlerCalls calls,
       TransactionHandler handler,
       Group group) {
@@ -124,6 +127,8 @@ final class TransactionWork implements PartitionTask {
     this.transactionalId = transactionalId;
     this.partition = group.partition();
     this.calls = calls;
+    this.budget = budget;
+    this.unread = new UnreadChunks(start);
     this.next = start;
     this.position = start;
     this.trouble =
@@ -146,7 +151,7 @@ final class TransactionWork implements PartitionTask {
   /// or was fenced because a handler exceeded the transaction timeout.
   private void run() throws InterruptedException {
     int failures = 0;
-    try {
+    try (unread) {
       while (!isStopping()) {
         try (TransactionalProducer producer =
             new TransactionalProducer(cluster, produce, transactionalId, limit.now())) {
@@ -170,6 +175,7 @@ final class TransactionWork implements PartitionTask {
     } catch (ClientException e) {
       group.failed(e);
     } finally {
+      budget.close();
       lock.lock();
       try {
         hasEnded = true;
@@ -211,15 +217,25 @@ final class TransactionWork implements PartitionTask {
     reportDamage();
     commitIdle(producer, false);
     // Records that arrive during a commit share the next transaction.
-    for (var all = chunks.takeAll(); !all.isEmpty() && !isStopping(); all = chunks.takeAll()) {
-      records = new ArrayList<>();
-      done = 0;
-      all.forEach(this::read);
+    while (awaitChunks()) {
+      boolean hasGap = unread.hasGap();
+      read();
       skipCommitted();
       workOnRecords(producer);
       reportDamage();
-      commitIdle(producer, records.isEmpty() && all.stream().anyMatch(Chunk::isGap));
+      commitIdle(producer, records.isEmpty() && hasGap);
     }
+  }
+
+  /// Drops the finished records and waits for more. Returns false if the partition is revoked.
+  private boolean awaitChunks() throws InterruptedException {
+    records.forEach(record -> budget.release(RecordBudget.size(record)));
+    records = new ArrayList<>();
+    done = 0;
+    if (unread.isEmpty()) {
+      chunks.takeAll().forEach(unread::add);
+    }
+    return !isStopping();
   }
 
   /// Commits the position in a transaction without records.
@@ -239,25 +255,21 @@ final class TransactionWork implements PartitionTask {
     chunks.put(Chunk.gap(feed, 0, 0));
   }
 
-  /// Adds a chunk's records, up to the first unreadable one.
-  private void read(Chunk chunk) {
-    if (damage == null) {
-      long before = next;
-      next = Math.max(next, chunk.next());
-      try (ChunkReader reader = chunk.records()) {
-        for (var record = reader.next(); record != null; record = reader.next()) {
-          records.add(record);
+  /// Decodes records while there is memory for them, up to the first unreadable one.
+  private void read() {
+    try {
+      while (budget.hasRoom()) {
+        StoredRecord<byte[], byte[]> record = unread.next();
+        if (record == null) {
+          break;
         }
-      } catch (ClientException.Unreadable e) {
-        damage = e;
-        next = e.offset();
-      } catch (ClientException e) {
-        damage = e;
-        next = records.isEmpty() ? before : Math.max(before, records.getLast().offset() + 1);
+        records.add(record);
+        budget.add(RecordBudget.size(record));
       }
+    } catch (ClientException e) {
+      damage = e;
     }
-    // The records are copies.
-    chunk.release();
+    next = damage instanceof ClientException.Unreadable e ? e.offset() : unread.position();
   }
 
   private void reportDamage() {
