@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,15 +50,11 @@ final class BlockedCodeTest {
     released.join();
   }
 
-  private void advanceUntil(BooleanSupplier isReached) throws InterruptedException {
-    while (!isReached.getAsBoolean()) {
+  private String advanceTo(Kind kind) throws InterruptedException {
+    while (events.of(kind).isEmpty()) {
       clock.advance(Duration.ofSeconds(1));
       Thread.sleep(5);
     }
-  }
-
-  private String advanceTo(Kind kind) throws InterruptedException {
-    advanceUntil(() -> !events.of(kind).isEmpty());
     return events.of(kind).getFirst().message();
   }
 
@@ -109,14 +104,18 @@ final class BlockedCodeTest {
 
   @Test
   void closeGivesUpTheLastCommit(TestBroker broker) throws Exception {
-    broker.fail(ApiKey.OFFSET_COMMIT, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, Integer.MAX_VALUE);
+    broker.fail(ApiKey.OFFSET_COMMIT, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 1000);
     CountDownLatch revoked = new CountDownLatch(1);
     Subscription subscription =
         jobs.consume("g").onRevoked(_ -> revoked.countDown()).start(_ -> entered.countDown());
     entered.await();
     Thread closing = Thread.ofPlatform().start(subscription::close);
     revoked.await();
-    advanceUntil(() -> !closing.isAlive());
+    // More than the request timeout, but less than a commit is retried.
+    for (int second = 0; second < 45 && !closing.join(Duration.ofMillis(10)); second++) {
+      clock.advance(Duration.ofSeconds(1));
+    }
+    closing.join();
     assertThat(events.of(Kind.COMMIT_FAILED))
         .anyMatch(event -> event.message().contains("while closing"));
     assertThat(subscription.failure()).isNull();
