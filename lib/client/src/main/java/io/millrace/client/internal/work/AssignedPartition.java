@@ -82,6 +82,7 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
 
   /// Copies a chunk that is a small part of its response. A paused or failing partition would
   /// otherwise keep the whole response in memory.
+  @SuppressWarnings("ByteBufferBackingArray") // only the size of the array matters
   private static Chunk detached(Chunk chunk) {
     ByteBuffer bytes = chunk.bytes();
     if (!bytes.hasArray() || bytes.remaining() >= bytes.array().length / 2) {

@@ -140,15 +140,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         calls ->
             (held, start) ->
                 new PartitionWork(
-                    host,
-                    held.partition,
-                    start,
-                    settings,
-                    slots,
-                    budget.newShare(),
-                    calls,
-                    handler,
-                    held));
+                    host, start, settings, slots, budget.newShare(), calls, handler, held));
   }
 
   /// Creates work whose handler commits manually.
@@ -167,15 +159,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
                     handler,
                     each ->
                         new PartitionWork(
-                            host,
-                            held.partition,
-                            start,
-                            settings,
-                            slots,
-                            budget.newShare(),
-                            calls,
-                            each,
-                            held)));
+                            host, start, settings, slots, budget.newShare(), calls, each, held)));
   }
 
   /// Creates work that calls the handler with batches of records.
@@ -207,13 +191,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         settings,
         calls ->
             new TransactionTaskFactory(
-                parts.cluster,
-                produce,
-                parts.offsets,
-                settings.retry(),
-                budget(parts, settings),
-                calls,
-                handler));
+                parts.cluster, produce, parts.offsets, budget(parts, settings), calls, handler));
   }
 
   /// Decoded records get half of the buffer size, because the partitions' equal shares can take as
@@ -779,8 +757,11 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
               committing.join();
             });
     revoking.writeLock().lock();
-    revoking.writeLock().unlock();
-    rebalances.awaitCallback();
+    try {
+      rebalances.awaitCallback();
+    } finally {
+      revoking.writeLock().unlock();
+    }
     Duration limit = isCoordinatorGone ? LEAVE_AFTER_TIMEOUT : cluster.settings().requestTimeout();
     if (!leaving.await(cluster.host().clock().deadlineIn(limit))) {
       committing.cancel();

@@ -231,6 +231,10 @@ public final class HandlerCalls {
     }
   }
 
+  Retry retry() {
+    return settings.retry();
+  }
+
   String subject() {
     return "group '" + groupId + "'";
   }

@@ -33,6 +33,8 @@ final class PartitionWork implements PartitionTask {
 
   /// The group operations that the partition needs.
   interface Group {
+    TopicPartition partition();
+
     /// Commits an offset. Returns false if the partition is no longer assigned.
     boolean commit(long offset);
 
@@ -89,7 +91,6 @@ final class PartitionWork implements PartitionTask {
 
   PartitionWork(
       Host host,
-      TopicPartition partition,
       long start,
       WorkSettings settings,
       Slots slots,
@@ -98,7 +99,7 @@ final class PartitionWork implements PartitionTask {
       Handler handler,
       Group group) {
     this.host = host;
-    this.partition = partition;
+    this.partition = group.partition();
     this.settings = settings;
     this.slots = slots;
     this.budget = budget;

@@ -83,7 +83,11 @@ final class Rebalances {
   /// Waits until the running callback has returned or is abandoned.
   void awaitCallback() {
     lock.lock();
-    lock.unlock();
+    try {
+      // Callbacks are awaited under the lock.
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void tell(

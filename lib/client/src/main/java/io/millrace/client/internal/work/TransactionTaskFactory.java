@@ -4,7 +4,6 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.internal.produce.TransactionalProducer;
-import io.millrace.client.work.Retry;
 import io.millrace.protocol.TopicPartition;
 import java.util.Collection;
 
@@ -16,7 +15,6 @@ record TransactionTaskFactory(
     Cluster cluster,
     ProduceSettings produce,
     GroupOffsets offsets,
-    Retry retry,
     RecordBudget budget,
     HandlerCalls calls,
     TransactionHandler handler)
@@ -24,15 +22,7 @@ record TransactionTaskFactory(
   @Override
   public PartitionTask create(AssignedPartition held, long start) {
     return new TransactionWork(
-        cluster,
-        produce,
-        id(held.partition),
-        start,
-        retry,
-        budget.newShare(),
-        calls,
-        handler,
-        held);
+        cluster, produce, id(held.partition), start, budget.newShare(), calls, handler, held);
   }
 
   private String id(TopicPartition partition) {

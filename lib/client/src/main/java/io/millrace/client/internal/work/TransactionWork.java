@@ -117,7 +117,6 @@ final class TransactionWork implements PartitionTask {
       ProduceSettings produce,
       String transactionalId,
       long start,
-      Retry retry,
       RecordBudget.Share budget,
       HandlerCalls calls,
       TransactionHandler handler,
@@ -135,7 +134,7 @@ final class TransactionWork implements PartitionTask {
         cluster
             .observation()
             .retryTracker("the transactions of " + calls.subject() + ", " + partition);
-    this.retry = retry;
+    this.retry = calls.retry();
     this.handler = handler;
     this.group = group;
     this.limit = new TransactionTimeout(cluster.host().clock());
