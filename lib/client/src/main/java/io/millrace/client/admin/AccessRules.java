@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Lists the rules about who may do what, adds them and removes them.
+/// Lists, creates and deletes ACLs.
 public final class AccessRules {
   private static final int NEWEST = 3;
   private static final byte ANY = 1;
@@ -30,9 +30,9 @@ public final class AccessRules {
     this.cluster = cluster;
   }
 
-  /// All rules.
+  /// Returns all ACLs.
   public List<AccessRule> list() {
-    String what = "listing access rules";
+    String what = "listing ACLs";
     DescribeAclsResponse response =
         cluster.atAny(
             what,
@@ -79,19 +79,22 @@ public final class AccessRules {
     return Arrays.stream(AccessRule.Resource.values())
         .filter(type -> type.id() == id)
         .findFirst()
-        .orElseThrow(() -> unknown("type of resource", id));
+        .orElseThrow(() -> unknown("resource type", id));
   }
 
   private static ClientException unknown(String what, byte id) {
     return ClientException.Refused.because(
-        "reading access rules",
+        "reading ACLs",
         ErrorCode.UNSUPPORTED_VERSION,
         "the cluster has a newer " + what + ": " + id);
   }
 
-  /// Adds rules. Nothing happens for those that are there.
+  /// Creates ACLs. Those that already exist are ignored.
   public void add(List<AccessRule> rules) {
-    String what = "adding access rules";
+    if (rules.isEmpty()) {
+      return;
+    }
+    String what = "creating ACLs";
     CreateAclsResponse response =
         cluster.atAny(
             what,
@@ -123,9 +126,12 @@ public final class AccessRules {
         .build();
   }
 
-  /// Removes rules.
+  /// Deletes ACLs.
   public void remove(List<AccessRule> rules) {
-    String what = "removing access rules";
+    if (rules.isEmpty()) {
+      return;
+    }
+    String what = "deleting ACLs";
     DeleteAclsResponse response =
         cluster.atAny(
             what,

@@ -31,12 +31,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The committed offsets of a group: the next record to be read in each partition.
+/// Commits and fetches a group's offsets. A committed offset is the next one to read.
 public final class GroupOffsets {
   private static final int NEWEST_COMMIT = 10;
   private static final int LAST_COMMIT_WITH_NAMES = 9;
 
-  /// The newest version in which topics have their names.
+  /// The last version that identifies topics by name.
   private static final int NEWEST_FETCH = 9;
 
   private static final int FIRST_WITH_GROUPS = 8;
@@ -53,21 +53,22 @@ public final class GroupOffsets {
     return groupId;
   }
 
-  /// Commits offsets, whatever topics have the names now. Returns why the group does not take them
-  /// from this member; `NONE` if it does.
+  /// Commits offsets by topic name. Returns the membership error if the coordinator rejects this
+  /// member, and otherwise `NONE`.
   ///
-  /// @throws ClientException if it is refused for another reason, or no node answers
+  /// @throws ClientException if the commit fails for another reason, or no broker responds
   public ErrorCode commit(
       Map<TopicPartition, Long> offsets, Member member, @Nullable String instanceId) {
-    Map<TopicPartition, Done> done = new TreeMap<>();
-    offsets.forEach((partition, offset) -> done.put(partition, new Done(Uuid.ZERO, offset)));
+    Map<TopicPartition, CommitPosition> done = new TreeMap<>();
+    offsets.forEach(
+        (partition, offset) -> done.put(partition, new CommitPosition(Uuid.ZERO, offset)));
     return commitRead(done, member, instanceId);
   }
 
-  /// Commits how far topics were read. Clusters that know their ids in commits refuse what is about
-  /// a deleted one.
+  /// Commits offsets with their topic ids and leader epochs. Clusters that support topic ids in
+  /// commits reject offsets of a deleted topic.
   public ErrorCode commitRead(
-      Map<TopicPartition, Done> offsets, Member member, @Nullable String instanceId) {
+      Map<TopicPartition, CommitPosition> offsets, Member member, @Nullable String instanceId) {
     if (offsets.isEmpty()) {
       return ErrorCode.NONE;
     }
@@ -107,7 +108,8 @@ public final class GroupOffsets {
     throw ClientException.Refused.because(what, error, null);
   }
 
-  private static OffsetCommitRequestPartition partition(Map.Entry<TopicPartition, Done> done) {
+  private static OffsetCommitRequestPartition partition(
+      Map.Entry<TopicPartition, CommitPosition> done) {
     return OffsetCommitRequestPartition.builder()
         .partitionIndex(done.getKey().partition())
         .committedOffset(done.getValue().offset())
@@ -125,7 +127,7 @@ public final class GroupOffsets {
         .orElse(ErrorCode.NONE);
   }
 
-  /// Whether the coordinator sees this member differently than it does itself.
+  /// Whether the error means that this member's id or epoch is not current.
   static boolean isAboutMembership(ErrorCode error) {
     return switch (error) {
       case STALE_MEMBER_EPOCH,
@@ -139,17 +141,19 @@ public final class GroupOffsets {
     };
   }
 
-  /// The committed offsets of these partitions; those without one are left out.
+  /// Returns the committed offsets of these partitions, omitting partitions without one.
   public Map<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
     return withoutEpochs(committedWithEpochs(partitions));
   }
 
-  /// The same, with the leader epochs that were committed.
-  public Map<TopicPartition, Done> committedWithEpochs(Collection<TopicPartition> partitions) {
+  /// Returns the committed offsets of these partitions with their leader epochs.
+  public Map<TopicPartition, CommitPosition> committedWithEpochs(
+      Collection<TopicPartition> partitions) {
     return fetch(topics(partitions));
   }
 
-  private static Map<TopicPartition, Long> withoutEpochs(Map<TopicPartition, Done> committed) {
+  private static Map<TopicPartition, Long> withoutEpochs(
+      Map<TopicPartition, CommitPosition> committed) {
     Map<TopicPartition, Long> offsets = new TreeMap<>();
     committed.forEach((partition, done) -> offsets.put(partition, done.offset()));
     return offsets;
@@ -162,14 +166,31 @@ public final class GroupOffsets {
             OffsetFetchRequestTopics.builder().name(name).partitionIndexes(indexes).build());
   }
 
-  /// All committed offsets.
+  /// Returns all committed offsets.
   public Map<TopicPartition, Long> committed() {
     return withoutEpochs(fetch(null));
   }
 
-  /// Those of the partitions with an offset in a transaction that has not ended yet. Where to begin
-  /// with them depends on how it ends.
-  public Set<TopicPartition> undecided(Collection<TopicPartition> partitions) {
+  /// Returns the topics for which the group has offsets, without waiting for open transactions.
+  /// Returns none if the coordinator refuses; joining the group reports that error.
+  public Set<String> topicsWithOffsets() {
+    OffsetFetchResponse response =
+        ask(null, answer -> ErrorCode.forCode(group(answer).errorCode()));
+    Set<String> names = new TreeSet<>();
+    for (OffsetFetchResponseTopics topic : group(response).topics()) {
+      for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+        if (partition.committedOffset() >= 0
+            || partition.errorCode() == ErrorCode.UNSTABLE_OFFSET_COMMIT.code()) {
+          names.add(topic.name());
+        }
+      }
+    }
+    return names;
+  }
+
+  /// Returns the partitions with an unstable offset, one that is part of an open transaction. Their
+  /// start offset depends on its outcome.
+  public Set<TopicPartition> unstable(Collection<TopicPartition> partitions) {
     OffsetFetchResponse response =
         ask(topics(partitions), answer -> ErrorCode.forCode(group(answer).errorCode()));
     Set<TopicPartition> undecided = new TreeSet<>();
@@ -200,13 +221,14 @@ public final class GroupOffsets {
     return "asking for the offsets of group '" + groupId + "'";
   }
 
-  private Map<TopicPartition, Done> fetch(@Nullable List<OffsetFetchRequestTopics> topics) {
+  private Map<TopicPartition, CommitPosition> fetch(
+      @Nullable List<OffsetFetchRequestTopics> topics) {
     OffsetFetchResponse response =
         ask(
             topics,
             answer -> {
               ErrorCode error = error(answer);
-              // The offsets of a transaction that has not ended yet.
+              // Retry until the transaction that holds these offsets has ended.
               return error == ErrorCode.UNSTABLE_OFFSET_COMMIT
                   ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
                   : error;
@@ -215,13 +237,14 @@ public final class GroupOffsets {
     if (error != ErrorCode.NONE) {
       throw ClientException.Refused.because(asking(), error, null);
     }
-    Map<TopicPartition, Done> offsets = new TreeMap<>();
+    Map<TopicPartition, CommitPosition> offsets = new TreeMap<>();
     for (OffsetFetchResponseTopics topic : group(response).topics()) {
       for (OffsetFetchResponsePartitions partition : topic.partitions()) {
         if (partition.committedOffset() >= 0) {
           offsets.put(
               new TopicPartition(topic.name(), partition.partitionIndex()),
-              new Done(Uuid.ZERO, partition.committedOffset(), partition.committedLeaderEpoch()));
+              new CommitPosition(
+                  Uuid.ZERO, partition.committedOffset(), partition.committedLeaderEpoch()));
         }
       }
     }

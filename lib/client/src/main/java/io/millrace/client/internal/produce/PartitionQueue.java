@@ -21,38 +21,37 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The records that wait for a partition, or are on their way there.
+/// The batches of one partition that are queued or in flight.
 ///
-/// Batches are numbered when they are sent for the first time, and keep their numbers when they are
-/// sent again: so the partition finds out whether it has them. If one fails, no other is sent until
-/// all that are on their way have come back, and then they go in their old order. If a number is
-/// left out for good, because a batch was refused, the partition restarts its sequence numbers
-/// under the next epoch (KIP-360). That waits until the outcome of all earlier batches is known.
-/// The first batch goes alone, also after a long silence.
+/// A batch gets its sequence number when it is first sent, and keeps it for retries, so the broker
+/// can detect duplicates. After a failure, nothing is sent until all batches in flight have
+/// returned; they are then retried in their original order. If a rejected batch leaves a permanent
+/// gap, the sequence restarts under the next epoch (KIP-360), once the outcome of all earlier
+/// batches is known. The first batch is sent alone, as is the first after a long idle period.
 final class PartitionQueue {
   /// The caller's next action on the queue.
   enum Next {
     NOTHING,
-    /// It has batches to send, and no sender was told of them.
+    /// Offer the queue to a sender: it has batches, and no sender knows of them.
     PLACE,
-    /// The same, after a pause.
+    /// Offer the queue to a sender after a backoff.
     PLACE_LATER,
-    /// It has enough for a request of its own.
+    /// Wake the sender: the queue has enough data for its own request.
     WAKE
   }
 
   /// A batch to send.
   record Shipment(PartitionQueue queue, Batch batch, ProducerId producer) {}
 
-  /// The place where the queue waits for its turn to send.
-  private enum Place {
-    /// The queue is empty, or waits for the responses to its batches.
-    NOWHERE,
-    /// The sender for a node.
-    SENDER,
-    /// It is tried again after a pause.
-    PAUSE,
-    /// It waits for the identity of the producer, or to be added to its transaction.
+  /// The queue's scheduling state.
+  private enum State {
+    /// The queue is empty, or waits for responses.
+    IDLE,
+    /// The queue is scheduled with a broker's sender.
+    SCHEDULED,
+    /// The queue is backing off before a retry.
+    BACKOFF,
+    /// The queue waits for a producer id, or for its partition to be added to the transaction.
     PARKED
   }
 
@@ -61,33 +60,33 @@ final class PartitionQueue {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Announcements announcements;
+  private final Completions completions;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// The oldest first. Only the last may be open.
+  /// The queued batches, oldest first. Only the last can be open.
   @GuardedBy("lock")
-  private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+  private final ArrayDeque<Batch> queued = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private final List<Batch> sent = new ArrayList<>();
+  private final List<Batch> inFlight = new ArrayList<>();
 
-  /// To whom the node of `sent` belongs.
+  /// The sender of the batches in flight.
   @GuardedBy("lock")
-  private @Nullable Object sentBy;
+  private @Nullable Object inFlightSender;
 
   @GuardedBy("lock")
-  private long turns;
+  private long sendCount;
 
-  /// Batches that came back, with why.
+  /// The failed batches and their outcomes.
   @GuardedBy("lock")
   private final List<Returned> returned = new ArrayList<>();
 
   @GuardedBy("lock")
-  private Place place = Place.NOWHERE;
+  private State state = State.IDLE;
 
-  /// The sender that may take batches.
+  /// The only sender that may take batches.
   @GuardedBy("lock")
-  private @Nullable Object home;
+  private @Nullable Object assignedSender;
 
   @GuardedBy("lock")
   private boolean isFull;
@@ -95,18 +94,19 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private boolean needsNewEpoch;
 
-  /// Whether a sequence number of this epoch is certainly not stored. No later batch can be then.
+  /// Whether a sequence number of this epoch is known not to be stored, in which case no later
+  /// batch can be stored either.
   @GuardedBy("lock")
   private boolean hasGap;
 
-  /// Why nothing is sent any more; null as long as the topic is there.
+  /// Why the queue is closed; null while the topic exists.
   @GuardedBy("lock")
-  private @Nullable ClientException closed;
+  private @Nullable ClientException closeReason;
 
   private final Clock clock;
 
   @GuardedBy("lock")
-  private final BatchNumbers numbers;
+  private final SequenceNumbers sequences;
 
   @GuardedBy("lock")
   private int batchBytes;
@@ -122,16 +122,16 @@ final class PartitionQueue {
       ProduceSettings settings,
       Identity identity,
       BufferMemory memory,
-      Announcements announcements,
+      Completions completions,
       Clock clock) {
     this.partition = partition;
     this.topicId = topicId;
     this.settings = settings;
     this.identity = identity;
     this.memory = memory;
-    this.announcements = announcements;
+    this.completions = completions;
     this.clock = clock;
-    this.numbers = new BatchNumbers(clock);
+    this.sequences = new SequenceNumbers(clock);
     this.batchBytes = settings.batchBytes();
   }
 
@@ -143,45 +143,45 @@ final class PartitionQueue {
     return topicId;
   }
 
-  /// Goes on with the numbers of an earlier queue of the same partition, which sends nothing more.
-  /// If they began again, the partition would drop new batches as repetitions.
-  void succeed(PartitionQueue earlier, ClientException reason) {
+  /// Closes an earlier queue of the same partition and continues its sequence numbers. If they
+  /// restarted, the broker would drop new batches as duplicates.
+  void continueFrom(PartitionQueue earlier, ClientException reason) {
     lock.lock();
     try {
-      numbers.goOnFrom(earlier.endNumbers(reason));
+      sequences.continueFrom(earlier.closeAndGetSequences(reason));
     } finally {
       lock.unlock();
     }
   }
 
-  private BatchNumbers endNumbers(ClientException reason) {
+  private SequenceNumbers closeAndGetSequences(ClientException reason) {
     lock.lock();
     try {
-      closed = closed == null ? reason : closed;
-      return numbers;
+      closeReason = closeReason == null ? reason : closeReason;
+      return sequences;
     } finally {
       lock.unlock();
     }
   }
 
-  /// How many batches wait.
+  /// Returns the number of waiting batches.
   int backlog() {
     lock.lock();
     try {
-      return batches.size() + returned.size();
+      return queued.size() + returned.size();
     } finally {
       lock.unlock();
     }
   }
 
-  Next append(Outgoing record, CompletableFuture<Receipt> receipt) {
+  Next append(SerializedRecord record, CompletableFuture<Receipt> receipt) {
     ClientException refusal;
     lock.lock();
     try {
-      if (closed == null) {
+      if (closeReason == null) {
         return add(record, receipt);
       }
-      refusal = identity.failed(closed);
+      refusal = identity.failed(closeReason);
     } finally {
       lock.unlock();
     }
@@ -191,8 +191,8 @@ final class PartitionQueue {
   }
 
   @GuardedBy("lock")
-  private Next add(Outgoing record, CompletableFuture<Receipt> receipt) {
-    Batch last = batches.peekLast();
+  private Next add(SerializedRecord record, CompletableFuture<Receipt> receipt) {
+    Batch last = queued.peekLast();
     if (last == null || !last.isOpen() || last.size() + record.size() > batchBytes) {
       last =
           new Batch(
@@ -200,11 +200,11 @@ final class PartitionQueue {
               identity.transactionalId() != null,
               Math.max(record.size(), lastBatchBytes),
               clock.deadlineIn(settings.deliveryTimeout()));
-      batches.addLast(last);
+      queued.addLast(last);
     }
     last.add(record, receipt);
-    if (place == Place.NOWHERE && returned.isEmpty()) {
-      place = Place.SENDER;
+    if (state == State.IDLE && returned.isEmpty()) {
+      state = State.SCHEDULED;
       return Next.PLACE;
     }
     if (!isFull && hasFullBatch()) {
@@ -214,10 +214,10 @@ final class PartitionQueue {
     return Next.NOTHING;
   }
 
-  /// Whether a request is worth sending although others are on their way.
+  /// Whether a request is worth sending while others are in flight.
   @GuardedBy("lock")
   private boolean hasFullBatch() {
-    return batches.size() > 1 || (!batches.isEmpty() && batches.element().size() > batchBytes / 4);
+    return queued.size() > 1 || (!queued.isEmpty() && queued.element().size() > batchBytes / 4);
   }
 
   boolean isFull() {
@@ -229,145 +229,148 @@ final class PartitionQueue {
     }
   }
 
-  /// Lets only this sender take batches from now on.
+  /// Makes `sender` the only one that may take batches.
   void moveTo(Object sender) {
     lock.lock();
     try {
-      home = sender;
+      assignedSender = sender;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Takes the next batch to be sent now; null if there is none. [#remains] says whether there is
-  /// more.
+  /// Takes the next batch, or returns null if none can be sent now. [#hasMoreFor] tells whether
+  /// there are more.
   @Nullable Shipment take(Object sender) {
     lock.lock();
     try {
       isFull = false;
-      if (!Objects.equals(home, sender) || place != Place.SENDER) {
+      if (!Objects.equals(assignedSender, sender) || state != State.SCHEDULED) {
         return null;
       }
-      place = Place.NOWHERE;
-      if (closed != null
-          || batches.isEmpty()
+      state = State.IDLE;
+      if (closeReason != null
+          || queued.isEmpty()
           || !returned.isEmpty()
-          || !mayFollow(sender)
-          || !isIdentified()) {
+          || !canPipeline(sender)
+          || !tryAdoptProducerId()) {
         return null;
       }
-      Batch batch = batches.removeFirst();
-      numbers.number(batch);
+      Batch batch = queued.removeFirst();
+      sequences.assign(batch);
       lastBatchBytes = Math.min(batch.size(), batchBytes);
-      sent.add(batch);
-      sentBy = sender;
-      batch.turn = ++turns;
-      place = batches.isEmpty() ? Place.NOWHERE : Place.SENDER;
-      return new Shipment(this, batch, numbers.producer());
+      inFlight.add(batch);
+      inFlightSender = sender;
+      batch.sendOrder = ++sendCount;
+      state = queued.isEmpty() ? State.IDLE : State.SCHEDULED;
+      return new Shipment(this, batch, sequences.producer());
     } finally {
       lock.unlock();
     }
   }
 
-  /// Whether a batch may follow those that are on their way. Two leaders would not keep the order.
+  /// Whether another batch may be sent while others are in flight. Two different leaders would not
+  /// preserve the order.
   @GuardedBy("lock")
-  private boolean mayFollow(Object sender) {
-    return sent.isEmpty() || (Objects.equals(sentBy, sender) && numbers.allowSeveral());
+  private boolean canPipeline(Object sender) {
+    return inFlight.isEmpty()
+        || (Objects.equals(inFlightSender, sender) && sequences.allowsPipelining());
   }
 
-  /// Whether the last [#take] of this sender has left something for it.
-  boolean remains(Object sender) {
+  /// Whether batches remain for this sender after its last [#take].
+  boolean hasMoreFor(Object sender) {
     lock.lock();
     try {
-      return Objects.equals(home, sender) && place == Place.SENDER;
+      return Objects.equals(assignedSender, sender) && state == State.SCHEDULED;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Has it wait for a while.
+  /// Puts the queue into backoff.
   void pause() {
     lock.lock();
     try {
-      place = Place.PAUSE;
+      state = State.BACKOFF;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Ends the wait for the identity of the producer. Returns whether there is something to send.
+  /// Ends the wait for the producer identity. Returns whether there are batches to send.
   boolean unpark() {
-    return leave(Place.PARKED);
+    return leave(State.PARKED);
   }
 
-  /// Ends a pause. Returns whether there is something to send.
+  /// Ends the backoff. Returns whether there are batches to send.
   boolean resume() {
-    return leave(Place.PAUSE);
+    return leave(State.BACKOFF);
   }
 
-  private boolean leave(Place from) {
+  private boolean leave(State from) {
     lock.lock();
     try {
-      if (place != from) {
+      if (state != from) {
         return false;
       }
-      place = batches.isEmpty() ? Place.NOWHERE : Place.SENDER;
-      return place == Place.SENDER;
+      state = queued.isEmpty() ? State.IDLE : State.SCHEDULED;
+      return state == State.SCHEDULED;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Takes over a new id or epoch where one is due. Returns false if that has to wait.
+  /// Adopts a new producer id or epoch if one is due, which restarts the sequence numbers. Returns
+  /// false if sending must wait.
   ///
-  /// The transaction is asked for each batch. A queue may wait at its sender from one transaction
-  /// into the next, and a transaction that knows of no batch is not committed.
+  /// Every batch is registered with the transaction: a queue can stay scheduled from one
+  /// transaction into the next, and a transaction that knows of no batch is not committed.
   @GuardedBy("lock")
-  private boolean isIdentified() {
+  private boolean tryAdoptProducerId() {
     ProducerId current = identity.current();
-    if (current == null || !identity.admits(partition)) {
-      place = Place.PARKED;
+    if (current == null || !identity.tryAdmit(partition)) {
+      state = State.PARKED;
       return false;
     }
-    // Under a new id, the partition would not recognise a batch that it has stored.
-    boolean keepsId = identity.transactionalId() == null && batches.element().mayBeStored;
-    if (!current.equals(numbers.base()) && !keepsId) {
-      if (!sent.isEmpty()) {
+    // Under a new id, the broker could not deduplicate a batch that it has already stored.
+    boolean keepsId = identity.transactionalId() == null && queued.element().mayBeStored;
+    if (!current.equals(sequences.base()) && !keepsId) {
+      if (!inFlight.isEmpty()) {
         return false;
       }
-      numbers.noteBase(current);
-      countAnew(current);
-    } else if (needsNewEpoch && !batches.element().mayBeStored) {
+      sequences.noteBase(current);
+      restartSequence(current);
+    } else if (needsNewEpoch && !queued.element().mayBeStored) {
       if (identity.transactionalId() != null) {
-        // Its transaction is lost. What follows is taken back with it.
-        place = Place.PARKED;
+        // The transaction has failed, and its abort fails the remaining batches.
+        state = State.PARKED;
         return false;
       }
-      if (!sent.isEmpty()) {
+      if (!inFlight.isEmpty()) {
         return false;
       }
-      if (!numbers.producer().hasNext()) {
-        identity.replace(numbers.base());
-        place = Place.PARKED;
+      if (!sequences.producer().hasNext()) {
+        identity.replace(sequences.base());
+        state = State.PARKED;
         return false;
       }
-      countAnew(numbers.producer().next());
+      restartSequence(sequences.producer().next());
     }
     return true;
   }
 
   @GuardedBy("lock")
-  private void countAnew(ProducerId under) {
-    numbers.restart(under);
+  private void restartSequence(ProducerId under) {
+    sequences.restart(under);
     needsNewEpoch = false;
     hasGap = false;
-    batches.forEach(batch -> batch.sequence = Batch.NO_SEQUENCE);
+    queued.forEach(batch -> batch.sequence = Batch.NO_SEQUENCE);
   }
 
-  /// Takes note of what became of a batch. What is certain is told to whoever waits for it.
+  /// Records a batch's outcome, and completes the futures whose result is final.
   Next returned(Batch batch, Outcome outcome, boolean isLate) {
     Next[] next = {Next.NOTHING};
-    announcements.of(
+    completions.of(
         () -> {
           List<Runnable> news = new ArrayList<>();
           next[0] = returned(batch, outcome, isLate, news);
@@ -379,49 +382,49 @@ final class PartitionQueue {
   private Next returned(Batch batch, Outcome outcome, boolean isLate, List<Runnable> news) {
     lock.lock();
     try {
-      sent.remove(batch);
+      inFlight.remove(batch);
       if (outcome.isStored()) {
-        numbers.noteStored();
+        sequences.noteStored();
         news.add(() -> finish(batch, () -> batch.complete(partition, outcome.baseOffset())));
       } else {
         returned.add(new Returned(batch, outcome));
       }
-      return sent.isEmpty() ? settle(isLate, news) : Next.NOTHING;
+      return inFlight.isEmpty() ? settle(isLate, news) : Next.NOTHING;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Decides about the batches that came back, when all have: which are sent again, and which have
-  /// failed.
+  /// Once no batch is in flight, decides which failed batches are retried and which fail
+  /// permanently.
   @GuardedBy("lock")
   private Next settle(boolean isLate, List<Runnable> news) {
     boolean hasFailed = !returned.isEmpty();
     List<Batch> again = new ArrayList<>();
-    // What could not be written to the socket comes back before the answers to earlier requests.
-    returned.sort(Comparator.comparingLong(each -> each.batch.turn));
+    // A batch whose socket write failed returns before the responses to earlier requests.
+    returned.sort(Comparator.comparingLong(each -> each.batch.sendOrder));
     for (Returned each : returned) {
       Batch batch = each.batch;
       Outcome outcome = each.outcome;
       batch.mayBeStored |= outcome.isUnknown();
       if (outcome.isOutOfOrder()) {
         // Only a gap proves that an earlier attempt was not stored either. After a restart, Apache
-        // Kafka remembers one batch of a producer, and gives the same error for those before it.
+        // Kafka remembers only one batch per producer, and returns the same error for earlier ones.
         batch.mayBeStored &= !hasGap;
-        // If others came back before it, they may be what was missing.
+        // If earlier batches are being retried, they may fill the gap.
         needsNewEpoch |= again.isEmpty();
       }
       boolean followsRepeated =
           outcome.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !again.isEmpty();
-      if (closed != null) {
-        fail(batch, closed, news);
+      if (closeReason != null) {
+        fail(batch, closeReason, news);
       } else if (outcome.isOutOfOrder()
           && batch.mayBeStored
           && again.isEmpty()
           && identity.transactionalId() == null) {
         fail(batch, undecided(outcome), news);
       } else if (outcome.isTooLarge() && batch.count() > 1) {
-        // Not less than half of what was refused: one large record would make all batches small.
+        // At least half of the rejected size, or one large record would make all batches small.
         batchBytes = Math.max(1, Math.min(batchBytes, batch.size() / 2));
         again.addAll(batch.halves());
       } else if (isPartlyBad(batch, outcome)) {
@@ -436,15 +439,15 @@ final class PartitionQueue {
     }
     returned.clear();
     for (int i = again.size() - 1; i >= 0; i--) {
-      batches.addFirst(again.get(i));
+      queued.addFirst(again.get(i));
     }
-    if (batches.isEmpty()) {
-      place = Place.NOWHERE;
+    if (queued.isEmpty()) {
+      state = State.IDLE;
     } else if (hasFailed) {
-      place = Place.PAUSE;
+      state = State.BACKOFF;
       return Next.PLACE_LATER;
-    } else if (place == Place.NOWHERE) {
-      place = Place.SENDER;
+    } else if (state == State.IDLE) {
+      state = State.SCHEDULED;
       return Next.PLACE;
     }
     return Next.NOTHING;
@@ -464,7 +467,7 @@ final class PartitionQueue {
         && identity.transactionalId() == null;
   }
 
-  /// Fails the records that are to blame, and keeps the others.
+  /// Fails the invalid records and returns a batch with the others.
   @GuardedBy("lock")
   private Batch withoutBad(Batch batch, Outcome outcome, List<Runnable> news) {
     needsNewEpoch = true;
@@ -510,19 +513,23 @@ final class PartitionQueue {
     announcement.run();
   }
 
-  /// Gives up what has waited too long.
+  /// Fails the batches whose delivery timeout has expired.
   void expire() {
-    announcements.of(this::takeLate);
+    completions.of(this::takeLate);
   }
 
   private List<Runnable> takeLate() {
     List<Runnable> news = new ArrayList<>();
     lock.lock();
     try {
-      while (!batches.isEmpty() && clock.isPast(batches.element().deadline)) {
-        Batch late = batches.removeFirst();
+      while (!queued.isEmpty() && clock.isPast(queued.element().deadline)) {
+        Batch late = queued.removeFirst();
         String why =
-            late.mayBeStored ? "an attempt to send it got no answer" : "its leader did not take it";
+            late.mayBeStored
+                ? "an attempt to send it got no response"
+                : completions.isBlocked()
+                    ? "a send callback has not returned, which blocks sending"
+                    : "its leader did not accept it";
         fail(
             late,
             new ClientException.TimedOut(
@@ -537,16 +544,16 @@ final class PartitionQueue {
     }
   }
 
-  /// Fails all that is not on its way.
+  /// Fails all batches that are not in flight.
   void abandon(ClientException reason) {
-    announcements.of(() -> takeAll(() -> reason));
+    completions.of(() -> takeAll(() -> reason));
   }
 
-  /// Fails all that is not on its way if the identity of the producer was refused. The refusal is
-  /// read under the lock: that of a transaction must not hit the batches of the next one.
+  /// Fails all batches that are not in flight if the producer identity has failed. The error is
+  /// read under the lock, so that one transaction's error cannot fail the next one's batches.
   void abandonIfRefused() {
     if (identity.refusal() != null) {
-      announcements.of(() -> takeAll(identity::refusal));
+      completions.of(() -> takeAll(identity::refusal));
     }
   }
 
@@ -559,11 +566,11 @@ final class PartitionQueue {
         return news;
       }
       returned.forEach(each -> fail(each.batch, reason, news));
-      batches.forEach(batch -> fail(batch, reason, news));
+      queued.forEach(batch -> fail(batch, reason, news));
       returned.clear();
-      batches.clear();
-      if (place == Place.PARKED) {
-        place = Place.NOWHERE;
+      queued.clear();
+      if (state == State.PARKED) {
+        state = State.IDLE;
       }
       return news;
     } finally {
@@ -571,34 +578,34 @@ final class PartitionQueue {
     }
   }
 
-  /// Fails all, because the topic is not there any more. What is on its way fails when it comes
-  /// back: by its name it would get into the next topic.
+  /// Fails all batches because the topic no longer exists. Batches in flight fail when they return:
+  /// a retry by topic name could reach a recreated topic.
   void close(ClientException reason) {
     lock.lock();
     try {
-      closed = reason;
+      closeReason = reason;
     } finally {
       lock.unlock();
     }
     abandon(reason);
   }
 
-  /// Whether nothing waits for an answer.
+  /// Whether no batch is queued or in flight.
   boolean isIdle() {
     lock.lock();
     try {
-      return batches.isEmpty() && sent.isEmpty() && returned.isEmpty();
+      return queued.isEmpty() && inFlight.isEmpty() && returned.isEmpty();
     } finally {
       lock.unlock();
     }
   }
 
-  /// Adds the receipts of all records that are not acknowledged yet.
+  /// Adds the futures of all unacknowledged records to `receipts`.
   void addUnfinished(Collection<CompletableFuture<Receipt>> receipts) {
     lock.lock();
     try {
-      batches.forEach(batch -> receipts.addAll(batch.receipts()));
-      sent.forEach(batch -> receipts.addAll(batch.receipts()));
+      queued.forEach(batch -> receipts.addAll(batch.receipts()));
+      inFlight.forEach(batch -> receipts.addAll(batch.receipts()));
       returned.forEach(each -> receipts.addAll(each.batch.receipts()));
     } finally {
       lock.unlock();

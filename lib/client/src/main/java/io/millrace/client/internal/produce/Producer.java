@@ -6,9 +6,10 @@ import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.MetricValues;
 import io.millrace.client.internal.observe.Observation;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.client.observe.Metric;
 import io.millrace.client.record.Receipt;
@@ -31,11 +32,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Sends records to the leaders of their partitions. Start here.
+/// Sends records to their partition leaders. Start reading the package here.
 ///
-/// A record goes to the [TopicQueue] of its topic and from there to a [PartitionQueue]. While that
-/// has batches, it is offered to the [NodeSender] of its leader, which takes one batch at a time. A
-/// failed batch returns to the queue, and after a pause it is offered to the current leader.
+/// A record goes to its [TopicQueue] and from there to a [PartitionQueue]. A queue with batches is
+/// offered to its leader's [NodeSender], which takes one batch at a time. A failed batch returns to
+/// the queue, which is offered to the current leader after a backoff.
 public final class Producer implements Closeable {
 
   private static final Duration EXPIRY_CHECK = Duration.ofMillis(500);
@@ -44,25 +45,25 @@ public final class Producer implements Closeable {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Announcements announcements = new Announcements();
+  private final Completions completions = new Completions();
   private final StopSignal stop;
   private final Map<String, TopicQueue> topics = new ConcurrentSkipListMap<>();
   private final Map<Integer, NodeSender> senders = new ConcurrentHashMap<>();
   private final Runnable onMetadata = this::placeWaiting;
-  private final Consumer<ClientException> onFailure = this::breakDown;
+  private final Consumer<ClientException> onFailure = this::failAll;
   private final Observation observation;
   private final MetricValues.Gauge buffered;
 
   /// The partitions whose last batch has failed.
-  private final Map<TopicPartition, Trouble> troubles = new ConcurrentHashMap<>();
+  private final Map<TopicPartition, RetryTracker> troubles = new ConcurrentHashMap<>();
 
-  /// No more records are taken.
+  /// Whether new records are rejected.
   private volatile boolean isClosed;
 
-  /// Nothing is sent any more.
+  /// Whether sending has stopped.
   private volatile boolean hasEnded;
 
-  /// A producer outside of transactions.
+  /// Creates a non-transactional producer.
   public Producer(Cluster cluster, ProduceSettings settings) {
     this(
         cluster,
@@ -81,17 +82,22 @@ public final class Producer implements Closeable {
     cluster.supervisor().onFailure(onFailure);
     cluster.metadata().onChange(onMetadata);
     cluster.host().tasks().start("expiry of records", this::expire);
+    cluster
+        .host()
+        .tasks()
+        .start("watch of callbacks", () -> completions.watch(stop, observation.events()));
   }
 
-  /// Sends a record without waiting for anything. If there is no room for it, that is its failure.
-  public CompletableFuture<Receipt> send(String topic, Outgoing record) {
+  /// Sends a record without blocking. The record fails if the buffer is full.
+  public CompletableFuture<Receipt> send(String topic, SerializedRecord record) {
     CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, false);
     send(topic, record, receipt);
     return receipt;
   }
 
-  /// The same with a callback. It is registered first, so that no later outcome overtakes it.
-  public void send(String topic, Outgoing record, SendCallback callback) {
+  /// Sends a record without blocking. The callback is registered first, so that callbacks run in
+  /// order.
+  public void send(String topic, SerializedRecord record, SendCallback callback) {
     CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, true);
     var unused =
         receipt.whenComplete(
@@ -104,14 +110,14 @@ public final class Producer implements Closeable {
                     .report(
                         ClientEvent.Kind.CALLBACK_FAILED,
                         "topic '" + topic + "'",
-                        "a callback threw " + e,
+                        "a callback threw " + Failures.describe(e),
                         e);
               }
             });
     send(topic, record, receipt);
   }
 
-  private void send(String topic, Outgoing record, CompletableFuture<Receipt> receipt) {
+  private void send(String topic, SerializedRecord record, CompletableFuture<Receipt> receipt) {
     if (isClosed) {
       receipt.completeExceptionally(closed());
     } else if (!memory.tryTake(record.size())) {
@@ -121,14 +127,14 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Sends a record, and waits for room if there is none.
-  public CompletableFuture<Receipt> sendWhenRoom(String topic, Outgoing record) {
+  /// Sends a record, blocking while the buffer is full.
+  public CompletableFuture<Receipt> sendBlocking(String topic, SerializedRecord record) {
     reserve(record);
     return sendReserved(topic, record, false);
   }
 
-  /// Sends a record, and waits until it is acknowledged.
-  public Receipt sendAndWait(String topic, Outgoing record) {
+  /// Sends a record and waits for its acknowledgement.
+  public Receipt sendAndWait(String topic, SerializedRecord record) {
     reserve(record);
     try {
       return sendReserved(topic, record, true).join();
@@ -140,13 +146,14 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Waits for room for a record. The caller then calls [#sendReserved] or [#release].
-  void reserve(Outgoing record) {
+  /// Waits for buffer space and reserves it. The caller must then call [#sendReserved] or
+  /// [#release].
+  void reserve(SerializedRecord record) {
     if (memory.tryTake(record.size())) {
       return;
     }
     try {
-      CallbackScope.checkMayWait("waiting for room in the buffer");
+      CallbackScope.checkMayWait("waiting for buffer space");
       memory.take(record.size(), cluster.host().clock().deadlineIn(settings.deliveryTimeout()));
     } catch (RuntimeException e) {
       record.span().end(e);
@@ -154,12 +161,13 @@ public final class Producer implements Closeable {
     }
   }
 
-  void release(Outgoing record) {
+  void release(SerializedRecord record) {
     memory.release(record.size());
   }
 
-  /// @param isWatched whether the program hears of a failure without looking at the future
-  CompletableFuture<Receipt> sendReserved(String topic, Outgoing record, boolean isWatched) {
+  /// @param isWatched whether the application learns of a failure without checking the future
+  CompletableFuture<Receipt> sendReserved(
+      String topic, SerializedRecord record, boolean isWatched) {
     if (isClosed) {
       ClientException refusal = closed();
       release(record);
@@ -176,26 +184,28 @@ public final class Producer implements Closeable {
     return failure == null ? new ClientException.Closed("the client was closed") : failure;
   }
 
-  /// Fails everything, also what is on its way: the task that would hear of it may be gone.
-  private void breakDown(ClientException reason) {
+  /// Fails all records, including those in flight, because the task that awaits their responses may
+  /// have died.
+  private void failAll(ClientException reason) {
     isClosed = true;
     hasEnded = true;
     abandon(reason);
-    announcements.of(
+    completions.of(
         () ->
             unfinished().stream()
                 .<Runnable>map(receipt -> () -> receipt.completeExceptionally(reason))
                 .toList());
   }
 
-  private void add(String name, Outgoing record, CompletableFuture<Receipt> receipt) {
+  private void add(String name, SerializedRecord record, CompletableFuture<Receipt> receipt) {
     TopicQueue topic = topic(name);
     if (topic.isMissing()) {
       leaveIfGone(topic);
     }
     boolean isFirst = topic.add(record, receipt);
     if (topic.queues().isEmpty()) {
-      // Both are asked for at the same time. After the record was added, so that the news find it.
+      // Request the producer id and the metadata in parallel. The record is already queued, so the
+      // responses will find it.
       identity.current();
       TopicView view =
           isFirst ? cluster.metadata().use(name) : cluster.metadata().view().topic(name);
@@ -223,14 +233,14 @@ public final class Producer implements Closeable {
             name,
             key ->
                 new TopicQueue(
-                    key, cluster.host(), settings, identity, memory, announcements, this::next));
+                    key, cluster.host(), settings, identity, memory, completions, this::next));
   }
 
   private void update(TopicQueue topic, TopicView view) {
     topic.update(
         view,
         new ClientException.Aborted(
-            "topic '" + topic.name() + "' was deleted, and made anew under its name", null));
+            "topic '" + topic.name() + "' was deleted and recreated", null));
     lookUpIfNeeded(topic);
   }
 
@@ -245,14 +255,15 @@ public final class Producer implements Closeable {
                     .start("partitions of " + topic.name(), () -> lookUp(topic, number)));
   }
 
-  /// Sends the records for partitions that were added lately, and refuses the other waiting ones.
+  /// Refreshes the metadata, sends the records for newly added partitions, and fails the other
+  /// waiting records.
   private void lookUp(TopicQueue topic, long number) {
     try {
       TopicView view = cluster.metadata().describeFresh(topic.name(), cluster.patience());
       update(topic, view);
       topic.refuseMissing(view, number);
     } catch (ClientException.TimedOut e) {
-      // The records wait for the next look-up, until their own deadlines.
+      // The records wait for the next lookup, until their own deadlines.
     } catch (ClientException e) {
       topic.expire(e);
     } finally {
@@ -276,7 +287,7 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Offers a queue to the sender of its leader, or has it wait until there is one.
+  /// Offers a queue to its leader's sender, or retries later if there is no leader.
   private void place(PartitionQueue queue) {
     if (hasEnded) {
       queue.abandon(closed());
@@ -328,9 +339,9 @@ public final class Producer implements Closeable {
             });
   }
 
-  private Trouble trouble(PartitionQueue queue) {
+  private RetryTracker trouble(PartitionQueue queue) {
     return troubles.computeIfAbsent(
-        queue.partition(), partition -> observation.trouble("sending to " + partition));
+        queue.partition(), partition -> observation.retryTracker("sending to " + partition));
   }
 
   private final class Owner implements NodeSender.Owner {
@@ -346,7 +357,7 @@ public final class Producer implements Closeable {
 
     @Override
     public void answered(PartitionQueue queue) {
-      Trouble over = troubles.isEmpty() ? null : troubles.remove(queue.partition());
+      RetryTracker over = troubles.isEmpty() ? null : troubles.remove(queue.partition());
       if (over != null) {
         over.end();
       }
@@ -365,10 +376,11 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Places what has waited for news: of topics, of leaders, of who this producer is.
+  /// Schedules the records that were waiting for metadata or for the producer identity.
   void placeWaiting() {
     Metadata metadata = cluster.metadata();
     for (TopicQueue topic : topics.values()) {
+      topic.dropIfDeleted(metadata::isDeleted);
       TopicView view = metadata.view().topic(topic.name());
       if (view != null) {
         update(topic, view);
@@ -384,8 +396,8 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Gives up what waits for a topic that is not there. Nodes hear of topics at different times, so
-  /// that takes a moment to be sure of.
+  /// Fails the records of a missing topic once the error is final. That takes a moment, because
+  /// brokers learn of topics at different times.
   private void leaveIfGone(TopicQueue topic) {
     ClientException refusal = cluster.metadata().refusal(topic.name());
     if (refusal == null) {
@@ -395,7 +407,7 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// The body of the task that gives up what has waited too long.
+  /// The loop of the task that enforces the delivery timeout.
   private void expire() throws InterruptedException {
     while (!stop.await(EXPIRY_CHECK)) {
       for (TopicQueue topic : topics.values()) {
@@ -405,18 +417,18 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Waits until everything that was sent before is acknowledged or has failed, and whoever has
-  /// sent it knows.
+  /// Waits until every record sent so far is acknowledged or has failed, and its callbacks have
+  /// run.
   public void flush() {
     if (CallbackScope.isInside() && unfinished().stream().anyMatch(each -> !each.isDone())) {
       CallbackScope.checkMayWait("flush");
     }
     awaitReceipts(Deadline.NEVER);
-    announcements.await(cluster.host().clock(), Deadline.NEVER);
+    completions.await(cluster.host().clock(), Deadline.NEVER);
   }
 
   private void awaitReceipts(Deadline deadline) {
-    unfinished().forEach(receipt -> announcements.await(receipt, cluster.host().clock(), deadline));
+    unfinished().forEach(receipt -> completions.await(receipt, cluster.host().clock(), deadline));
   }
 
   private List<CompletableFuture<Receipt>> unfinished() {
@@ -425,7 +437,7 @@ public final class Producer implements Closeable {
     return receipts;
   }
 
-  /// Fails all that is not on its way.
+  /// Fails all records that are not in flight.
   void abandon(ClientException reason) {
     for (TopicQueue topic : topics.values()) {
       topic.expire(reason);
@@ -433,19 +445,19 @@ public final class Producer implements Closeable {
     }
   }
 
-  /// Sends what is left, then ends.
+  /// Sends the buffered records, then stops.
   ///
-  /// Both waits have a deadline. A callback that calls `System.exit` never returns while a shutdown
-  /// hook closes the client, and it holds up the later receipts of its node.
+  /// Both waits have a deadline: a callback that calls `System.exit` never returns while a shutdown
+  /// hook closes the client, and it blocks its broker's later receipts.
   @Override
   public void close() {
     isClosed = true;
     Clock clock = cluster.host().clock();
     awaitReceipts(
         clock.deadlineIn(settings.deliveryTimeout().plus(cluster.settings().requestTimeout())));
-    announcements.await(clock, cluster.requestDeadline());
+    completions.await(clock, cluster.requestDeadline());
     hasEnded = true;
-    // What came while it was closed.
+    // Fail records that were added while closing.
     abandon(closed());
     stop.give();
     cluster.metadata().ignore(onMetadata);

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Starts partitions without a committed offset, as soon as their leaders report where to start. A
-/// leader that does not answer holds up neither other leaders' partitions nor the group.
+/// Starts partitions that have no committed offset, as soon as their leaders return a start offset.
+/// An unresponsive leader blocks neither other leaders' partitions nor the group.
 final class FreshPartitions {
-  /// How long the group waits for leaders. Those of a new topic are there a moment later.
+  /// How long the rebalance waits for leaders. A new topic's leaders take a moment to appear.
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /// The callbacks to the work on all partitions.
+  /// Callbacks to the group work.
   interface Owner {
-    /// Begins the partitions that have a position. Returns the others, without those that were
-    /// taken away meanwhile.
-    List<Held> begin(List<Held> given, Map<TopicPartition, Long> positions);
+    /// Starts the partitions that have a position. Returns the others that are still assigned.
+    List<AssignedPartition> begin(
+        List<AssignedPartition> given, Map<TopicPartition, Long> positions);
 
     void failed(ClientException reason);
   }
@@ -39,14 +39,15 @@ final class FreshPartitions {
     this.owner = owner;
   }
 
-  /// Returns after a short time, also if some of them have to begin later.
-  void begin(List<Held> fresh) throws InterruptedException {
+  /// Starts the partitions. Returns quickly; those that are not ready start in the background.
+  void begin(List<AssignedPartition> fresh) throws InterruptedException {
     beginLater(beginBy(fresh, cluster.host().clock().deadlineIn(PATIENCE)), 0);
   }
 
-  /// Returns the partitions whose leaders have not said by the deadline where to begin.
-  private List<Held> beginBy(List<Held> fresh, Deadline deadline) throws InterruptedException {
-    List<Held> left = fresh;
+  /// Returns the partitions whose leaders have not returned a start offset by the deadline.
+  private List<AssignedPartition> beginBy(List<AssignedPartition> fresh, Deadline deadline)
+      throws InterruptedException {
+    List<AssignedPartition> left = fresh;
     for (int failures = 0; !left.isEmpty(); failures++) {
       left = owner.begin(left, start.of(partitions(left), deadline));
       if (left.isEmpty() || cluster.host().clock().isPast(deadline)) {
@@ -58,14 +59,15 @@ final class FreshPartitions {
     return left;
   }
 
-  private static List<TopicPartition> partitions(List<Held> some) {
+  private static List<TopicPartition> partitions(List<AssignedPartition> some) {
     return some.stream().map(each -> each.partition).toList();
   }
 
-  /// Asks each leader in a task of its own, and then those that lead the rest by then.
-  private void beginLater(List<Held> left, int failures) {
-    Map<Integer, List<Held>> byLeader = new TreeMap<>();
-    for (Held each : left) {
+  /// Queries each leader in its own task, and retries the remaining partitions with their current
+  /// leaders.
+  private void beginLater(List<AssignedPartition> left, int failures) {
+    Map<Integer, List<AssignedPartition>> byLeader = new TreeMap<>();
+    for (AssignedPartition each : left) {
       Node leader = cluster.leader(each.partition);
       byLeader
           .computeIfAbsent(leader == null ? -1 : leader.id(), id -> new ArrayList<>())
@@ -77,7 +79,7 @@ final class FreshPartitions {
                 .host()
                 .tasks()
                 .start(
-                    "begin what " + leader + " leads",
+                    "start partitions of leader " + leader,
                     () -> {
                       if (stop.await(cluster.pause(failures))) {
                         return;

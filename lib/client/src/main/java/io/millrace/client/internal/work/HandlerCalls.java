@@ -1,6 +1,7 @@
 package io.millrace.client.internal.work;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.MetricValues;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.observe.ClientEvent.Kind;
@@ -8,40 +9,54 @@ import io.millrace.client.observe.Metric;
 import io.millrace.client.observe.Tracer;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Retry;
+import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the handlers of one subscription, and decides what follows from a failure. Every call is
-/// counted and traced, and every failure reported.
+/// Calls a subscription's handlers and decides how to proceed after a failure. Counts and traces
+/// every call, and reports every failure.
 public final class HandlerCalls {
   private static final ThreadLocal<Running> RUNNING = new ThreadLocal<>();
 
+  private static final Duration BLOCKED_AFTER = Duration.ofMinutes(1);
+
   private record Running(HandlerCalls calls, int attempt) {}
 
-  /// A program's code.
+  /// @param warnAt when to report that the call has not returned
+  private record Call(StoredRecord<byte[], byte[]> first, long beginNanos, Deadline warnAt) {}
+
+  /// Application code.
   interface Body {
     void run() throws Exception;
   }
 
   /// Waits between two attempts.
   interface Backoff {
-    /// Returns false if the partition is given back meanwhile.
+    /// Returns false if the partition is revoked during the wait.
     boolean await(Duration pause);
   }
 
-  /// What follows from a failure.
+  /// How to proceed after a failure.
   enum Verdict {
     RETRY,
     GIVE_UP,
-    /// The record cannot be read and has nowhere to go, so the subscription fails.
+    /// The record is unreadable and can be neither dead-lettered nor skipped, so the subscription
+    /// fails.
     STOP
   }
 
   private final Observation observation;
   private final String groupId;
   private final WorkSettings settings;
+  private final AtomicLong callCount = new AtomicLong();
+
+  /// The handler calls in progress, by number.
+  private final Map<Long, Call> inProgress = new ConcurrentHashMap<>();
 
   HandlerCalls(Observation observation, String groupId, WorkSettings settings) {
     this.observation = observation;
@@ -49,19 +64,20 @@ public final class HandlerCalls {
     this.settings = settings;
   }
 
-  /// The number of the attempt that runs on this thread, from 1; 0 outside of a handler.
+  /// Returns the current thread's attempt number, starting at 1; 0 outside a handler.
   public static int attempt() {
     Running running = RUNNING.get();
     return running == null ? 0 : running.attempt;
   }
 
-  /// Whether this thread runs code of this subscription, and so cannot wait for its end.
-  boolean runOnThisThread() {
+  /// Whether the current thread is running this subscription's code, and so must not wait for it to
+  /// end.
+  boolean isRunningOnThisThread() {
     Running running = RUNNING.get();
     return running != null && running.calls.equals(this);
   }
 
-  /// Runs the program's code. Returns its exception; null if it has none.
+  /// Runs application code. Returns its exception, or null on success.
   @Nullable Throwable run(int attempt, Body body) {
     Running outer = RUNNING.get();
     RUNNING.set(new Running(this, attempt));
@@ -71,17 +87,21 @@ public final class HandlerCalls {
     } catch (Throwable e) {
       return e;
     } finally {
-      // The client interrupts no handler, so an interrupt is the handler's own affair.
+      // The client never interrupts handlers, so clear an interrupt that the handler caused.
       Thread.interrupted();
       RUNNING.set(outer);
     }
   }
 
-  /// Calls a handler once. Returns its exception; null if it has none.
+  /// Calls a handler once. Returns its exception, or null on success.
   @Nullable Throwable call(List<StoredRecord<byte[], byte[]>> records, int attempt, Body handler) {
     Tracer.Span span = observation.trace(tracer -> tracer.handling(groupId, records));
     long begin = observation.clock().nanos();
+    Long number = callCount.incrementAndGet();
+    inProgress.put(
+        number, new Call(records.getFirst(), begin, Deadline.after(begin, BLOCKED_AFTER)));
     Throwable failure = run(attempt, handler);
+    inProgress.remove(number);
     MetricValues metrics = observation.metrics();
     metrics.add(Metric.HANDLER_MICROS, (observation.clock().nanos() - begin) / 1000);
     if (failure == null) {
@@ -93,7 +113,24 @@ public final class HandlerCalls {
     return failure;
   }
 
-  /// Decides on a failure, and reports it.
+  /// Reports each call that has not returned, once a minute.
+  void reportBlocked() {
+    long now = observation.clock().nanos();
+    inProgress.forEach(
+        (number, call) -> {
+          if (call.warnAt.hasPassed(now)) {
+            inProgress.replace(
+                number, new Call(call.first, call.beginNanos, Deadline.after(now, BLOCKED_AFTER)));
+            String text =
+                "the handler of offset %d has not returned for %d s. Records ordered after it wait, and no later offset is committed"
+                    .formatted(
+                        call.first.offset(), Duration.ofNanos(now - call.beginNanos).toSeconds());
+            observation.events().report(Kind.HANDLER_BLOCKED, subject(call.first), text, null);
+          }
+        });
+  }
+
+  /// Reports a failure and decides how to proceed.
   Verdict judge(List<StoredRecord<byte[], byte[]>> records, int attempt, Throwable failure) {
     Verdict verdict = verdict(records, attempt, failure);
     StoredRecord<byte[], byte[]> first = records.getFirst();
@@ -110,7 +147,8 @@ public final class HandlerCalls {
         .report(
             Kind.HANDLER_FAILED,
             subject(first),
-            "attempt %d at %s failed with %s. %s".formatted(attempt, what, failure, next),
+            "attempt %d at %s failed with %s. %s"
+                .formatted(attempt, what, Failures.describe(failure), next),
             failure);
     return verdict;
   }
@@ -120,8 +158,8 @@ public final class HandlerCalls {
     if (settings.retry().isOver(attempt) || isFinal(failure)) {
       return Verdict.GIVE_UP;
     }
-    // With a number of attempts a format gets them too, since it may depend on a registry.
-    if (settings.retry().attempts() == 0 && isRefusedByFormat(records, failure)) {
+    // If attempts are limited, decoding is retried too, because a format may depend on a registry.
+    if (settings.retry().attempts() <= 0 && isRefusedByFormat(records, failure)) {
       return settings.canGiveUp() ? Verdict.GIVE_UP : Verdict.STOP;
     }
     return Verdict.RETRY;
@@ -131,12 +169,14 @@ public final class HandlerCalls {
     try {
       return settings.isFinal().test(failure);
     } catch (Throwable e) {
-      observation.events().report(Kind.CALLBACK_FAILED, subject(), "noRetryIf threw " + e, e);
+      observation
+          .events()
+          .report(Kind.CALLBACK_FAILED, subject(), "noRetryIf threw " + Failures.describe(e), e);
       return false;
     }
   }
 
-  /// A handler may itself read records that are unreadable, which says nothing about its own.
+  /// Whether these records failed to decode, as opposed to others that the handler read itself.
   private static boolean isRefusedByFormat(
       List<StoredRecord<byte[], byte[]>> records, Throwable failure) {
     StoredRecord<byte[], byte[]> first = records.getFirst();
@@ -146,10 +186,10 @@ public final class HandlerCalls {
         && unreadable.offset() <= records.getLast().offset();
   }
 
-  /// Calls a handler until it succeeds or the record is given up. Returns false if the partition is
-  /// given back before.
+  /// Calls a handler until it succeeds or the record is dead-lettered or skipped. Returns false if
+  /// the partition is revoked first.
   ///
-  /// @throws ClientException.Unreadable if the subscription has to stop at this record
+  /// @throws ClientException.Unreadable if the subscription must stop at this record
   boolean deliver(StoredRecord<byte[], byte[]> record, Handler handler, Backoff backoff) {
     List<StoredRecord<byte[], byte[]>> one = List.of(record);
     for (int attempt = 1; ; attempt++) {
@@ -168,8 +208,8 @@ public final class HandlerCalls {
     }
   }
 
-  /// Puts a record aside, as often as it takes. Returns false if the partition is given back
-  /// before.
+  /// Dead-letters or skips a record, retrying indefinitely. Returns false if the partition is
+  /// revoked first.
   boolean giveUp(
       StoredRecord<byte[], byte[]> record, int attempts, Body putAside, Backoff backoff) {
     for (int failures = 1; ; failures++) {
@@ -182,13 +222,17 @@ public final class HandlerCalls {
           .report(
               Kind.DEAD_LETTER_FAILED,
               subject(record),
-              "offset %d cannot be written to the dead-letter topic, and waits until it can: %s"
+              "offset %d cannot be written to the dead-letter topic, and will be retried: %s"
                   .formatted(record.offset(), failure.getMessage()),
               failure);
       if (!backoff.await(Retry.FOREVER.pause(failures))) {
         return false;
       }
     }
+  }
+
+  Retry retry() {
+    return settings.retry();
   }
 
   String subject() {

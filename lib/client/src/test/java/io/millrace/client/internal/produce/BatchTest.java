@@ -9,13 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class BatchTest {
-  /// Whatever came to the second one would take the numbers of the next batch.
+  /// Records added to the second half would reuse the next batch's sequence numbers.
   @Test
   void halvesOfANumberedBatchTakeNoMoreRecords() {
     Batch batch = new Batch(Compression.NONE, false, 100, Deadline.NEVER);
     for (int i = 0; i < 5; i++) {
       batch.add(
-          new Outgoing(0, null, new byte[] {(byte) i}, List.of(), 0), new CompletableFuture<>());
+          new SerializedRecord(0, null, new byte[] {(byte) i}, List.of(), 0),
+          new CompletableFuture<>());
     }
     batch.sequence = 7;
     assertThat(batch.bytes(new ProducerId(1, (short) 0)).hasRemaining()).isTrue();

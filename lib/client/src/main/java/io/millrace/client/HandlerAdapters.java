@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.internal.work.CheckpointHandler;
@@ -17,12 +18,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Passes records to a program's handlers in their formats, and puts aside those that have failed
-/// for good.
+/// Decodes records for the application's handlers, and dead-letters or skips records that have
+/// failed permanently.
 ///
-/// @param deadLetters null to leave such records out
-record Bridges<K, V>(
-    Consuming client, Sources<K, V> sources, String groupId, @Nullable String deadLetters) {
+/// @param deadLetters the dead-letter topic, or null to skip such records
+record HandlerAdapters<K, V>(
+    SubscriptionContext client,
+    Sources<K, V> sources,
+    String groupId,
+    @Nullable String deadLetters) {
   /// An exception may quote the whole record, and the dead letter has to fit into its topic.
   private static final int MAX_REASON_LENGTH = 1000;
 
@@ -35,7 +39,7 @@ record Bridges<K, V>(
 
       @Override
       public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-        putAside(record, reason);
+        deadLetterOrSkip(record, reason);
       }
     };
   }
@@ -49,7 +53,7 @@ record Bridges<K, V>(
 
       @Override
       public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-        putAside(record, reason);
+        deadLetterOrSkip(record, reason);
       }
     };
   }
@@ -69,7 +73,7 @@ record Bridges<K, V>(
 
       @Override
       public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-        putAside(record, reason);
+        deadLetterOrSkip(record, reason);
       }
     };
   }
@@ -84,15 +88,15 @@ record Bridges<K, V>(
 
       @Override
       public void giveUp(StoredRecord<byte[], byte[]> record, Throwable reason) {
-        putAside(record, reason);
+        deadLetterOrSkip(record, reason);
       }
     };
   }
 
-  private void putAside(StoredRecord<byte[], byte[]> record, Throwable reason) {
+  private void deadLetterOrSkip(StoredRecord<byte[], byte[]> record, Throwable reason) {
     Observation observation = client.cluster().observation();
     String subject = "group '%s', %s-%d".formatted(groupId, record.topic(), record.partition());
-    String why = String.valueOf(reason);
+    String why = Failures.describe(reason);
     why = why.length() > MAX_REASON_LENGTH ? why.substring(0, MAX_REASON_LENGTH) + "..." : why;
     if (deadLetters == null) {
       observation.metrics().add(Metric.RECORDS_LEFT_OUT, 1);
@@ -101,7 +105,7 @@ record Bridges<K, V>(
           .report(
               Kind.RECORDS_SKIPPED,
               subject,
-              "offset " + record.offset() + " is left out: " + why,
+              "offset " + record.offset() + " was skipped: " + why,
               null);
       return;
     }
@@ -111,7 +115,7 @@ record Bridges<K, V>(
     headers.add(Header.of("dead-letter-reason", why));
     headers.add(Header.of("dead-letter-time", record.time().toString()));
     headers.add(Header.of("dead-letter-attempts", Integer.toString(HandlerCalls.attempt())));
-    // With its old time, the retention of the dead-letter topic could delete it at once.
+    // Use a new timestamp: with the original one, retention could delete the dead letter at once.
     client
         .forward()
         .accept(deadLetters, NewRecord.of(record.key(), record.value()).withHeaders(headers));

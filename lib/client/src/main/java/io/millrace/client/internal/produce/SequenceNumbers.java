@@ -5,12 +5,12 @@ import io.millrace.host.Deadline;
 import io.millrace.protocol.record.RecordBatches;
 import java.time.Duration;
 
-/// Numbers the batches for a partition, so that it recognises those that come again, and refuses
-/// what overtakes others. Guarded by its [PartitionQueue].
-final class BatchNumbers {
-  /// How long a partition is sure to know a producer that sends nothing. Clusters forget it after a
-  /// day, unless their `producer.id.expiration.ms` says otherwise.
-  private static final Duration MEMORY = Duration.ofHours(1);
+/// Assigns sequence numbers to a partition's batches, so that the broker can detect duplicates and
+/// reordering. Guarded by its [PartitionQueue].
+final class SequenceNumbers {
+  /// How long a broker is assumed to remember an idle producer. The default
+  /// `producer.id.expiration.ms` is one day.
+  private static final Duration PRODUCER_ID_LIFETIME = Duration.ofHours(1);
 
   private final Clock clock;
   private ProducerId producer = ProducerId.NONE;
@@ -19,10 +19,10 @@ final class BatchNumbers {
   /// The identity's producer id, from which `producer` is derived.
   private ProducerId base = ProducerId.NONE;
 
-  /// Up to when the partition knows the id of the producer.
+  /// The time until which the broker is assumed to know the producer id.
   private Deadline knownUntil;
 
-  BatchNumbers(Clock clock) {
+  SequenceNumbers(Clock clock) {
     this.clock = clock;
     this.knownUntil = clock.deadlineIn(Duration.ZERO);
   }
@@ -39,14 +39,14 @@ final class BatchNumbers {
     base = now;
   }
 
-  /// Goes on where others have ended.
-  void goOnFrom(BatchNumbers earlier) {
+  /// Continues the sequence of an earlier queue.
+  void continueFrom(SequenceNumbers earlier) {
     base = earlier.base;
     producer = earlier.producer;
     next = earlier.next;
   }
 
-  /// Counts from the beginning, under another id or epoch.
+  /// Restarts the sequence at zero under a new producer id or epoch.
   void restart(ProducerId under) {
     if (under.id() != producer.id()) {
       knownUntil = clock.deadlineIn(Duration.ZERO);
@@ -55,8 +55,8 @@ final class BatchNumbers {
     next = 0;
   }
 
-  /// Numbers a batch, unless it has a number.
-  void number(Batch batch) {
+  /// Assigns the next sequence number to a batch that has none.
+  void assign(Batch batch) {
     if (batch.sequence == Batch.NO_SEQUENCE && !producer.equals(ProducerId.NONE)) {
       batch.sequence = next;
       next = RecordBatches.incrementSequence(next, batch.count());
@@ -64,12 +64,12 @@ final class BatchNumbers {
   }
 
   void noteStored() {
-    knownUntil = clock.deadlineIn(MEMORY);
+    knownUntil = clock.deadlineIn(PRODUCER_ID_LIFETIME);
   }
 
-  /// Whether several batches may be on their way. A partition that does not know the producer takes
-  /// any number, also that of the second batch if it has refused the first.
-  boolean allowSeveral() {
+  /// Whether several batches may be in flight. A broker that does not know the producer accepts any
+  /// sequence number, so it could accept the second batch after rejecting the first.
+  boolean allowsPipelining() {
     return producer.equals(ProducerId.NONE) || !clock.isPast(knownUntil);
   }
 }
