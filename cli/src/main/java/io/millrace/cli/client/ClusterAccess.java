@@ -12,9 +12,11 @@ import java.util.StringJoiner;
 /// @param settings those of the file of `--config`, which is read once, since it may be a pipe
 public record ClusterAccess(
     String bootstrap, Map<String, String> settings, ClientSecurity security) {
+  /// Validates the addresses against the settings.
+  ///
   /// @param addressOption and `fileOption` are named in messages
-  /// @throws IllegalArgumentException with a line for people
-  static ClusterAccess of(
+  /// @throws IllegalArgumentException with a message for the user
+  public static ClusterAccess of(
       String addressOption, String addresses, String fileOption, Map<String, String> settings) {
     String bootstrap;
     try {
@@ -49,7 +51,7 @@ public record ClusterAccess(
     return plain.toString();
   }
 
-  /// Names no secret.
+  /// Omits secrets.
   @Override
   public String toString() {
     return bootstrap;

@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The file that says how commands reach a cluster: the one that Kafka's tools take as
-/// `--command-config`. Methods throw `IllegalArgumentException` with a line for people.
+/// `--command-config`. Methods throw `IllegalArgumentException` with a message for the user.
 public final class SecurityFile {
-  static final String BOOTSTRAP = "bootstrap.servers";
+  public static final String BOOTSTRAP = "bootstrap.servers";
   private static final String PROTOCOL = "security.protocol";
 
   /// The settings that commands use. A file may have others, for an application.
@@ -67,7 +67,7 @@ public final class SecurityFile {
   }
 
   /// The settings of a file with their variables replaced; none without a file.
-  static Map<String, String> settings(@Nullable String file) {
+  public static Map<String, String> settings(@Nullable String file) {
     if (file == null || file.isEmpty()) {
       return Map.of();
     }
@@ -84,13 +84,14 @@ public final class SecurityFile {
       checkName(name);
       settings.put(name, properties.getProperty(name));
     }
+    checkProtocolName(settings);
     ConfigProviders providers = new ConfigProviders(settings, new UserFiles());
     settings.replaceAll(
         (name, value) -> USED.matcher(name).matches() ? resolve(providers, name, value) : value);
     return settings;
   }
 
-  /// Text that is copied from a web page may have invisible characters. With one in its name,
+  /// Text copied from a web page may have invisible characters. With one in its name,
   /// `security.protocol` would be ignored.
   private static void checkName(String name) {
     String visible = name.replaceAll("[^!-~]", "");
@@ -98,6 +99,21 @@ public final class SecurityFile {
       throw new IllegalArgumentException(
           "the name of " + visible + " has a character that is not ASCII: type it again");
     }
+  }
+
+  /// A file that asks for TLS or SASL under another name must not lead to a plaintext connection.
+  private static void checkProtocolName(Map<String, String> settings) {
+    settings.forEach(
+        (name, value) -> {
+          String plain = name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".");
+          if (!settings.containsKey(PROTOCOL)
+              && (plain.equals(PROTOCOL) || plain.endsWith("." + PROTOCOL))
+              && !value.strip().equalsIgnoreCase("PLAINTEXT")) {
+            throw new IllegalArgumentException(
+                "%s would be ignored, and the connection would be plaintext: add %s=%s"
+                    .formatted(name, PROTOCOL, value.strip()));
+          }
+        });
   }
 
   /// Other text in braces stays, as with Kafka's clients: it may be part of a password.

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What people type and pipe into the commands for records, and what those say when records are at
-/// risk.
+/// The input of the record commands, and their warnings when records are at risk.
 @Timeout(60)
 final class RecordCommandsTest {
   @TempDir static Path folder;
@@ -104,7 +103,10 @@ final class RecordCommandsTest {
             typed("produce failed -i jsonl")
                 .input("{\"value\":5}\n{\"value\":6,\"partition\":7}")
                 .fails())
-        .contains("line 2 of standard input", "7 is none", "The 1 record before it was stored");
+        .contains(
+            "line 2 of standard input",
+            "partition 7 does not exist",
+            "The 1 record before it was stored");
     assertThat(typed("consume failed").good()).isEqualTo("1\n2\n5\n");
   }
 

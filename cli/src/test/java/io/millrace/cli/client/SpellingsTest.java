@@ -3,7 +3,9 @@ package io.millrace.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.text.SettingUnits;
+import io.millrace.cli.group.OffsetsFile;
+import io.millrace.ops.record.JsonRecords;
+import io.millrace.ops.text.SettingUnits;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.time.Instant;
@@ -42,6 +44,8 @@ final class SpellingsTest {
     "retention.ms, 1.5h, 5400000",
     "retention.ms, -1, -1",
     "retention.ms, 1GB, 1GB",
+    "retention.ms, 1M, 1M",
+    "retention.bytes, 1M, 1048576",
     "log.retention.hours, 2w, 336",
     "log.retention.hours, 90m, 90m",
     "retention.bytes, 1GB, 1073741824",

@@ -1,8 +1,9 @@
 package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.Observation;
-import io.millrace.client.internal.produce.Outgoing;
+import io.millrace.client.internal.produce.SerializedRecord;
 import io.millrace.client.observe.Tracer;
 import io.millrace.client.record.Format;
 import io.millrace.client.record.Header;
@@ -17,10 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the records of a topic into bytes and back.
+/// Serializes and deserializes a topic's records.
 record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
-  /// @param chooser null for the usual partitioner
-  Outgoing encode(
+  /// @param chooser null for the default partitioner
+  SerializedRecord encode(
       NewRecord<K, V> record, @Nullable PartitionChooser<K, V> chooser, Observation observation) {
     K key = record.key();
     V value = record.value();
@@ -35,7 +36,7 @@ record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
     }
     Instant time = record.time();
     Integer partition = record.partition();
-    return new Outgoing(
+    return new SerializedRecord(
         partition == null ? -1 : partition,
         keyBytes,
         valueBytes,
@@ -57,7 +58,7 @@ record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
             .toList();
   }
 
-  /// Throws [ClientException.Unreadable] if a format refuses the bytes.
+  /// Throws [ClientException.Unreadable] if a format rejects the bytes.
   StoredRecord<K, V> decode(StoredRecord<byte[], byte[]> raw) {
     byte[] key = raw.key();
     byte[] value = raw.value();
@@ -76,7 +77,7 @@ record Codec<K, V>(String topic, Format<K> keys, Format<V> values) {
           new TopicPartition(raw.topic(), raw.partition()),
           raw.offset(),
           raw.offset() + 1,
-          "is not in the format of the topic: " + e,
+          "cannot be decoded with the topic's format: " + Failures.describe(e),
           e);
     }
   }

@@ -1,7 +1,7 @@
 package io.millrace.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.record.NewRecord;
@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction that is open.
+/// An open transaction.
 public final class Transaction {
   private final TransactionalProducer producer;
-  private final Map<TopicPartition, Done> offsets = new TreeMap<>();
+  private final Map<TopicPartition, CommitPosition> offsets = new TreeMap<>();
   private @Nullable String groupId;
   private volatile boolean hasEnded;
 
@@ -25,8 +25,8 @@ public final class Transaction {
     this.producer = producer;
   }
 
-  /// Sends a record. The receipt need not be waited for: if the record fails, so does the
-  /// transaction.
+  /// Sends a record in this transaction. You need not wait for the receipt: if the record fails, so
+  /// does the transaction.
   @CanIgnoreReturnValue
   public <K, V> CompletableFuture<Receipt> send(
       Topic<K, V> topic, @Nullable K key, @Nullable V value) {
@@ -38,20 +38,21 @@ public final class Transaction {
     return producer.send(topic.name(), topic.encode(record), () -> !hasEnded);
   }
 
-  /// Has a record that was read count as done by a group if the transaction is committed.
+  /// Marks a consumed record as processed: its offset is committed for `group` if the transaction
+  /// commits.
   public void done(String group, StoredRecord<?, ?> record) {
     if (groupId != null && !groupId.equals(group)) {
       throw new IllegalArgumentException(
-          "a transaction has offsets of one group; this one has those of " + groupId);
+          "a transaction can commit offsets for only one group, which is " + groupId);
     }
     groupId = group;
     offsets.merge(
         new TopicPartition(record.topic(), record.partition()),
-        new Done(Uuid.ZERO, record.offset() + 1, record.leaderEpoch()),
+        new CommitPosition(Uuid.ZERO, record.offset() + 1, record.leaderEpoch()),
         (one, other) -> one.offset() >= other.offset() ? one : other);
   }
 
-  /// Refuses what comes later, which would belong to the next transaction.
+  /// Rejects further calls, which would end up in the next transaction.
   void end() {
     hasEnded = true;
   }

@@ -43,7 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Lists topics, creates, changes and deletes them.
+/// Lists, creates, changes and deletes topics.
 public final class Topics {
   private static final int NEWEST_METADATA = 13;
   private static final int NEWEST_CREATE = 7;
@@ -61,7 +61,7 @@ public final class Topics {
     this.cluster = cluster;
   }
 
-  /// All topics, by name.
+  /// Returns all topics, sorted by name.
   public List<TopicView> list() {
     MetadataRequest request =
         MetadataRequest.builder().topics(null).allowAutoTopicCreation(false).build();
@@ -108,16 +108,21 @@ public final class Topics {
     if (result.errorCode() == ErrorCode.TOPIC_ALREADY_EXISTS.code()
         && answer.isRepeated()
         && isNew) {
-      return; // The first attempt has made it.
+      // An earlier attempt created it.
+      cluster
+          .metadata()
+          .noteCreated(topic.name(), find(topic.name()).map(TopicView::id).orElse(Uuid.ZERO));
+      return;
     }
     ClientException.Refused.ensureDone(what, result.errorCode(), result.errorMessage());
+    cluster.metadata().noteCreated(topic.name(), result.topicId());
   }
 
   private int timeoutMs() {
     return (int) cluster.settings().requestTimeout().toMillis();
   }
 
-  /// The topic of a name, if a node knows it.
+  /// Looks up a topic by name; empty if the queried broker does not know it.
   private Optional<TopicView> find(String topic) {
     MetadataRequest request =
         MetadataRequest.builder()
@@ -140,7 +145,7 @@ public final class Topics {
   /// Deletes a topic with all its records.
   public void delete(String topic) {
     String what = "deleting topic '" + topic + "'";
-    // By its id, so that a second attempt cannot delete the next topic of this name.
+    // Delete by id, so that a retry cannot delete a new topic with the same name.
     Uuid id = find(topic).map(TopicView::id).orElse(Uuid.ZERO);
     var answer =
         cluster.changeAtAny(
@@ -167,15 +172,18 @@ public final class Topics {
     boolean isGone =
         error == ErrorCode.UNKNOWN_TOPIC_ID || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (isGone && answer.isRepeated() && !id.isZero()) {
-      return; // The first attempt has deleted it.
+      // An earlier attempt deleted it.
+      cluster.metadata().noteDeleted(topic, id);
+      return;
     }
     ClientException.Refused.ensureDone(
         what,
         isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code() : error.code(),
         isGone ? "there is no such topic" : result.errorMessage());
+    cluster.metadata().noteDeleted(topic, id);
   }
 
-  /// Gives a topic more partitions. Records of a key may go to another one from then on.
+  /// Increases a topic's partition count. Afterwards a key may map to a different partition.
   public void grow(String topic, int partitions) {
     CreatePartitionsRequest request =
         CreatePartitionsRequest.builder()
@@ -201,7 +209,7 @@ public final class Topics {
         && answer.isRepeated()
         && isMore
         && count(topic) == partitions) {
-      return; // The first attempt has made them.
+      return; // An earlier attempt created them.
     }
     ClientException.Refused.ensureDone(what, result.errorCode(), result.errorMessage());
   }
@@ -210,7 +218,7 @@ public final class Topics {
     return find(topic).map(view -> view.partitions().size()).orElse(0);
   }
 
-  /// Makes a replica in sync the leader of its partition, and the one that the cluster prefers.
+  /// Makes an in-sync replica the partition's preferred leader, and elects it.
   public void lead(TopicPartition partition, int node) {
     String what = "making node " + node + " the leader of " + partition;
     List<Integer> replicas = replicas(partition);
@@ -301,14 +309,14 @@ public final class Topics {
               .build();
       String what = "deleting records of " + partition;
       Attempts attempts = cluster.attempts(cluster.patience(), what);
-      while (!isTrimmed(partition, what, request, attempts)) {
+      while (!tryTrim(partition, what, request, attempts)) {
         cluster.metadata().refresh();
       }
     }
   }
 
-  /// Returns false if it has to be tried again.
-  private boolean isTrimmed(
+  /// Makes one attempt. Returns false, after a backoff, if the caller has to retry.
+  private boolean tryTrim(
       TopicPartition partition, String what, DeleteRecordsRequest request, Attempts attempts) {
     String reason = "no leader is known";
     IOException cause = null;
@@ -340,7 +348,7 @@ public final class Topics {
     return false;
   }
 
-  /// The bytes that each partition takes on the disks of its replicas, all together.
+  /// Returns each partition's size on disk in bytes, summed over its replicas.
   public Map<TopicPartition, Long> sizes() {
     Map<TopicPartition, Long> sizes = new TreeMap<>();
     List<Node> nodes = new ArrayList<>(cluster.nodes());

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.internal.observe.Observation;
-import io.millrace.client.internal.observe.Trouble;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.connection.PoolClosedException;
 import io.millrace.connection.VersionedRequest;
@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -31,74 +32,82 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the metadata of a cluster: which nodes there are, and who leads the partitions of the
-/// topics that this client uses.
+/// Keeps the cluster metadata up to date: the brokers, and the partition leaders of the topics that
+/// this client uses.
 ///
-/// One task refreshes the metadata on demand, and every few minutes. If no node that is known
-/// answers, it begins again with the bootstrap addresses (KIP-899).
+/// One task refreshes the metadata on demand and every few minutes. If no known broker responds, it
+/// falls back to the bootstrap addresses (KIP-899).
 ///
-/// A request for a topic may create it. Only the first use of a topic allows that: continued use
-/// must not bring a deleted topic back.
+/// A metadata request can create a topic. Only the first use of a topic allows that, because
+/// continued use must not recreate a deleted topic.
 public final class Metadata implements Closeable {
   private static final int NEWEST = 13;
   private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
-  /// A topic that was just created is not known to every node at once.
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  /// A new topic takes time to propagate to every broker.
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
-  /// If asking for a topic creates it, that takes a while.
-  private static final Duration PATIENCE_FOR_CREATION = Duration.ofSeconds(5);
+  /// Automatic topic creation takes longer.
+  private static final Duration CREATION_GRACE_PERIOD = Duration.ofSeconds(5);
 
-  /// For how long after its last use nodes are asked for a topic that is not there.
-  private static final Duration MEMORY = Duration.ofSeconds(10);
+  /// How long after its last use a missing topic stays in metadata requests.
+  private static final Duration MISSING_TOPIC_RETENTION = Duration.ofSeconds(10);
+
+  private static final int MAX_DELETED = 1000;
 
   private final Host host;
   private final ConnectionPool pool;
   private final ClusterSettings settings;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private final Trouble trouble;
+  private final RetryTracker trouble;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
   /// Replaced under the lock, read without it.
   private volatile ClusterView view = ClusterView.EMPTY;
 
-  /// The topics that somebody uses, each with up to when it is asked for if it is not there.
+  /// The topics in use, each with the time at which to stop requesting it if it is missing.
   @GuardedBy("lock")
   private final NavigableMap<String, Deadline> wanted = new TreeMap<>();
 
-  /// The topics that somebody has begun to use, until a node describes them. The cluster may create
-  /// them.
+  /// Newly used topics that no broker has described yet. The cluster may create them.
   @GuardedBy("lock")
   private final TreeSet<String> begun = new TreeSet<>();
 
-  /// Why a topic cannot be described.
+  /// The metadata errors, by topic.
   @GuardedBy("lock")
-  private final NavigableMap<String, TopicTrouble> troubles = new TreeMap<>();
+  private final NavigableMap<String, TopicError> topicErrors = new TreeMap<>();
+
+  /// The ids of the last topics that this client knows to be deleted. A lagging broker still
+  /// reports them.
+  @GuardedBy("lock")
+  private final LinkedHashSet<Uuid> deleted = new LinkedHashSet<>();
 
   @GuardedBy("lock")
   private boolean isNeeded = true;
 
-  /// Whether somebody waits who did not when the last answer came.
+  /// Whether a caller has started waiting since the last response.
   @GuardedBy("lock")
   private boolean isUrgent;
 
-  /// How often the nodes were asked.
+  /// The number of refreshes started.
   @GuardedBy("lock")
   private long asked;
 
-  /// The number of the last question that was answered.
+  /// The number of the last completed refresh.
   @GuardedBy("lock")
   private long answered;
 
-  /// Why the client is closed; null while it is not.
+  /// The reason the client is closed; null while it is open.
   @GuardedBy("lock")
   private @Nullable ClientException closed;
 
-  /// How many users wait for new partitions or replicas, which no failed request tells of.
+  /// The number of callers watching for new partitions or replica changes, which no failed request
+  /// would reveal.
   @GuardedBy("lock")
   private int watchers;
 
@@ -115,7 +124,7 @@ public final class Metadata implements Closeable {
 
   Metadata(Host host, ConnectionPool pool, ClusterSettings settings, Observation observation) {
     this.trouble =
-        observation.trouble(
+        observation.retryTracker(
             "the cluster at "
                 + settings.bootstrap().stream()
                     .map(String::valueOf)
@@ -130,17 +139,17 @@ public final class Metadata implements Closeable {
     return view;
   }
 
-  /// Has `listener` run after every change. It must return quickly.
+  /// Registers a listener that runs after every change. It must return quickly.
   public void onChange(Runnable listener) {
     listeners.add(listener);
   }
 
-  /// Ends [#onChange].
+  /// Removes a listener registered with [#onChange].
   public void ignore(Runnable listener) {
     listeners.remove(listener);
   }
 
-  /// Refreshes the metadata every `discoveryInterval`, until [#unwatch] is called as often.
+  /// Refreshes the metadata every `discoveryInterval`, until a matching call of [#unwatch].
   public void watch() {
     countWatchers(1);
   }
@@ -159,7 +168,7 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Asks for news, because something was not as expected.
+  /// Requests a refresh, because the metadata appears to be stale.
   public void refresh() {
     lock.lock();
     try {
@@ -170,7 +179,7 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Follows a topic from now on. Returns what is known of it, null if nothing is yet.
+  /// Starts tracking a topic. Returns its cached metadata, or null if there is none yet.
   public @Nullable TopicView follow(String topic) {
     TopicView known = view.topic(topic);
     if (known != null) {
@@ -185,8 +194,8 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// The same for somebody who begins to use the topic. If it is not there, the cluster may create
-  /// it.
+  /// Starts tracking a topic on its first use, and allows the cluster to create it if it is
+  /// missing.
   public @Nullable TopicView use(String topic) {
     TopicView known = view.topic(topic);
     if (known != null) {
@@ -203,22 +212,22 @@ public final class Metadata implements Closeable {
 
   @GuardedBy("lock")
   private void want(String topic) {
-    if (wanted.put(topic, host.clock().deadlineIn(MEMORY)) == null) {
-      troubles.remove(topic);
+    if (wanted.put(topic, host.clock().deadlineIn(MISSING_TOPIC_RETENTION)) == null) {
+      topicErrors.remove(topic);
       hurry();
     }
   }
 
-  /// Gives a topic that was refused another chance.
+  /// Requests a topic's metadata, and clears a final error so that the topic is tried again.
   @GuardedBy("lock")
   private void begin(String topic, boolean mayCreate) {
     want(topic);
     if (mayCreate && settings.createsTopics()) {
       begun.add(topic);
     }
-    TopicTrouble problem = troubles.get(topic);
+    TopicError problem = topicErrors.get(topic);
     if (problem != null && problem.isFinal()) {
-      troubles.remove(topic);
+      topicErrors.remove(topic);
     }
     hurry();
   }
@@ -230,19 +239,21 @@ public final class Metadata implements Closeable {
     changed.signalAll();
   }
 
-  /// Why a topic cannot be used; null as long as it may still turn up.
+  /// Returns why a topic cannot be used, or null while it may still appear.
   public @Nullable ClientException refusal(String topic) {
     lock.lock();
     try {
       ClientException lockout = lockout(topic);
-      TopicTrouble problem = troubles.get(topic);
+      TopicError problem = topicErrors.get(topic);
       if (lockout != null || problem == null || !problem.isFinal()) {
         return lockout;
       }
       String reason =
           problem.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
               ? "there is no such topic"
-                  + (begun.contains(topic) ? ", and the cluster creates none by itself" : "")
+                  + (begun.contains(topic)
+                      ? ", and the cluster does not create topics automatically"
+                      : "")
               : null;
       return ClientException.Refused.because(named(topic), problem.code(), reason);
     } finally {
@@ -250,7 +261,7 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Why no topic can be used.
+  /// Returns the failure that affects all topics, if there is one.
   @GuardedBy("lock")
   private @Nullable ClientException lockout(String topic) {
     return closed != null ? closed : Attempts.lockout(named(topic), lastFailure);
@@ -260,15 +271,15 @@ public final class Metadata implements Closeable {
     return "topic '" + topic + "'";
   }
 
-  /// Waits for the description of a topic that somebody begins to use, as it is now. If it is not
-  /// there, the cluster may create it. If no node says soon how it is now, what is known has to do.
+  /// Waits for fresh metadata on the first use of a topic, and allows the cluster to create it if
+  /// it is missing. Falls back to the cached metadata if no broker responds soon.
   public TopicView await(String topic, Deadline deadline) {
-    return await(topic, true, host.clock().deadlineIn(PATIENCE), deadline);
+    return await(topic, true, host.clock().deadlineIn(GRACE_PERIOD), deadline);
   }
 
   /// Like [#await(String, Deadline)], but never creates the topic.
   public TopicView describe(String topic, Deadline deadline) {
-    return await(topic, false, host.clock().deadlineIn(PATIENCE), deadline);
+    return await(topic, false, host.clock().deadlineIn(GRACE_PERIOD), deadline);
   }
 
   /// Like [#describe], but never falls back on the cached view, which may lack new partitions.
@@ -276,7 +287,7 @@ public final class Metadata implements Closeable {
     return await(topic, false, Deadline.NEVER, deadline);
   }
 
-  /// @param soon from when on the cached view will do
+  /// @param soon the time after which cached metadata is good enough
   private TopicView await(String topic, boolean mayCreate, Deadline soon, Deadline deadline) {
     CallbackScope.checkMayWait("describing " + named(topic));
     lock.lock();
@@ -295,7 +306,7 @@ public final class Metadata implements Closeable {
         }
         if (host.clock().isPast(deadline)) {
           throw new ClientException.TimedOut(
-              "nobody describes " + named(topic) + ": " + whyNothingIsKnown(), false, lastFailure);
+              "no metadata for " + named(topic) + ": " + whyNothingIsKnown(), false, lastFailure);
         }
         host.clock().await(lock, changed, known != null ? soon.earlier(deadline) : deadline);
       }
@@ -308,12 +319,12 @@ public final class Metadata implements Closeable {
 
   @GuardedBy("lock")
   private String whyNothingIsKnown() {
-    return lastFailure == null ? "no answer yet" : String.valueOf(lastFailure.getMessage());
+    return lastFailure == null ? "no response yet" : String.valueOf(lastFailure.getMessage());
   }
 
-  /// Takes in a leader that a node has named while it refused a request.
+  /// Applies a leader hint from an error response.
   ///
-  /// @param topic the id of the topic that was asked for
+  /// @param topic the id of the requested topic
   public void note(TopicPartition partition, Uuid topic, int leader, int epoch) {
     lock.lock();
     try {
@@ -325,7 +336,52 @@ public final class Metadata implements Closeable {
     listeners.forEach(Runnable::run);
   }
 
-  /// The body of the task that asks for news.
+  /// Drops a topic that this client has deleted, so that later records are for a new topic.
+  ///
+  /// @param id the deleted topic's id; zero if unknown
+  public void noteDeleted(String topic, Uuid id) {
+    forget(topic, cached -> id.isZero() || cached.equals(id));
+  }
+
+  /// Drops what is known about earlier topics with the name of one that this client has created.
+  ///
+  /// @param id the new topic's id; zero if unknown
+  public void noteCreated(String topic, Uuid id) {
+    forget(topic, cached -> !id.isZero() && !cached.equals(id));
+  }
+
+  private void forget(String topic, Predicate<Uuid> isGone) {
+    lock.lock();
+    try {
+      Uuid cached = view.topicId(topic);
+      if (!cached.isZero() && isGone.test(cached)) {
+        view = view.without(topic);
+        deleted.add(cached);
+        if (deleted.size() > MAX_DELETED) {
+          deleted.removeFirst();
+        }
+      }
+      if (wanted.containsKey(topic)) {
+        topicErrors.remove(topic);
+        hurry();
+      }
+    } finally {
+      lock.unlock();
+    }
+    listeners.forEach(Runnable::run);
+  }
+
+  /// Whether this client has deleted or replaced the topic with this id.
+  public boolean isDeleted(Uuid id) {
+    lock.lock();
+    try {
+      return deleted.contains(id);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The loop of the refresh task.
   private void follow() throws InterruptedException {
     int failures = 0;
     while (awaitNeed()) {
@@ -367,14 +423,15 @@ public final class Metadata implements Closeable {
     }
   }
 
-  /// Waits before nodes are asked again, at most until their answer decides about a topic.
+  /// Backs off before the next refresh, but no longer than until a response could make a topic's
+  /// error final.
   ///
-  /// @param endsIfUrgent whether who comes meanwhile has to wait for that, too
+  /// @param endsIfUrgent whether a new waiting caller ends the backoff
   private void pause(Duration wait, boolean endsIfUrgent) throws InterruptedException {
     Deadline end = host.clock().deadlineIn(wait);
     lock.lock();
     try {
-      for (TopicTrouble problem : troubles.values()) {
+      for (TopicError problem : topicErrors.values()) {
         if (!host.clock().isPast(problem.until())) {
           end = end.earlier(problem.until());
         }
@@ -398,7 +455,7 @@ public final class Metadata implements Closeable {
     listeners.forEach(Runnable::run);
   }
 
-  /// Asks for all topics that are used. Returns false if there should be better news soon.
+  /// Fetches metadata for all topics in use. Returns false if another refresh is needed soon.
   private boolean ask() throws IOException {
     List<String> toCreate;
     List<String> others;
@@ -439,16 +496,15 @@ public final class Metadata implements Closeable {
         if (error == ErrorCode.NONE) {
           return new Answer(node, response);
         }
-        failure = new IOException(node + " does not describe the cluster: " + error);
+        failure = new IOException(node + " rejected the metadata request: " + error);
       } catch (IOException e) {
         failure = e;
       }
     }
-    throw failure == null ? new IOException("no node to ask") : failure;
+    throw failure == null ? new IOException("no node is known") : failure;
   }
 
-  /// The nodes that are known, each time beginning with another, and after them the bootstrap
-  /// addresses.
+  /// Returns the known brokers in rotating order, followed by the bootstrap addresses.
   private List<Net.Endpoint> candidates() {
     List<Net.Endpoint> all = view.endpoints();
     if (!all.isEmpty()) {
@@ -461,8 +517,8 @@ public final class Metadata implements Closeable {
     return all;
   }
 
-  /// Whether so few nodes are less than half of the bootstrap addresses. A node that is behind may
-  /// know neither the other nodes nor their topics, and must not be the only one that is asked.
+  /// Whether `nodes` is less than half the number of bootstrap addresses. A lagging broker may know
+  /// neither the other brokers nor their topics, so it must not be the only one queried.
   private boolean isMinority(int nodes) {
     return 2 * nodes < settings.bootstrap().size();
   }
@@ -470,7 +526,7 @@ public final class Metadata implements Closeable {
   private boolean hasUndecidedTopic() {
     lock.lock();
     try {
-      return troubles.values().stream()
+      return topicErrors.values().stream()
           .anyMatch(each -> each.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !each.isFinal());
     } finally {
       lock.unlock();
@@ -490,14 +546,14 @@ public final class Metadata implements Closeable {
     return nodes;
   }
 
-  /// A request for the nodes of the cluster, without topics.
+  /// Returns a metadata request for the brokers only.
   static VersionedRequest nodesRequest() {
     MetadataRequest request =
         MetadataRequest.builder().topics(List.of()).allowAutoTopicCreation(false).build();
     return VersionedRequest.of(ApiKey.METADATA, NEWEST, request);
   }
 
-  /// Takes in the nodes of a response that somebody else has asked for. Returns them.
+  /// Updates and returns the brokers from the response to another component's request.
   NavigableMap<Integer, Node> noteNodes(MetadataResponse response) {
     NavigableMap<Integer, Node> nodes = nodes(response);
     lock.lock();
@@ -509,10 +565,10 @@ public final class Metadata implements Closeable {
     return nodes;
   }
 
-  /// Returns false if there should be better news soon.
+  /// Applies a response. Returns false if another refresh is needed soon.
   ///
   /// @param created the topics that the cluster was allowed to create
-  /// @param number of the question that is answered now; 0 if the answer is not complete yet
+  /// @param number the refresh that this response completes; 0 if another response follows
   private boolean take(Answer answer, List<String> created, long number) {
     MetadataResponse response = answer.response;
     NavigableMap<Integer, Node> nodes = nodes(response);
@@ -521,7 +577,9 @@ public final class Metadata implements Closeable {
     for (MetadataResponse.MetadataResponseTopic topic : response.topics()) {
       String name = String.valueOf(topic.name());
       ErrorCode error = ErrorCode.forCode(topic.errorCode());
-      if (error == ErrorCode.NONE) {
+      if (error == ErrorCode.NONE && isDeleted(topic.topicId())) {
+        failed.put(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      } else if (error == ErrorCode.NONE) {
         topics.put(name, TopicView.of(topic));
       } else {
         failed.put(name, error);
@@ -531,7 +589,7 @@ public final class Metadata implements Closeable {
         new ClusterView(response.clusterId(), response.controllerId(), nodes, topics);
     List<String> doubted = aboutToBeFinal(failed);
     if (!doubted.isEmpty()) {
-      // A topic that is on its way is like one without a leader: it is waited for.
+      // Wait for a topic that is being created, as for one without a leader.
       ExpectedTopics.among(doubted, created, answer.node, nodes, pool, requestDeadline())
           .forEach(topic -> failed.put(topic, ErrorCode.LEADER_NOT_AVAILABLE));
     }
@@ -552,14 +610,14 @@ public final class Metadata implements Closeable {
     return failed.isEmpty() && topics.values().stream().noneMatch(Metadata::lacksLeader);
   }
 
-  /// The missing topics for which the patience is over, and which are not refused yet.
+  /// Returns the missing topics whose grace period is over but whose error is not final yet.
   private List<String> aboutToBeFinal(Map<String, ErrorCode> failed) {
     lock.lock();
     try {
       List<String> due = new ArrayList<>();
       failed.forEach(
           (topic, error) -> {
-            TopicTrouble problem = troubles.get(topic);
+            TopicError problem = topicErrors.get(topic);
             if (error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
                 && problem != null
                 && !problem.isFinal()
@@ -585,8 +643,14 @@ public final class Metadata implements Closeable {
   private ClusterView merge(
       ClusterView news, NavigableMap<String, ErrorCode> failed, Net.Endpoint witness) {
     ClusterView merged = view.with(news);
+    // The topic may have been deleted since the response was checked.
+    for (TopicView topic : news.topics().values()) {
+      if (deleted.contains(topic.id())) {
+        merged = merged.without(topic.name());
+      }
+    }
     lastFailure = null;
-    news.topics().keySet().forEach(troubles::remove);
+    news.topics().keySet().forEach(topicErrors::remove);
     for (var entry : failed.entrySet()) {
       note(entry.getKey(), entry.getValue(), witness, news.nodes().size());
       if (entry.getValue() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -596,15 +660,15 @@ public final class Metadata implements Closeable {
     return merged;
   }
 
-  /// Notes that a topic cannot be described. If that lasts, and nobody uses it, it is not asked for
-  /// any more.
+  /// Records a topic's metadata error. Stops requesting the topic once the error is final and the
+  /// topic is unused.
   @GuardedBy("lock")
   private void note(String topic, ErrorCode error, Net.Endpoint witness, int nodes) {
-    TopicTrouble problem = troubles.get(topic);
+    TopicError problem = topicErrors.get(topic);
     if (problem == null || problem.code() != error) {
-      Duration patience = begun.contains(topic) ? PATIENCE_FOR_CREATION : PATIENCE;
-      problem = new TopicTrouble(error, patience, host.clock());
-      troubles.put(topic, problem);
+      Duration patience = begun.contains(topic) ? CREATION_GRACE_PERIOD : GRACE_PERIOD;
+      problem = new TopicError(error, patience, host.clock());
+      topicErrors.put(topic, problem);
     } else if (problem.isFinal()
         && host.clock().isPast(wanted.getOrDefault(topic, problem.until()))) {
       wanted.remove(topic);

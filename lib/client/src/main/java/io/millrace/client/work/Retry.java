@@ -1,21 +1,22 @@
 package io.millrace.client.work;
 
+import io.millrace.client.internal.Durations;
 import java.time.Duration;
 
-/// How often a record is handed out again after its handler has failed, and after which pauses.
+/// The retry policy for failed handler calls: the backoff and the number of attempts.
 ///
-/// @param attempts how often it is tried in all; 0 for as often as it takes
+/// @param attempts the maximum number of attempts, including the first; 0 or less for no limit
 public record Retry(Duration first, Duration longest, int attempts) {
-  /// Until it succeeds, with pauses from 0.1 s to a minute. Nothing is left out, and the records
-  /// that have to wait for this one do so.
+  /// Retries until the handler succeeds, with a backoff from 100 ms to one minute. No record is
+  /// skipped, and records ordered after the failing one wait.
   public static final Retry FOREVER = new Retry(Duration.ofMillis(100), Duration.ofMinutes(1), 0);
 
-  /// Pauses that double each time.
+  /// Returns a policy without an attempt limit, whose backoff doubles from `first` to `longest`.
   public static Retry exponential(Duration first, Duration longest) {
     return new Retry(first, longest, 0);
   }
 
-  /// The same pauses, and an end after so many attempts.
+  /// Returns this policy limited to `count` attempts in total. A count of 0 or less means no limit.
   public Retry times(int count) {
     return new Retry(first, longest, count);
   }
@@ -25,7 +26,8 @@ public record Retry(Duration first, Duration longest, int attempts) {
   }
 
   public Duration pause(int failures) {
-    Duration pause = first.multipliedBy(1L << Math.min(failures - 1, 20));
-    return pause.compareTo(longest) < 0 ? pause : longest;
+    Duration max = Durations.bounded(longest);
+    Duration pause = Durations.bounded(first).multipliedBy(1L << Math.clamp(failures - 1L, 0, 20));
+    return pause.compareTo(max) < 0 ? pause : max;
   }
 }

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The requests of a [ClassicMember] to its coordinator. Each is sent once.
+/// Sends a [ClassicMember]'s requests to its coordinator, without retries.
 final class ClassicCalls {
   private static final int NEWEST_JOIN = 9;
   private static final int NEWEST_SYNC = 5;
@@ -47,7 +47,7 @@ final class ClassicCalls {
         JoinGroupRequest.builder()
             .groupId(settings.groupId())
             .sessionTimeoutMs((int) settings.sessionTimeout().toMillis())
-            .rebalanceTimeoutMs((int) settings.announcedHandOver(cluster).toMillis())
+            .rebalanceTimeoutMs((int) settings.rebalanceTimeout(cluster).toMillis())
             .memberId(member.id())
             .groupInstanceId(settings.instanceId())
             .protocolType(TYPE)
@@ -57,7 +57,7 @@ final class ClassicCalls {
         call(VersionedRequest.of(ApiKey.JOIN_GROUP, NEWEST_JOIN, request), rebalanceDeadline());
   }
 
-  /// @param assignments of all members if this one leads the group
+  /// @param assignments all members' assignments, if this member is the group leader
   SyncGroupResponse sync(JoinGroupResponse joined, List<SyncGroupRequestAssignment> assignments)
       throws IOException {
     SyncGroupRequest request =
@@ -74,7 +74,7 @@ final class ClassicCalls {
         call(VersionedRequest.of(ApiKey.SYNC_GROUP, NEWEST_SYNC, request), rebalanceDeadline());
   }
 
-  /// How many partitions of each topic the members have now.
+  /// Returns the number of currently assigned partitions of each topic.
   SortedMap<String, Integer> assignedPartitionCounts() throws IOException {
     DescribeGroupsRequest request =
         DescribeGroupsRequest.builder().groups(List.of(settings.groupId())).build();
@@ -91,12 +91,12 @@ final class ClassicCalls {
     return counts;
   }
 
-  /// The answer comes when all members have joined, or their time is over.
+  /// The response arrives once all members have joined or the rebalance timeout has expired.
   private Deadline rebalanceDeadline() {
     return cluster
         .host()
         .clock()
-        .deadlineIn(cluster.settings().requestTimeout().plus(settings.announcedHandOver(cluster)));
+        .deadlineIn(cluster.settings().requestTimeout().plus(settings.rebalanceTimeout(cluster)));
   }
 
   ErrorCode beat(Member member) throws IOException {

@@ -17,11 +17,11 @@ public record Observation(
   /// Tracks the retries of an activity.
   ///
   /// @param subject the activity, such as `fetching orders-3`
-  public Trouble trouble(String subject) {
-    return new Trouble(this, subject);
+  public RetryTracker retryTracker(String subject) {
+    return new RetryTracker(this, subject);
   }
 
-  /// Begins a span. Neither that nor its end throws.
+  /// Starts a span. Neither starting nor ending it throws.
   public Tracer.Span trace(Function<Tracer, Tracer.Span> begin) {
     if (tracer == null) {
       return Tracer.Span.NONE;
@@ -42,6 +42,6 @@ public record Observation(
   }
 
   private void tracerFailed(Throwable e) {
-    events.report(Kind.CALLBACK_FAILED, "the tracer", "it threw " + e, e);
+    events.report(Kind.CALLBACK_FAILED, "the tracer", "it threw " + Failures.describe(e), e);
   }
 }

@@ -4,10 +4,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.record.Receipt;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,10 +19,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads the records of a topic over its partitions. Records that come before their partition is
-/// known wait here.
+/// Distributes a topic's records to its partitions, and holds records until their partition is
+/// known.
 final class TopicQueue {
   /// Receives the events of the topic's queues.
   interface Listener {
@@ -34,27 +37,27 @@ final class TopicQueue {
   private final ProduceSettings settings;
   private final Identity identity;
   private final BufferMemory memory;
-  private final Announcements announcements;
+  private final Completions completions;
   private final Listener listener;
   private final StickyPartition sticky;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// Replaced under the lock; null as long as nothing is known.
+  /// Replaced under the lock; null until metadata is available.
   private volatile @Nullable Partitions partitions;
 
   @GuardedBy("lock")
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-  /// The queues of deleted topics that had this name, as long as batches are on their way there.
+  /// The queues of deleted topics with this name, while they have batches in flight.
   @GuardedBy("lock")
   private final List<PartitionQueue> left = new ArrayList<>();
 
-  /// The queues of the last topics that had this name, the oldest first. A node that is behind may
-  /// have called one gone that is still there.
+  /// The queues of the most recent topics with this name, oldest first. A lagging broker may have
+  /// reported an existing topic as missing.
   @GuardedBy("lock")
   private final ArrayDeque<Partitions> former = new ArrayDeque<>();
 
-  /// Whether the topic was not there when nodes were asked last.
+  /// Whether the topic was missing from the last metadata response.
   private volatile boolean isMissing;
 
   @GuardedBy("lock")
@@ -64,19 +67,22 @@ final class TopicQueue {
   private boolean isLookingUp;
 
   private record Partitions(TopicView topic, List<PartitionQueue> queues) {
-    boolean have(Outgoing record) {
+    boolean have(SerializedRecord record) {
       return record.partition() < queues.size();
     }
   }
 
-  /// Says why a record waits no longer; null as long as it does.
+  /// Returns the exception that fails a waiting record, or null to keep it waiting.
   private interface Verdict {
     @Nullable ClientException of(Waiting record);
   }
 
-  /// @param lookUps how many look-ups of the partitions had begun when the record came
+  /// @param lookUps the number of partition lookups started before the record arrived
   private record Waiting(
-      Outgoing record, CompletableFuture<Receipt> receipt, Deadline deadline, long lookUps) {}
+      SerializedRecord record,
+      CompletableFuture<Receipt> receipt,
+      Deadline deadline,
+      long lookUps) {}
 
   TopicQueue(
       String name,
@@ -84,14 +90,14 @@ final class TopicQueue {
       ProduceSettings settings,
       Identity identity,
       BufferMemory memory,
-      Announcements announcements,
+      Completions completions,
       Listener listener) {
     this.name = name;
     this.host = host;
     this.settings = settings;
     this.identity = identity;
     this.memory = memory;
-    this.announcements = announcements;
+    this.completions = completions;
     this.listener = listener;
     this.sticky = new StickyPartition(host.entropy(), settings.batchBytes() / 4);
   }
@@ -100,14 +106,15 @@ final class TopicQueue {
     return name;
   }
 
-  /// The queues of all partitions, as far as they are known.
+  /// Returns the queues of all known partitions.
   List<PartitionQueue> queues() {
     Partitions known = partitions;
     return known == null ? List.of() : known.queues;
   }
 
-  /// Returns whether this is the first record that waits, for the topic or a new partition of it.
-  boolean add(Outgoing record, CompletableFuture<Receipt> receipt) {
+  /// Adds a record. Returns whether it is the first to wait for metadata of the topic or of a new
+  /// partition.
+  boolean add(SerializedRecord record, CompletableFuture<Receipt> receipt) {
     Partitions known = partitions;
     if (known == null || !known.have(record)) {
       lock.lock();
@@ -127,7 +134,7 @@ final class TopicQueue {
     return false;
   }
 
-  private void add(Partitions known, Outgoing record, CompletableFuture<Receipt> receipt) {
+  private void add(Partitions known, SerializedRecord record, CompletableFuture<Receipt> receipt) {
     int index = record.partition();
     IntUnaryOperator partitioner = record.partitioner();
     if (index < 0 && partitioner != null) {
@@ -156,7 +163,8 @@ final class TopicQueue {
       index = partitioner.applyAsInt(count);
     } catch (Throwable e) {
       ClientException refusal =
-          new ClientException.Refused(ErrorCode.INVALID_RECORD, what + " threw " + e);
+          new ClientException.Refused(
+              ErrorCode.INVALID_RECORD, what + " threw " + Failures.describe(e));
       refusal.addSuppressed(e);
       throw refusal;
     }
@@ -168,9 +176,9 @@ final class TopicQueue {
     return index;
   }
 
-  /// Takes in a description of the topic.
+  /// Applies new topic metadata.
   ///
-  /// @param replaced why what waits for another topic of this name is given up
+  /// @param replaced the exception for records queued for a previous topic with this name
   void update(TopicView topic, ClientException replaced) {
     List<PartitionQueue> useless;
     lock.lock();
@@ -191,7 +199,7 @@ final class TopicQueue {
                 settings,
                 identity,
                 memory,
-                announcements,
+                completions,
                 host.clock()));
       }
       Partitions now = new Partitions(topic, List.copyOf(queues));
@@ -199,7 +207,7 @@ final class TopicQueue {
         succeedFormer(now, replaced);
         retire(old);
       }
-      // In their order, and before all that come from now on.
+      // Add the waiting records in order, ahead of any new ones.
       for (int i = waiting.size(); i > 0; i--) {
         Waiting next = waiting.remove();
         if (now.have(next.record)) {
@@ -216,13 +224,13 @@ final class TopicQueue {
     useless.forEach(queue -> queue.close(replaced));
   }
 
-  /// Has new queues go on with the numbers of earlier ones for the same topic id.
+  /// Makes new queues continue the sequence numbers of earlier queues with the same topic id.
   @GuardedBy("lock")
   private void succeedFormer(Partitions now, ClientException replaced) {
     for (Partitions each : former) {
       if (each.topic.id().equals(now.topic.id())) {
         for (int i = 0; i < Math.min(each.queues.size(), now.queues.size()); i++) {
-          now.queues.get(i).succeed(each.queues.get(i), replaced);
+          now.queues.get(i).continueFrom(each.queues.get(i), replaced);
         }
       }
     }
@@ -240,6 +248,31 @@ final class TopicQueue {
     }
   }
 
+  /// Fails the records that are queued for a topic that no longer exists. Later records wait for
+  /// the metadata of a new topic with this name.
+  void dropIfDeleted(Predicate<Uuid> isDeleted) {
+    Partitions old = partitions;
+    if (old == null || !isDeleted.test(old.topic.id())) {
+      return;
+    }
+    lock.lock();
+    try {
+      Partitions now = partitions;
+      if (now == null || !now.topic.id().equals(old.topic.id())) {
+        return;
+      }
+      old = now;
+      retire(old);
+      partitions = null;
+    } finally {
+      lock.unlock();
+    }
+    ClientException reason =
+        ClientException.Refused.because(
+            "topic '" + name + "'", ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "it was deleted");
+    old.queues.forEach(queue -> queue.close(reason));
+  }
+
   boolean isMissing() {
     return isMissing;
   }
@@ -248,11 +281,11 @@ final class TopicQueue {
     isMissing = true;
   }
 
-  /// Gives up what waits for the topic, because it is not there. Records that come now are for
-  /// another one.
+  /// Fails all waiting records because the topic does not exist. Later records are for a new topic
+  /// with this name.
   void leave(ClientException reason) {
     List<PartitionQueue> useless = new ArrayList<>();
-    announcements.of(
+    completions.of(
         () -> {
           lock.lock();
           try {
@@ -268,8 +301,8 @@ final class TopicQueue {
     useless.forEach(queue -> queue.close(reason));
   }
 
-  /// Gives up records that have waited too long for the topic, or all if there is a reason for
-  /// that.
+  /// Fails the records that have timed out waiting for metadata, or all waiting records if
+  /// `refusal` is set.
   void expire(@Nullable ClientException refusal) {
     tell(
         each -> {
@@ -277,12 +310,12 @@ final class TopicQueue {
             return refusal;
           }
           return new ClientException.TimedOut(
-              "nobody described topic '" + name + "' in time", false, null);
+              "no metadata for topic '" + name + "' arrived in time", false, null);
         });
   }
 
-  /// Begins a look-up of the partitions if records wait for one that is not known, and no other
-  /// look-up runs. Returns its number; the caller asks a node and then calls [#endLookUp].
+  /// Starts a partition lookup if records wait for an unknown partition and no lookup is running.
+  /// Returns its number; the caller fetches the metadata and then calls [#endLookUp].
   OptionalLong beginLookUp() {
     lock.lock();
     try {
@@ -305,8 +338,8 @@ final class TopicQueue {
     }
   }
 
-  /// Refuses the records for partitions that a look-up has not found. Records that came after it
-  /// began wait for the next one, since their partition may be newer than the answer.
+  /// Fails the records whose partition a lookup did not find. Records that arrived after it started
+  /// wait for the next lookup, because their partition may be newer than the response.
   void refuseMissing(TopicView topic, long lookUp) {
     int count = topic.partitions().size();
     tell(
@@ -317,7 +350,7 @@ final class TopicQueue {
   }
 
   private void tell(Verdict verdict) {
-    announcements.of(
+    completions.of(
         () -> {
           lock.lock();
           try {
@@ -328,7 +361,7 @@ final class TopicQueue {
         });
   }
 
-  /// Returns what has to be told without the lock.
+  /// Returns the completions to run outside the lock.
   @GuardedBy("lock")
   private List<Runnable> giveUp(Verdict verdict) {
     List<Runnable> news = new ArrayList<>();
@@ -336,7 +369,7 @@ final class TopicQueue {
       Waiting each = all.next();
       ClientException reason = verdict.of(each);
       if (reason != null) {
-        // While it still waits. A transaction would be committed without it otherwise.
+        // Fail the transaction before removing the record, or it could commit without it.
         ClientException told = identity.failed(reason);
         all.remove();
         news.add(

@@ -2,7 +2,6 @@ package io.millrace.client.internal.work;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Chunk;
-import io.millrace.client.fetch.ChunkReader;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Retry;
 import io.millrace.host.Clock;
@@ -16,16 +15,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Hands out the records of one partition in batches, one batch at a time. The records of a batch
-/// that has failed for good are handed out one by one, so that only those at fault are given up.
+/// Dispatches one partition's records in batches, one batch at a time. The records of a permanently
+/// failed batch are retried individually, so that only the failing ones are dead-lettered or
+/// skipped.
 final class BatchWork implements PartitionTask {
-  /// A batch that has this many bytes is full, whatever its number of records.
-  private static final long MAX_BYTES = 64 << 20;
-
   private final Clock clock;
   private final Retry retry;
   private final Batching batching;
   private final Slots slots;
+  private final RecordBudget.Share budget;
   private final HandlerCalls calls;
   private final Consumer<ClientException> onFailure;
   private final ReentrantLock lock = new ReentrantLock();
@@ -38,36 +36,37 @@ final class BatchWork implements PartitionTask {
 
   private boolean isStopping;
 
-  /// Whether a batch has its slot and is not finished.
+  /// Whether a batch holds a slot and is being handled.
   private boolean isHandling;
 
   private volatile long doneTo;
 
-  // Used by the only task.
+  // Accessed only by this partition's task.
   private final ArrayDeque<StoredRecord<byte[], byte[]>> pending = new ArrayDeque<>();
-  private long pendingBytes;
-  private long readTo;
+  private final UnreadChunks unread;
   private Deadline due = Deadline.NEVER;
 
-  /// What ends the partition after the pending records.
+  /// The read error to throw once the pending records are done.
   private @Nullable ClientException damage;
 
   BatchWork(
       Host host,
-      Held held,
+      AssignedPartition held,
       long start,
       Retry retry,
       Batching batching,
       Slots slots,
+      RecordBudget.Share budget,
       HandlerCalls calls) {
     this.clock = host.clock();
     this.retry = retry;
     this.batching = batching;
     this.slots = slots;
+    this.budget = budget;
     this.calls = calls;
     this.onFailure = held::failed;
     this.doneTo = start;
-    this.readTo = start;
+    this.unread = new UnreadChunks(start);
     host.tasks().start("batches of " + held.partition, this::run);
   }
 
@@ -77,77 +76,81 @@ final class BatchWork implements PartitionTask {
   }
 
   private void run() throws InterruptedException {
-    try {
+    try (unread) {
       while (gather() && handleNext()) {
-        due = pending.isEmpty() ? Deadline.NEVER : due;
+        due = Deadline.NEVER;
       }
     } catch (ClientException e) {
       onFailure.accept(e);
     }
   }
 
-  /// Reads chunks until a batch is due. Returns false if the partition is given back.
+  /// Reads chunks until a batch is due. Returns false if the partition is revoked.
   private boolean gather() throws InterruptedException {
     while (true) {
+      read();
       if (pending.isEmpty()) {
-        doneTo = readTo;
+        doneTo = unread.position();
         if (damage != null) {
           throw damage;
         }
       }
-      Chunk chunk;
+      boolean wantsMore = wantsMore();
       lock.lock();
       try {
-        boolean wantsMore =
-            pending.size() < batching.maxRecords() && pendingBytes < MAX_BYTES && damage == null;
-        while (!isStopping && wantsMore && chunks.isEmpty() && !clock.isPast(due)) {
+        while (!isStopping
+            && wantsMore
+            && unread.isEmpty()
+            && chunks.isEmpty()
+            && !clock.isPast(due)) {
           clock.await(lock, changed, due);
         }
-        if (isStopping || !wantsMore || chunks.isEmpty()) {
+        if (isStopping || !wantsMore || (unread.isEmpty() && chunks.isEmpty())) {
           return !isStopping;
         }
-        chunk = chunks.removeFirst();
+        chunks.forEach(unread::add);
+        chunks.clear();
       } finally {
         lock.unlock();
       }
-      read(chunk);
     }
   }
 
-  private void read(Chunk chunk) {
-    try (ChunkReader reader = chunk.records()) {
-      for (var record = reader.next(); record != null; record = reader.next()) {
+  /// A batch is also full if the subscription has no memory for more records.
+  private boolean wantsMore() {
+    return pending.size() < batching.maxRecords() && damage == null && budget.hasRoom();
+  }
+
+  private void read() {
+    try {
+      while (wantsMore()) {
+        StoredRecord<byte[], byte[]> record = unread.next();
+        if (record == null) {
+          return;
+        }
         due = pending.isEmpty() ? clock.deadlineIn(batching.maxWait()) : due;
         pending.addLast(record);
-        pendingBytes += size(record);
-        readTo = record.offset() + 1;
+        budget.add(RecordBudget.size(record));
       }
-      readTo = Math.max(readTo, chunk.next());
     } catch (ClientException e) {
       damage = e;
     }
-    chunk.release();
   }
 
-  private static long size(StoredRecord<byte[], byte[]> record) {
-    return (record.key() == null ? 0 : record.key().length)
-        + (record.value() == null ? 0L : record.value().length);
-  }
-
-  /// Returns false if the partition is given back.
+  /// Returns false if the partition is revoked.
   private boolean handleNext() throws InterruptedException {
     if (!begin()) {
       return false;
     }
     try {
-      return handle(pending.stream().limit(batching.maxRecords()).toList());
+      return handle(List.copyOf(pending));
     } finally {
       slots.release();
       change(() -> isHandling = false);
     }
   }
 
-  /// Takes a slot at a moment at which the partition is not paused.
+  /// Acquires a slot once the partition is not paused. Returns false if it is revoked.
   private boolean begin() throws InterruptedException {
     while (sleep(Duration.ZERO)) {
       slots.take();
@@ -190,11 +193,11 @@ final class BatchWork implements PartitionTask {
   }
 
   private void noteDone() {
-    pendingBytes -= size(pending.removeFirst());
-    doneTo = pending.isEmpty() ? readTo : pending.getFirst().offset();
+    budget.release(RecordBudget.size(pending.removeFirst()));
+    doneTo = pending.isEmpty() ? unread.position() : pending.getFirst().offset();
   }
 
-  /// Hands a record out as a batch of one.
+  /// Dispatches a record as a batch of one.
   private final class Single implements Handler {
     @Override
     public void handle(StoredRecord<byte[], byte[]> record) throws Exception {
@@ -218,8 +221,8 @@ final class BatchWork implements PartitionTask {
     }
   }
 
-  /// Waits for a time, and then for as long as the partition is paused. Returns false as soon as it
-  /// is given back.
+  /// Sleeps for `pause`, and then while the partition is paused. Returns false as soon as it is
+  /// revoked.
   private boolean sleep(Duration pause) throws InterruptedException {
     Deadline end = clock.deadlineIn(pause);
     lock.lock();
@@ -246,6 +249,7 @@ final class BatchWork implements PartitionTask {
   @Override
   public void stop() {
     change(() -> isStopping = true);
+    budget.close();
   }
 
   @Override

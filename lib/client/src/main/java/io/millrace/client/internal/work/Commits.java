@@ -2,7 +2,7 @@ package io.millrace.client.internal.work;
 
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.group.Membership;
 import io.millrace.client.internal.group.Membership.Member;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Commits offsets in the name of a member, which the coordinator may see differently for a moment.
+/// Commits a member's offsets, and retries while its epoch lags behind the coordinator's.
 final class Commits {
   private static final int ATTEMPTS = 10;
 
@@ -25,20 +25,20 @@ final class Commits {
   private final GroupOffsets offsets;
   private final @Nullable String instanceId;
   private final Supplier<@Nullable Membership> membership;
-  private final Consumer<Map<TopicPartition, Done>> onCommitted;
+  private final Consumer<Map<TopicPartition, CommitPosition>> onCommitted;
 
-  /// One commit after the other, so that none is overtaken by an older one.
+  /// Serializes commits, so that an older one cannot overwrite a newer one.
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// @param instanceId the name of the member that outlives the process; null for none
-  /// @param membership who commits; null until it is known, and commits wait
-  /// @param onCommitted is told before the next commit begins
+  /// @param instanceId the static member's instance id; null for a dynamic member
+  /// @param membership supplies the committing member; commits wait while it returns null
+  /// @param onCommitted called before the next commit starts
   Commits(
       Cluster cluster,
       GroupOffsets offsets,
       @Nullable String instanceId,
       Supplier<@Nullable Membership> membership,
-      Consumer<Map<TopicPartition, Done>> onCommitted) {
+      Consumer<Map<TopicPartition, CommitPosition>> onCommitted) {
     this.cluster = cluster;
     this.offsets = offsets;
     this.instanceId = instanceId;
@@ -46,14 +46,14 @@ final class Commits {
     this.onCommitted = onCommitted;
   }
 
-  /// Returns false if the partitions belong to somebody else by now, or are not there.
+  /// Returns false if the partitions were reassigned or no longer exist.
   ///
-  /// @param wanted asked again for every attempt, since partitions may go meanwhile
-  boolean commit(Supplier<Map<TopicPartition, Done>> wanted) {
+  /// @param wanted evaluated for every attempt, because partitions may be revoked in between
+  boolean commit(Supplier<Map<TopicPartition, CommitPosition>> wanted) {
     lock.lock();
     try {
       for (int i = 0; i < ATTEMPTS; i++) {
-        Map<TopicPartition, Done> done = wanted.get();
+        Map<TopicPartition, CommitPosition> done = wanted.get();
         if (done.isEmpty()) {
           return false;
         }
@@ -83,7 +83,7 @@ final class Commits {
       report(e.getMessage(), e);
       if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
           || e.code() == ErrorCode.UNKNOWN_TOPIC_ID) {
-        // Another topic may have the name by now.
+        // The topic may have been recreated.
         cluster.metadata().refresh();
         return false;
       }
@@ -95,7 +95,7 @@ final class Commits {
     }
   }
 
-  private void report(@Nullable String reason, @Nullable Throwable cause) {
+  void report(@Nullable String reason, @Nullable Throwable cause) {
     cluster.observation().metrics().add(Metric.COMMIT_FAILURES, 1);
     cluster
         .observation()
@@ -107,7 +107,7 @@ final class Commits {
             cause);
   }
 
-  /// Whether the coordinator is one epoch ahead of the member, which is about to hear of it.
+  /// Whether the coordinator is one epoch ahead of the member, which will catch up shortly.
   private static boolean isAhead(ErrorCode error) {
     return switch (error) {
       case STALE_MEMBER_EPOCH, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS -> true;
@@ -115,10 +115,10 @@ final class Commits {
     };
   }
 
-  /// Commits an offset with a transaction.
+  /// Commits an offset in a transaction.
   ///
-  /// @throws ClientException.Aborted if the group does not take it now
-  void commit(TransactionalProducer transaction, TopicPartition partition, Done done) {
+  /// @throws ClientException.Aborted if the group currently rejects the offset
+  void commit(TransactionalProducer transaction, TopicPartition partition, CommitPosition done) {
     Membership joined = membership.get();
     Member member = joined == null ? Member.NONE : joined.member();
     try {
@@ -126,7 +126,7 @@ final class Commits {
     } catch (ClientException.Refused e) {
       if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
         cluster.metadata().refresh();
-        throw new ClientException.Aborted(partition + " is not there", e);
+        throw new ClientException.Aborted(partition + " does not exist", e);
       }
       throw e;
     }

@@ -5,7 +5,7 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Fetcher;
 import io.millrace.client.fetch.PartitionFeed;
-import io.millrace.client.internal.group.Done;
+import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.FixedPartitions;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.group.Membership;
@@ -29,24 +29,29 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Works on the partitions that a group gives to this program, and commits what is done. Start
-/// here.
+/// Processes the partitions assigned to this member and commits their offsets. Start reading the
+/// package here.
 public final class GroupWork implements Membership.Owner, AutoCloseable {
-  /// Is told what keeps the work from going on.
+  /// Receives fatal errors.
   public interface Listener {
-    /// Something cannot be read or joined.
+    /// Reading a partition or joining the group has failed.
     ///
-    /// @param partition null if it concerns all
+    /// @param partition null if the error affects all partitions
     void failed(@Nullable TopicPartition partition, ClientException reason);
   }
 
-  /// The offsets of a group without members expire, after a minute at the soonest.
+  /// The offsets of an empty group expire, after one minute at the earliest.
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
+
+  /// How long closing waits to leave a group whose coordinator did not answer the last commit.
+  private static final Duration LEAVE_AFTER_TIMEOUT = Duration.ofSeconds(1);
 
   private final Cluster cluster;
   private final WorkSettings settings;
@@ -54,7 +59,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   private final GroupOffsets offsets;
   private final FreshPartitions fresh;
   private final boolean commitsStart;
-  private final Maker maker;
+  private final PartitionTaskFactory taskFactory;
   private final Listener listener;
   private final Commits commits;
   private final HandlerCalls calls;
@@ -66,30 +71,36 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final Map<TopicPartition, Held> held = new TreeMap<>();
+  private final Map<TopicPartition, AssignedPartition> held = new TreeMap<>();
 
   @GuardedBy("lock")
   private final Pauses pauses = new Pauses();
 
   private volatile @Nullable Membership membership;
 
-  /// The callbacks from held partitions to this work.
-  private final class HeldOwner implements Held.Owner {
+  /// Shared by revocations. Closing takes it exclusively, to wait for those in progress.
+  private final ReadWriteLock revoking = new ReentrantReadWriteLock();
+
+  /// Whether closing has given up on a commit.
+  private volatile boolean isCoordinatorGone;
+
+  /// Callbacks from the assigned partitions.
+  private final class PartitionOwner implements AssignedPartition.Owner {
     @Override
-    public void beginAnew(Held held, PartitionFeed feed) {
+    public void restartTask(AssignedPartition held, PartitionFeed feed) {
       fetcher.stop(feed);
       PartitionTask last = held.work;
       if (last != null) {
         cluster
             .host()
             .tasks()
-            .start("begin " + held.partition + " anew", () -> GroupWork.this.beginAnew(held, last));
+            .start("restart " + held.partition, () -> GroupWork.this.restartTask(held, last));
       }
     }
 
     @Override
-    public boolean isHeldNow(Held held) {
-      return GroupWork.this.isHeldNow(held);
+    public boolean isStillAssigned(AssignedPartition held) {
+      return GroupWork.this.isStillAssigned(held);
     }
 
     @Override
@@ -100,9 +111,11 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   private final class FreshOwner implements FreshPartitions.Owner {
     @Override
-    public List<Held> begin(List<Held> given, Map<TopicPartition, Long> positions) {
-      Map<TopicPartition, Done> starts = new TreeMap<>();
-      positions.forEach((partition, offset) -> starts.put(partition, new Done(Uuid.ZERO, offset)));
+    public List<AssignedPartition> begin(
+        List<AssignedPartition> given, Map<TopicPartition, Long> positions) {
+      Map<TopicPartition, CommitPosition> starts = new TreeMap<>();
+      positions.forEach(
+          (partition, offset) -> starts.put(partition, new CommitPosition(Uuid.ZERO, offset)));
       return GroupWork.this.begin(given, starts, false);
     }
 
@@ -112,13 +125,14 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private Held held(TopicPartition partition) {
-    return new Held(partition, cluster, offsets, commits, new HeldOwner());
+  private AssignedPartition held(TopicPartition partition) {
+    return new AssignedPartition(partition, cluster, offsets, commits, new PartitionOwner());
   }
 
-  /// Work with a handler for each record.
+  /// Creates work that calls the handler for each record.
   public static GroupWork of(Parts parts, WorkSettings settings, Handler handler) {
     Slots slots = new Slots(settings.concurrency());
+    RecordBudget budget = budget(parts, settings);
     Host host = parts.cluster.host();
     return new GroupWork(
         parts,
@@ -126,12 +140,13 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         calls ->
             (held, start) ->
                 new PartitionWork(
-                    host, held.partition, start, settings, slots, calls, handler, held));
+                    host, start, settings, slots, budget.newShare(), calls, handler, held));
   }
 
-  /// Work whose handler commits by itself.
+  /// Creates work whose handler commits manually.
   public static GroupWork manual(Parts parts, WorkSettings settings, CheckpointHandler handler) {
     Slots slots = new Slots(settings.concurrency());
+    RecordBudget budget = budget(parts, settings);
     Host host = parts.cluster.host();
     return new GroupWork(
         parts,
@@ -144,35 +159,50 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
                     handler,
                     each ->
                         new PartitionWork(
-                            host, held.partition, start, settings, slots, calls, each, held)));
+                            host, start, settings, slots, budget.newShare(), calls, each, held)));
   }
 
-  /// Work with a handler for several records at a time.
+  /// Creates work that calls the handler with batches of records.
   public static GroupWork inBatches(Parts parts, WorkSettings settings, Batching batching) {
     Slots slots = new Slots(settings.concurrency());
+    RecordBudget budget = budget(parts, settings);
     Host host = parts.cluster.host();
     return new GroupWork(
         parts,
         settings,
         calls ->
             (held, start) ->
-                new BatchWork(host, held, start, settings.retry(), batching, slots, calls));
+                new BatchWork(
+                    host,
+                    held,
+                    start,
+                    settings.retry(),
+                    batching,
+                    slots,
+                    budget.newShare(),
+                    calls));
   }
 
-  /// Work in transactions.
+  /// Creates work that handles records in transactions.
   public static GroupWork inTransactions(
       Parts parts, WorkSettings settings, ProduceSettings produce, TransactionHandler handler) {
     return new GroupWork(
         parts,
         settings,
         calls ->
-            new TransactionMaker(
-                parts.cluster, produce, parts.offsets, settings.retry(), calls, handler));
+            new TransactionTaskFactory(
+                parts.cluster, produce, parts.offsets, budget(parts, settings), calls, handler));
+  }
+
+  /// Decoded records get half of the buffer size, because the partitions' equal shares can take as
+  /// much again.
+  private static RecordBudget budget(Parts parts, WorkSettings settings) {
+    return new RecordBudget(parts.fetcher.bufferBytes() / 2, settings.concurrency());
   }
 
   /// The collaborators that every group needs.
   ///
-  /// @param instanceId the name of the member that outlives the process; null for none
+  /// @param instanceId the static member's instance id; null for a dynamic member
   public record Parts(
       Cluster cluster,
       Fetcher fetcher,
@@ -192,26 +222,30 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private GroupWork(Parts parts, WorkSettings settings, Function<HandlerCalls, Maker> maker) {
+  private GroupWork(
+      Parts parts, WorkSettings settings, Function<HandlerCalls, PartitionTaskFactory> maker) {
     this.cluster = parts.cluster;
     this.settings = settings;
     this.fetcher = parts.fetcher;
     this.offsets = parts.offsets;
     this.calls = new HandlerCalls(cluster.observation(), offsets.groupId(), settings);
-    this.rebalances = new Rebalances(parts.rebalances, calls, cluster.observation().events());
-    this.maker = maker.apply(calls);
+    this.stop = new StopSignal(cluster.host().clock());
+    this.rebalances = new Rebalances(parts.rebalances, calls, cluster, settings.handOver(), stop);
+    this.taskFactory = maker.apply(calls);
     this.commitsStart = parts.start.movesWithTime();
     this.listener = parts.listener;
     this.commits =
         new Commits(cluster, offsets, parts.instanceId, () -> membership, this::noteCommitted);
-    this.stop = new StopSignal(cluster.host().clock());
+
     this.fresh = new FreshPartitions(cluster, parts.start, stop, new FreshOwner());
-    this.committing = cluster.host().tasks().start("commits", this::commitNowAndThen);
+    this.committing = cluster.host().tasks().start("commits", this::autoCommit);
+    cluster.host().tasks().start("watch of handlers", this::watchHandlers);
     MetricValues metrics = cluster.observation().metrics();
     this.gauges =
         List.of(
             metrics.register(Metric.ASSIGNED_PARTITIONS, () -> partitions().size()),
-            metrics.register(Metric.LAG, () -> all().stream().mapToLong(Held::lag).sum()));
+            metrics.register(
+                Metric.LAG, () -> all().stream().mapToLong(AssignedPartition::lag).sum()));
     cluster.supervisor().onFailure(onClientFailure);
   }
 
@@ -220,8 +254,8 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     membership = how.apply(this);
   }
 
-  /// Begins at once what can begin. Partitions whose leaders cannot say where do not hold up
-  /// others, nor the group.
+  /// Starts every partition whose position is known. Partitions with an unresponsive leader block
+  /// neither the others nor the group.
   @Override
   public void assigned(Set<TopicPartition> partitions) {
     try {
@@ -231,11 +265,11 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private List<Held> hold(Set<TopicPartition> partitions) {
+  private List<AssignedPartition> hold(Set<TopicPartition> partitions) {
     lock.lock();
     try {
-      List<Held> given = new ArrayList<>();
-      // What is given to somebody who leaves is for others.
+      List<AssignedPartition> given = new ArrayList<>();
+      // Ignore assignments while leaving the group.
       if (!stop.isGiven()) {
         partitions.forEach(partition -> given.add(held(partition)));
         given.forEach(each -> held.put(each.partition, each));
@@ -246,25 +280,26 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Tries until it succeeds: the group counts on this member.
-  private Map<TopicPartition, Done> committed(Set<TopicPartition> partitions)
+  /// Fetches the committed offsets. Retries until stopped, because the group relies on this member.
+  private Map<TopicPartition, CommitPosition> committed(Set<TopicPartition> partitions)
       throws InterruptedException {
     int failures = 0;
     do {
       try {
-        maker.takeOver(partitions);
-        Map<TopicPartition, Done> committed = offsets.committedWithEpochs(partitions);
+        taskFactory.takeOver(partitions);
+        Map<TopicPartition, CommitPosition> committed = offsets.committedWithEpochs(partitions);
         describeTopics(committed);
         return committed;
       } catch (ClientException.TimedOut e) {
-        // As long as it takes.
+        // Retry.
       }
     } while (!stop.await(cluster.pause(failures++)));
     return Map.of();
   }
 
-  /// A committed epoch is used only if the metadata show that there has been such a leader.
-  private void describeTopics(Map<TopicPartition, Done> committed) {
+  /// Fetches missing metadata, because a committed leader epoch is used only if the metadata
+  /// confirms it.
+  private void describeTopics(Map<TopicPartition, CommitPosition> committed) {
     committed.entrySet().stream()
         .filter(each -> each.getValue().leaderEpoch() >= 0)
         .map(each -> each.getKey().topic())
@@ -275,33 +310,34 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
               try {
                 cluster.metadata().describe(topic, cluster.requestDeadline());
               } catch (ClientException.Refused | ClientException.TimedOut e) {
-                // Reading begins without the epoch, and reports what is wrong with the topic.
+                // The fetcher starts without the epoch, and reports the topic's error.
               }
             });
   }
 
-  /// Begins the partitions that have a position. Returns the others, without those that were taken
-  /// away meanwhile.
-  private List<Held> begin(
-      List<Held> given, Map<TopicPartition, Done> positions, boolean areCommitted) {
-    List<Held> left = new ArrayList<>();
-    Map<TopicPartition, Held> begun = new TreeMap<>();
+  /// Starts the partitions that have a position. Returns the others that are still assigned.
+  private List<AssignedPartition> begin(
+      List<AssignedPartition> given,
+      Map<TopicPartition, CommitPosition> positions,
+      boolean areCommitted) {
+    List<AssignedPartition> left = new ArrayList<>();
+    Map<TopicPartition, AssignedPartition> begun = new TreeMap<>();
     Map<TopicPartition, Long> starts = new TreeMap<>();
     Map<TopicPartition, Integer> epochs = new TreeMap<>();
     lock.lock();
     try {
-      for (Held each : given) {
-        Done position = positions.get(each.partition);
-        if (!isHeld(each)) {
+      for (AssignedPartition each : given) {
+        CommitPosition position = positions.get(each.partition);
+        if (!isAssigned(each)) {
           continue;
         } else if (position == null) {
           left.add(each);
           continue;
         }
-        int epoch = each.plausible(position.leaderEpoch());
+        int epoch = each.validatedEpoch(position.leaderEpoch());
         each.epochs.begin(position.offset(), epoch);
         each.start = position.offset();
-        PartitionTask work = maker.make(each, position.offset());
+        PartitionTask work = taskFactory.create(each, position.offset());
         work.setPaused(pauses.has(each.partition));
         each.work = work;
         each.committed = areCommitted ? position.offset() : -1;
@@ -309,10 +345,10 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
         starts.put(each.partition, position.offset());
         epochs.put(each.partition, epoch);
       }
-      // With the lock: whoever takes a partition away has to find its feed, and close it before the
-      // next one begins.
+      // Hold the lock: a revocation must find the partition's feed, and close it before the next
+      // one starts.
       for (PartitionFeed feed : fetcher.start(starts, epochs, begun::get)) {
-        Held each = Objects.requireNonNull(begun.get(feed.partition()));
+        AssignedPartition each = Objects.requireNonNull(begun.get(feed.partition()));
         each.feed = feed;
         if (!areCommitted && commitsStart) {
           Objects.requireNonNull(each.work).renewCommit(feed);
@@ -330,20 +366,20 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Restarts a partition whose offsets are no longer valid, and tells the group the new position.
-  private void beginAnew(Held old, PartitionTask work) throws InterruptedException {
+  /// Restarts a partition whose offsets are no longer valid, and commits the new position.
+  private void restartTask(AssignedPartition old, PartitionTask work) throws InterruptedException {
     work.stop();
     finish(old, work, cluster.host().clock().deadlineIn(settings.handOver()));
     long done = work.release();
-    for (int failures = 0; isHeldNow(old); failures++) {
+    for (int failures = 0; isStillAssigned(old); failures++) {
       try {
-        Done next = old.restart(done);
-        if (commits.commit(() -> isHeldNow(old) ? Map.of(old.partition, next) : Map.of())) {
-          List<Held> unused = begin(replace(old), Map.of(old.partition, next), true);
+        CommitPosition next = old.restart(done);
+        if (commits.commit(() -> isStillAssigned(old) ? Map.of(old.partition, next) : Map.of())) {
+          List<AssignedPartition> unused = begin(replace(old), Map.of(old.partition, next), true);
           return;
         }
       } catch (ClientException.TimedOut e) {
-        // As long as it takes.
+        // Retry.
       } catch (ClientException e) {
         failedUnlessStopped(e);
         return;
@@ -354,7 +390,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private void finish(Held each, PartitionTask work, Deadline deadline) {
+  private void finish(AssignedPartition each, PartitionTask work, Deadline deadline) {
     if (!work.finish(deadline)) {
       cluster
           .observation()
@@ -368,13 +404,13 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private List<Held> replace(Held old) {
+  private List<AssignedPartition> replace(AssignedPartition old) {
     lock.lock();
     try {
-      if (!isHeld(old)) {
+      if (!isAssigned(old)) {
         return List.of();
       }
-      Held next = held(old.partition);
+      AssignedPartition next = held(old.partition);
       held.put(next.partition, next);
       return List.of(next);
     } finally {
@@ -382,16 +418,16 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Whether work on it still makes sense.
+  /// Whether this assignment is still current and the work is not closing.
   @GuardedBy("lock")
-  private boolean isHeld(Held one) {
+  private boolean isAssigned(AssignedPartition one) {
     return !stop.isGiven() && one.equals(held.get(one.partition));
   }
 
-  private boolean isHeldNow(Held one) {
+  private boolean isStillAssigned(AssignedPartition one) {
     lock.lock();
     try {
-      return isHeld(one);
+      return isAssigned(one);
     } finally {
       lock.unlock();
     }
@@ -399,10 +435,19 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   @Override
   public void revoked(Set<TopicPartition> partitions) {
-    List<Held> taken = take(partitions);
+    revoking.readLock().lock();
+    try {
+      handOver(partitions);
+    } finally {
+      revoking.readLock().unlock();
+    }
+  }
+
+  private void handOver(Set<TopicPartition> partitions) {
+    List<AssignedPartition> taken = take(partitions);
     Deadline deadline = cluster.host().clock().deadlineIn(settings.handOver());
-    // All stop first, then each is waited for.
-    for (Held each : taken) {
+    // Stop all partitions before waiting for any.
+    for (AssignedPartition each : taken) {
       stopReading(each);
       PartitionTask work = each.work;
       if (work != null) {
@@ -410,31 +455,61 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
       }
     }
     try {
-      for (Held each : taken) {
+      for (AssignedPartition each : taken) {
         PartitionTask work = each.work;
         if (work != null) {
           finish(each, work, deadline);
         }
       }
       rebalances.revoked(taken);
-      Map<Held, Long> reached = new LinkedHashMap<>();
-      for (Held each : taken) {
+      Map<AssignedPartition, Long> reached = new LinkedHashMap<>();
+      for (AssignedPartition each : taken) {
         PartitionTask work = each.work;
         reached.put(each, work == null ? -1 : work.release());
       }
-      Map<TopicPartition, Done> done = new TreeMap<>();
+      if (stop.isGiven()) {
+        commitOnClose(reached);
+      } else {
+        commitReached(reached);
+      }
+    } catch (ClientException e) {
+      // Tasks that were not awaited must not keep running alongside the next owner.
+      taken.forEach(this::abandon);
+      listener.failed(null, e);
+    }
+  }
+
+  /// Waits only one request timeout, because a process that is stopping may soon be killed.
+  private void commitOnClose(Map<AssignedPartition, Long> reached) {
+    Errand commit = new Errand(cluster.host(), "last commit", () -> commitReached(reached));
+    if (!commit.await(cluster.requestDeadline())) {
+      isCoordinatorGone = true;
+      // A commit that arrived after closing could overwrite a newer offset.
+      commit.cancel();
+      committing.cancel();
+      commits.report(
+          "the coordinator did not respond within %d ms (requestTimeout) while closing"
+              .formatted(cluster.settings().requestTimeout().toMillis()),
+          null);
+    }
+  }
+
+  private void commitReached(Map<AssignedPartition, Long> reached) {
+    try {
+      Map<TopicPartition, CommitPosition> done = new TreeMap<>();
       reached.forEach(
           (each, offset) -> {
-            // With commits before the work, too much was committed: what has not begun is for
-            // others.
+            // At-most-once has committed ahead, so rewind: the next owner gets the records that
+            // were not started.
             if (!each.isOutdated()
                 && (offset > each.committed || (offset >= 0 && settings.commitsFirst()))) {
               done.put(each.partition, each.doneTo(offset));
             }
           });
       commits.commit(() -> done);
-      // The group has to be asked about the others. If it does not answer, that concerns only them.
-      Map<TopicPartition, Done> restarts = new TreeMap<>();
+      // Commit outdated partitions separately: they need an offset fetch, whose failure must not
+      // affect the others.
+      Map<TopicPartition, CommitPosition> restarts = new TreeMap<>();
       reached.forEach(
           (each, offset) -> {
             if (each.isOutdated()) {
@@ -442,28 +517,26 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
             }
           });
       commits.commit(() -> restarts);
-    } catch (ClientException.TimedOut e) {
-      // The next member handles these records again.
+    } catch (ClientException.TimedOut | ClientException.Interrupted e) {
+      // The next owner handles these records again.
     } catch (ClientException e) {
-      // Whoever was not waited for must not go on beside the next owner.
-      taken.forEach(this::abandon);
       listener.failed(null, e);
     }
   }
 
-  private void stopReading(Held each) {
+  private void stopReading(AssignedPartition each) {
     PartitionFeed feed = each.feed;
     if (feed != null) {
       fetcher.stop(feed);
     }
   }
 
-  private List<Held> take(Set<TopicPartition> partitions) {
+  private List<AssignedPartition> take(Set<TopicPartition> partitions) {
     lock.lock();
     try {
-      List<Held> taken = new ArrayList<>();
+      List<AssignedPartition> taken = new ArrayList<>();
       for (TopicPartition partition : new TreeSet<>(partitions)) {
-        Held each = held.remove(partition);
+        AssignedPartition each = held.remove(partition);
         if (each != null) {
           taken.add(each);
         }
@@ -476,7 +549,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
 
   @Override
   public void lost(Set<TopicPartition> partitions) {
-    List<Held> taken = take(partitions);
+    List<AssignedPartition> taken = take(partitions);
     taken.forEach(this::abandon);
     try {
       rebalances.lost(taken);
@@ -485,7 +558,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private void abandon(Held each) {
+  private void abandon(AssignedPartition each) {
     stopReading(each);
     PartitionTask work = each.work;
     if (work != null) {
@@ -499,7 +572,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     listener.failed(null, reason);
   }
 
-  /// The partitions that are worked on now.
+  /// Returns the currently assigned partitions.
   public List<TopicPartition> partitions() {
     lock.lock();
     try {
@@ -509,7 +582,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private List<Held> all() {
+  private List<AssignedPartition> all() {
     lock.lock();
     try {
       return List.copyOf(held.values());
@@ -518,14 +591,14 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Pauses or resumes partitions. Handlers that run go on.
+  /// Pauses or resumes partitions. Running handlers continue.
   ///
-  /// @param partitions null for all, also those that are assigned later
+  /// @param partitions null for all, including those assigned later
   public void setPaused(@Nullable Collection<TopicPartition> partitions, boolean isPaused) {
     lock.lock();
     try {
       pauses.set(partitions, isPaused);
-      for (Held each : held.values()) {
+      for (AssignedPartition each : held.values()) {
         PartitionTask work = each.work;
         if (work != null) {
           work.setPaused(pauses.has(each.partition));
@@ -536,7 +609,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// The partitions of this member that are paused.
+  /// Returns the assigned partitions that are paused.
   public List<TopicPartition> paused() {
     lock.lock();
     try {
@@ -552,13 +625,20 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Whether this thread runs a handler of this work, and so cannot wait for its end.
+  /// Whether the current thread is running one of the handlers, and so must not wait for the work
+  /// to end.
   public boolean runsOnThisThread() {
-    return calls.runOnThisThread();
+    return calls.isRunningOnThisThread();
   }
 
-  /// The body of the task that commits.
-  private void commitNowAndThen() throws InterruptedException {
+  private void watchHandlers() throws InterruptedException {
+    while (!stop.await(Duration.ofSeconds(1))) {
+      calls.reportBlocked();
+    }
+  }
+
+  /// The loop of the auto-commit task.
+  private void autoCommit() throws InterruptedException {
     Deadline renewal = cluster.host().clock().deadlineIn(RENEWAL_INTERVAL);
     while (!stop.await(settings.commitInterval())) {
       try {
@@ -568,17 +648,20 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
           commits.commit(this::renewCommits);
         }
       } catch (ClientException.TimedOut e) {
-        // With the next commit.
+        // The next commit covers these offsets.
+      } catch (ClientException.Interrupted e) {
+        return; // Closing has given up on the coordinator.
       } catch (ClientException e) {
         listener.failed(null, e);
       }
     }
   }
 
-  /// Returns what is committed already. Work that commits by itself is told to do so.
-  private Map<TopicPartition, Done> renewCommits() {
-    Map<TopicPartition, Done> again = new TreeMap<>();
-    for (Held each : all()) {
+  /// Returns the committed offsets, to be committed again. Tasks that commit their own offsets
+  /// renew them themselves.
+  private Map<TopicPartition, CommitPosition> renewCommits() {
+    Map<TopicPartition, CommitPosition> again = new TreeMap<>();
+    for (AssignedPartition each : all()) {
       PartitionTask work = each.work;
       PartitionFeed feed = each.feed;
       if (work == null || feed == null || each.isOutdated()) {
@@ -592,7 +675,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     return again;
   }
 
-  /// Commits what is done by now.
+  /// Commits the offsets of finished records.
   public void commitDone() {
     if (settings.commitsFirst()) {
       return;
@@ -600,9 +683,9 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     commits.commit(this::done);
   }
 
-  /// What is done and not committed yet.
-  private Map<TopicPartition, Done> done() {
-    Map<TopicPartition, Done> done = new TreeMap<>();
+  /// Returns the finished offsets that are not committed yet.
+  private Map<TopicPartition, CommitPosition> done() {
+    Map<TopicPartition, CommitPosition> done = new TreeMap<>();
     lock.lock();
     try {
       held.forEach(
@@ -619,12 +702,12 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  private void noteCommitted(Map<TopicPartition, Done> offsets) {
+  private void noteCommitted(Map<TopicPartition, CommitPosition> offsets) {
     lock.lock();
     try {
       offsets.forEach(
           (partition, done) -> {
-            Held each = held.get(partition);
+            AssignedPartition each = held.get(partition);
             if (each != null) {
               each.committed = Math.max(each.committed, done.offset());
             }
@@ -634,9 +717,9 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// The part of [#close] that does not wait.
+  /// The non-blocking part of [#close].
   public void stopHandingOut() {
-    for (Held each : all()) {
+    for (AssignedPartition each : all()) {
       PartitionTask work = each.work;
       if (work != null) {
         work.stop();
@@ -644,27 +727,44 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Finishes what was begun, commits it, and leaves the group.
+  /// Finishes the records in progress, commits their offsets, and leaves the group.
   @Override
   public void close() {
     stop.give();
     try {
       revoked(Set.copyOf(partitions()));
     } finally {
-      Membership joined = membership;
-      if (joined != null) {
-        joined.close();
-      }
+      leave();
     }
-    // What the group has given to this member at the last moment.
+    // Drop partitions that were assigned while closing.
     lost(Set.copyOf(partitions()));
     fetcher.close();
     gauges.forEach(MetricValues.Gauge::close);
     cluster.supervisor().ignore(onClientFailure);
+  }
+
+  /// If the coordinator does not respond, it removes the member when its session times out.
+  private void leave() {
+    Errand leaving =
+        new Errand(
+            cluster.host(),
+            "leaving",
+            () -> {
+              Membership joined = membership;
+              if (joined != null) {
+                joined.close();
+              }
+              committing.join();
+            });
+    revoking.writeLock().lock();
     try {
-      committing.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      rebalances.awaitCallback();
+    } finally {
+      revoking.writeLock().unlock();
+    }
+    Duration limit = isCoordinatorGone ? LEAVE_AFTER_TIMEOUT : cluster.settings().requestTimeout();
+    if (!leaving.await(cluster.host().clock().deadlineIn(limit))) {
+      committing.cancel();
     }
   }
 }

@@ -29,7 +29,7 @@ final class TopicQueueTest {
           SETTINGS,
           new Failing(),
           new BufferMemory(host.clock(), 1 << 20),
-          new Announcements(),
+          new Completions(),
           (queue, next) -> {});
 
   private final class Failing extends KnownIdentity {
@@ -40,11 +40,11 @@ final class TopicQueueTest {
     }
   }
 
-  /// Whoever commits a transaction waits for all records, and then looks whether one has failed.
+  /// A transaction commit waits for all records, and then checks whether any has failed.
   @Test
   void aRecordCountsAsUnfinishedUntilItsFailureIsKnown() {
     CompletableFuture<Receipt> receipt = new CompletableFuture<>();
-    assertThat(topic.add(new Outgoing(0, null, null, List.of(), 0), receipt)).isTrue();
+    assertThat(topic.add(new SerializedRecord(0, null, null, List.of(), 0), receipt)).isTrue();
     topic.expire(new ClientException.Closed("the client was closed"));
     assertThat(unfinished).containsExactly(receipt);
     assertThat(receipt).isCompletedExceptionally();
@@ -55,7 +55,7 @@ final class TopicQueueTest {
     topic.update(
         new TopicView("steps", id, false, List.of(leader)),
         new ClientException.Aborted("replaced", null));
-    topic.add(new Outgoing(0, null, null, List.of(), 0), new CompletableFuture<>());
+    topic.add(new SerializedRecord(0, null, null, List.of(), 0), new CompletableFuture<>());
     PartitionQueue queue = topic.queues().getFirst();
     queue.moveTo(this);
     Batch batch = Objects.requireNonNull(queue.take(this)).batch();
@@ -63,7 +63,7 @@ final class TopicQueueTest {
     return batch.sequence;
   }
 
-  /// The partition would take a batch with a number that it has had for a repetition, and drop it.
+  /// The broker would drop a batch with a reused sequence number as a duplicate.
   @Test
   void numbersGoOnAlthoughANodeThatIsBehindHidesTheTopic() {
     Uuid id = new Uuid(1, 2);
