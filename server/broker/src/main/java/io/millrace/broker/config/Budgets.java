@@ -13,6 +13,7 @@ import io.millrace.metadata.config.Config;
 /// @param segmentBytes sealed segments
 /// @param partitions `max.partitions.per.broker`
 /// @param connectionBytes the heap for connections
+/// @param writeBufferBytes the memory outside the heap for records that wait for their segments
 public record Budgets(
     long groupBytes,
     long transactionBytes,

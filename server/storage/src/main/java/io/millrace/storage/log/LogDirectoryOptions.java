@@ -34,7 +34,7 @@ public record LogDirectoryOptions(
 
   /// The disk space that a directory takes for its journal, and the reserve that it leaves free.
   ///
-  /// @param journalBytes `log.journal.bytes`: the size of the [Journal], 0 for none
+  /// @param journalBytes `log.journal.bytes`: the size of the [Journal], 0 for none, or [#BY_DISK]
   /// @param reserveBytes `disk.reserve.bytes`: the size of the [DiskReserve]; empty for a share of
   ///   the disk
   public record Space(int journalBytes, Optional<Long> reserveBytes) {
