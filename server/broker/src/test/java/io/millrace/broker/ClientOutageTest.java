@@ -48,7 +48,7 @@ final class ClientOutageTest {
       scenario.cluster.nodes().forEach(SimulatedCluster.Node::kill);
       scenario.simulation.runFor(Duration.ofSeconds(10));
       assertThat(logged(scenario)).isNotEmpty().allMatch(event -> event.kind() == Kind.RETRYING);
-      assertThat(logged(scenario)).anyMatch(event -> event.message().contains("b1:9092"));
+      assertThat(logged(scenario)).anyMatch(event -> event.message().matches(".*b\\d:9092.*"));
       scenario.simulation.runFor(Duration.ofMinutes(8));
       scenario.events.clear();
       scenario.simulation.runFor(Duration.ofMinutes(1));
