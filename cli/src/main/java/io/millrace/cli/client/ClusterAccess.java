@@ -9,7 +9,8 @@ import java.util.StringJoiner;
 /// How a command reaches a cluster.
 ///
 /// @param bootstrap addresses of the form `HOST:PORT`, with commas between them
-/// @param settings those of the file of `--config`, which is read once, since it may be a pipe
+/// @param settings the settings from the `--config` file, which is read once, since it may be a
+///   pipe
 public record ClusterAccess(
     String bootstrap, Map<String, String> settings, ClientSecurity security) {
   /// Validates the addresses against the settings.

@@ -68,7 +68,7 @@ final class DrainPlan {
     return targets;
   }
 
-  /// Partitions that are on all other brokers already.
+  /// The partitions that cannot move, because every eligible broker already has a replica.
   List<TopicPartition> stuck() {
     return stuck;
   }

@@ -20,7 +20,7 @@ final class Successors {
   /// The replica count of each broker, including planned replicas.
   private final Map<Integer, Integer> loads = new HashMap<>();
 
-  /// @param brokers those that are fenced are not chosen
+  /// @param brokers the candidates; fenced brokers are not chosen
   Successors(
       Collection<DescribeClusterBroker> brokers,
       List<DescribeTopicPartitionsResponseTopic> topics) {

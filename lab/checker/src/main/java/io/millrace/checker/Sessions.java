@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Groups the writes of a key by sessions of idempotent producers.
+/// Groups the writes to a key (a partition, in the checker's terms) by idempotent producer session.
 final class Sessions {
   private Sessions() {}
 

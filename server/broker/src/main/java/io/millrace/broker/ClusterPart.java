@@ -9,8 +9,8 @@ import io.millrace.metadata.config.BrokerKeys;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Describes the cluster, its topics and its settings to clients, and forwards their changes to the
-/// controller.
+/// Describes the cluster, its topics and its settings to clients, and forwards requests that change
+/// them to the controller.
 final class ClusterPart implements Part {
   private final List<Route<?>> routes = new ArrayList<>();
 

@@ -91,7 +91,7 @@ final class ReplicasPart implements Part {
             new LocalPartitions.Storage(node.directories(), assignments, moves),
             node.settings());
     unopened = new UnopenedReview(host, local, controller.runtime()::announceAgain);
-    // Without another node, the metadata are never out of date.
+    // Without another node, the metadata is never out of date.
     placement = node.isAlone() ? local : new RegisteredImages(node.id(), self.incarnation(), local);
     checks =
         new DataChecks(

@@ -9,8 +9,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The pending response to a command. A machine *completes* it, the shard *settles* it by recording
-/// the offset that must be committed first, and it is released once that offset is committed.
+/// The pending response to a command. A state machine *completes* it with a value, the shard
+/// *settles* it by recording the offset that must be committed first, and it is released once that
+/// offset is committed.
 ///
 /// Machines call [#complete] under the lock of their shard; the task that submitted the command
 /// calls [#await].
@@ -96,7 +97,7 @@ public final class Answer<A> {
     return isReady();
   }
 
-  /// Waits without a limit until the answer is completed, then at most `commitLimit` until it is
+  /// Waits without a timeout until the answer is completed, then at most `commitLimit` until it is
   /// committed.
   ///
   /// Throws [CoordinatorException] with `NOT_COORDINATOR` if the shard's term ends first, and with
@@ -119,7 +120,7 @@ public final class Answer<A> {
     return given;
   }
 
-  // The value of an answer may be null (a Decision without one); its type says so where it matters.
+  // The value of an answer may be null if the decision has none; `A` is then a nullable type.
   @SuppressWarnings("NullAway")
   private A awaitSettled() throws CoordinatorException, InterruptedException {
     lock.lock();

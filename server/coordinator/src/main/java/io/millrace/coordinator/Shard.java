@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the machine of one partition of an internal topic while this node leads it.
+/// Runs the state machine ([Machine]) of one partition of `__consumer_offsets` or
+/// `__transaction_state` while this node leads that partition.
 ///
 /// The task that submits a command decides it under the lock and applies its records at once, so
 /// the next command sees the latest state. The first task that finds no append in progress appends
@@ -30,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /// append. An answer is sent when everything up to its decision is committed, so not even a
 /// read-only answer exposes state that could still be lost.
 ///
-/// A failed append ends the shard's term, which discards the state that was applied but not
-/// written. The [Coordinator] then starts a new term from the log.
+/// A shard lives for one *term*. A failed append ends the term, which discards the state that was
+/// applied but not written. The [Coordinator] then starts a new term from the log.
 final class Shard<M extends Machine> implements Commands<M> {
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 
@@ -89,7 +90,7 @@ final class Shard<M extends Machine> implements Commands<M> {
     CLOSED
   }
 
-  /// @param whenTight called, under the lock, if a command finds the budget tight
+  /// @param whenTight called, under the lock, if a command finds the memory budget nearly exhausted
   Shard(
       Host host,
       LedPartition partition,
@@ -135,8 +136,8 @@ final class Shard<M extends Machine> implements Commands<M> {
     }
   }
 
-  /// No other task touches the machine while the state is LOADING, so the lock is only taken to
-  /// begin.
+  /// No other task touches the machine while the state is LOADING, so the log is read without the
+  /// lock.
   @SuppressWarnings("GuardedBy")
   private void load(boolean isRepeated) {
     PartitionLog log = partition.log();
@@ -188,7 +189,7 @@ final class Shard<M extends Machine> implements Commands<M> {
     }
   }
 
-  /// Returns whether the size of the machine has changed.
+  /// Charges the machine's change in heap size to the budget. Returns whether there was a change.
   @GuardedBy("lock")
   private boolean account() {
     long change = machine.heapBytes() - heapBytes;

@@ -2,7 +2,7 @@ package io.millrace.replication;
 
 import java.util.Optional;
 
-/// The brokers of the cluster, as the latest metadata show them to the leaders on this broker.
+/// The brokers of the cluster, as the latest metadata shows them to the leaders on this broker.
 public interface BrokerView {
   /// The view of a broker that is alone in its cluster.
   BrokerView NONE =

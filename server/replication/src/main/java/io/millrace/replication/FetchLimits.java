@@ -2,7 +2,7 @@ package io.millrace.replication;
 
 /// The limits of one fetch.
 ///
-/// @param minBytes the record bytes that trigger a response before the wait time is up
+/// @param minBytes the fetch is answered as soon as this many record bytes are available
 /// @param maxBytes the maximum record bytes across all partitions, unless the first batch alone is
 ///   larger
 /// @param onlyChanged whether unchanged partitions are omitted from the response, as in an

@@ -22,7 +22,7 @@ public final class FetchSessions {
   /// How long a session has to be idle before a new one may evict it.
   static final Duration MIN_IDLE = Duration.ofMinutes(2);
 
-  /// Sessions take at most this part of the heap.
+  /// Sessions take at most the heap size divided by this.
   private static final int HEAP_SHARE = 16;
 
   private final long maxBytes;

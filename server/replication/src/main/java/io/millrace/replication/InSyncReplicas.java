@@ -75,7 +75,7 @@ final class InSyncReplicas {
     if (newer.partitionEpoch() < registration.partitionEpoch() || newer.equals(registration)) {
       return;
     }
-    // The response to a proposal does not list the replicas; only the metadata do.
+    // The response to a proposal does not list the replicas; only the metadata does.
     if (newer.partitionEpoch() > registration.partitionEpoch()) {
       proposed.clear();
       underWay = null;
@@ -224,7 +224,7 @@ final class InSyncReplicas {
     return new IsrChanges.Member(brokerId, epoch);
   }
 
-  /// Applies the outcome of a proposal. Does nothing if newer metadata have superseded it.
+  /// Applies the outcome of a proposal. Does nothing if newer metadata has superseded it.
   void settle(IsrChanges.Proposal proposal, IsrChanges.Outcome outcome) {
     if (!proposal.equals(underWay)) {
       return;

@@ -10,7 +10,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
 /// Shuts an ext4 file system down at once, without writing its journal or any other page. When it
-/// is mounted again, it looks as after a loss of power.
+/// is mounted again, it is in the state that a power loss would leave.
 final class Ext4Shutdown {
   private static final long EXT4_IOC_SHUTDOWN = 0x8004587dL;
   private static final int NO_LOG_FLUSH = 2;

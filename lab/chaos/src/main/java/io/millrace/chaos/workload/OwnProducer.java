@@ -44,7 +44,7 @@ final class OwnProducer implements Runnable {
       nextNs = Math.max(nextNs + paceNs, System.nanoTime() - 1_000_000_000L);
       Pace.until(nextNs);
     }
-    // The next client does not wait for the records in flight.
+    // Close in the background, so that the next client starts while records are still in flight.
     Thread closing = Thread.ofPlatform().name("close").start(client::close);
     if (!session.isRunning()) {
       Closing.await(closing);

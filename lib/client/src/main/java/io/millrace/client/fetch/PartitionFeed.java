@@ -207,7 +207,7 @@ public final class PartitionFeed {
     }
   }
 
-  /// Moves the position, because the current offset does not exist.
+  /// Sets the position: at the start, after an out-of-range offset, or after a log truncation.
   void moveTo(long offset, int leaderEpoch) {
     lock.lock();
     try {

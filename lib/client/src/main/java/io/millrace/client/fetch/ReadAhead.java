@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// The prefetch budget that all partitions of a [Fetcher] share.
 final class ReadAhead {
-  /// The minimum and maximum prefetch per partition. With less, large batches would arrive one by
-  /// one.
+  /// The minimum and maximum prefetch per partition. Below the minimum, each fetch would return
+  /// only one large batch.
   private static final int MIN_PER_PARTITION = 256 << 10;
 
   private static final int MAX_PER_PARTITION = 1 << 20;

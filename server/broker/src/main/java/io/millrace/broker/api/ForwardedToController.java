@@ -51,7 +51,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
       return false;
     }
 
-    /// For changes that only the latest metadata are sure to show.
+    /// For changes that only the latest metadata is sure to show.
     static <Q> Visibility<Q> inLatest() {
       return new Visibility<>() {
         @Override

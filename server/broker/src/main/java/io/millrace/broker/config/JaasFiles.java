@@ -18,7 +18,7 @@ final class JaasFiles {
   /// Reads the file that `java.security.auth.login.config` names, as a path or a `file` URL. Throws
   /// [InvalidConfigException].
   static Optional<JaasFile> read(Surroundings surroundings) {
-    // For the JDK, a second equals sign means that no other file applies.
+    // The JDK accepts `-Dproperty==file`, meaning "only this file". Drop the extra equals sign.
     String name = surroundings.property(JaasFile.PROPERTY).orElse("").replaceFirst("^=", "");
     if (name.isBlank()) {
       return Optional.empty();
@@ -39,7 +39,8 @@ final class JaasFiles {
     }
   }
 
-  /// Guides name the file in a variable that Kafka's scripts read but Millrace does not.
+  /// Warns if the JAAS file is named only in `KAFKA_OPTS`, as Kafka's guides advise. Millrace does
+  /// not read that variable.
   static void warnOfKafkaOptions(Surroundings surroundings) {
     if (surroundings.property(JaasFile.PROPERTY).isEmpty()
         && surroundings.variable("KAFKA_OPTS").orElse("").contains(JaasFile.PROPERTY)) {

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 
 /// Where and how the node listens.
 ///
-/// @param listeners those for clients, in order of their names; at least one on a broker
+/// @param listeners the client listeners, sorted by name; at least one on a broker
 /// @param controller where other nodes reach the controller of this one, if they do
 /// @param interBroker `inter.broker.listener.name`: the listener that brokers use among themselves
 /// @param nodes how this node connects to others

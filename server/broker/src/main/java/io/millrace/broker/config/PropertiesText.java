@@ -7,11 +7,12 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Decodes a settings file, however an editor saved it.
+/// Decodes a settings file, in whichever encoding an editor saved it.
 ///
 /// Files are UTF-8, unless a byte order mark or a zero in every other byte indicates another
-/// encoding. Anything else is an unknown code page: its comments are skipped, but a setting with a
-/// non-ASCII letter is rejected, because a directory would get a different name than the user sees.
+/// encoding. A file that fails to decode is in an unknown code page. Its comments may contain
+/// anything, but a setting with a non-ASCII character is rejected: a wrong guess could change a
+/// path.
 public final class PropertiesText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
@@ -28,7 +29,7 @@ public final class PropertiesText {
       text = new String(bytes, StandardCharsets.ISO_8859_1);
       checkSettings(fileName, text);
     }
-    // Files that were joined have a mark where each of them began.
+    // Concatenated files have a byte order mark at the start of each part.
     return text.indexOf(BYTE_ORDER_MARK) < 0
         ? text
         : text.replaceAll("(?m)^" + BYTE_ORDER_MARK + "+", "");

@@ -40,7 +40,7 @@ public final class ListenerAuthenticator {
   /// The user that nodes authenticate as at this listener, if they use it.
   private final Optional<String> userOfNodes;
 
-  /// Who connects to a listener.
+  /// The kind of peer that connects to a listener.
   public enum Role {
     CLIENTS,
     /// Other nodes would connect, but this node is alone.

@@ -71,7 +71,7 @@ public final class BrokerDisks {
     return usesStamps && isRegistered ? metadata.committed().offset() : DirectoryStatus.NO_STAMP;
   }
 
-  /// The stamp that the metadata have for a directory; negative before this broker is registered.
+  /// The stamp that the metadata has for a directory; negative before this broker is registered.
   public long recordedStamp(Uuid directory) {
     ClusterImage image = metadata.committed();
     boolean isCurrent =
@@ -127,7 +127,7 @@ public final class BrokerDisks {
     isRegistered = true;
   }
 
-  /// Handles the controller's finding that its metadata are older than the data of this broker.
+  /// Handles the controller's finding that its metadata is older than the data of this broker.
   /// Returns false unless the operator has allowed the broker to continue.
   boolean acceptOlderMetadata() {
     if (!config.settings().get(BrokerKeys.ACCEPT_OLDER_METADATA)) {
@@ -140,7 +140,7 @@ public final class BrokerDisks {
     return true;
   }
 
-  /// The message for the operator when the metadata are older than the data.
+  /// The message for the operator when the metadata is older than the data.
   String olderMetadata() {
     return "the metadata of the cluster are older than the data of broker %d in %s, or know nothing of them: the controllers have started with empty directories or from a backup. Nothing was changed here. Give the controllers their volumes back. If those are lost for good, start this broker once with --set accept.older.metadata=true"
         .formatted(config.node().id(), config.storage().directories().getFirst());

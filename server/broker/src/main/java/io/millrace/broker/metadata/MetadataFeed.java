@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 ///
 /// The newest batches are kept in memory. A follower that needs older ones gets a snapshot of the
 /// image, which is never older than the batches. The snapshot is sent in parts, because a large
-/// cluster's metadata do not fit into one message.
+/// cluster's metadata does not fit into one message.
 public final class MetadataFeed implements CommitListener, LeadershipListener {
   /// The number of records in memory, unless a larger snapshot is being sent. A follower that lags
   /// further gets a snapshot.

@@ -29,7 +29,7 @@ final class GroupRow {
   /// Stands for a lag that the partition leader has not reported.
   static final long UNKNOWN = -1;
 
-  /// How many positions are looked up together.
+  /// How many committed offsets have their backlog looked up in one call.
   private static final int LOOK_UPS = 2_000;
 
   /// The offsets of the group in a topic.
@@ -91,7 +91,7 @@ final class GroupRow {
   private LagVerdict.Cause cause = LagVerdict.Cause.NOT_KNOWN_YET;
   private @Nullable LookBack<Progress> progress;
 
-  /// Looks up the backlogs at positions.
+  /// Looks up the backlog of each partition from a given offset.
   interface LookUp {
     Map<Backlogs.Position, Backlog> of(Collection<Backlogs.Position> positions)
         throws InterruptedException;
@@ -129,8 +129,8 @@ final class GroupRow {
     return 1L + group.history().counts().size() + (long) OF_TOPIC * group.offsets().size();
   }
 
-  /// The position to look up for an offset. A sum needs only the end of the log, which takes no
-  /// read.
+  /// The position to look up for an offset. Without per-partition detail only the log end offset is
+  /// needed, which takes no disk read.
   static Backlogs.Position position(
       String topic, OffsetFetchResponsePartitions offset, boolean isDetailed) {
     return new Backlogs.Position(

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The consumers of one quota whose last fetch was returned without records, in the order in which
-/// they were first throttled. A fetch is served only if the quota also covers the consumers ahead
-/// of it. Otherwise consumers fall into a rhythm that always starves the same one. Safe for use by
-/// several tasks.
+/// The throttled consumers that share one quota, in the order in which they were first throttled. A
+/// fetch is served only if the quota also covers the consumers ahead of it. Otherwise consumers
+/// fall into a rhythm that always starves the same one. Safe for use by several tasks.
 final class FetchQueue {
-  /// Further consumers wait behind these, in no order.
+  /// The length limit of the queue. Further consumers are served after the queued ones, in any
+  /// order.
   private static final int MAX_WAITING = 1_000;
 
   /// How long a consumer keeps its position in the queue after it was due to fetch again.
@@ -32,7 +32,7 @@ final class FetchQueue {
 
   /// Charges a fetch if it is its connection's turn. Otherwise returns when to retry.
   ///
-  /// @param tolerance the debt up to which fetches are served
+  /// @param tolerance how far the quota may be overdrawn, as the time needed to pay that back
   Optional<Duration> take(
       Meter meter, Net.Endpoint connection, long bytes, Duration tolerance, Duration maxPause) {
     lock.lock();
@@ -40,7 +40,8 @@ final class FetchQueue {
       waiting.values().removeIf(place -> clock.isPast(place.end()));
       Duration debt = meter.debt();
       Duration turn = debt.plus(meter.cost((double) bytesAhead(connection)));
-      // Without debt the quota would go unused: those ahead are late, or gone.
+      // Without debt, serve out of turn: the consumers ahead are late or gone, and the quota would
+      // go unused.
       if (debt.isZero() || turn.compareTo(tolerance) <= 0) {
         waiting.remove(connection);
         meter.take((double) bytes);

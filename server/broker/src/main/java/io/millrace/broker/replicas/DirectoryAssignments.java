@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reports to the controller which log directory holds a replica, if the metadata name another
+/// Reports to the controller which log directory holds a replica, if the metadata names another
 /// (KIP-858). One AssignReplicasToDirs request is in flight at a time, with all changes that arose
 /// during the previous one. The controller writes the directories into the metadata.
 public final class DirectoryAssignments implements Closeable {

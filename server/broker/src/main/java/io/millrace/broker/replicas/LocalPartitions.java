@@ -65,7 +65,7 @@ public final class LocalPartitions implements ImageListener {
 
   /// The storage of replicas.
   ///
-  /// @param assignments notifies the controller of replicas that are not where the metadata say
+  /// @param assignments notifies the controller of replicas that are not where the metadata says
   /// @param moves replicas that are being moved to another directory
   public record Storage(
       LogDirectories directories, DirectoryAssignments assignments, ReplicaMoves moves) {}
@@ -372,7 +372,7 @@ public final class LocalPartitions implements ImageListener {
     };
   }
 
-  /// The directory of a replica that is in use. If the metadata name another and the replica was
+  /// The directory of a replica that is in use. If the metadata names another and the replica was
   /// moved there, this swaps the logs.
   private LogDirectory home(TopicPartition name, Replica replica, Uuid assigned) {
     PartitionLog log = replica.log();

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// Moves replicas between the log directories of this broker (KIP-113, KIP-858).
 ///
 /// One task copies the logs, a piece of each in turn. When a copy has caught up, the controller is
-/// notified that the replica is in the new directory. When the metadata say the same,
+/// notified that the replica is in the new directory. When the metadata says the same,
 /// [LocalPartitions] ends the role of the replica and replaces the log with the copy ([#finish]).
 /// So the metadata never name a directory without the log or a copy of it. The change also gives
 /// the partition a new epoch, which invalidates older proposals of its leader.
@@ -162,7 +162,7 @@ public final class ReplicaMoves implements Closeable {
     return begun;
   }
 
-  /// The directory that the metadata name for this broker's replica, zero if there is none. Empty
+  /// The directory that the metadata names for this broker's replica, zero if there is none. Empty
   /// if the partition does not exist.
   private Optional<Uuid> named(TopicPartition partition) {
     return metadata

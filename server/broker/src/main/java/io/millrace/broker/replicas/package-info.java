@@ -1,4 +1,4 @@
-/// The replicas on this broker: opened, led, followed, moved and deleted as the metadata say.
+/// The replicas on this broker: opened, led, followed, moved and deleted as the metadata says.
 @NullMarked
 package io.millrace.broker.replicas;
 

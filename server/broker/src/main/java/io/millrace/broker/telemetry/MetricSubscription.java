@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /// The metrics that a client is asked to push, from the subscriptions that match it (KIP-714).
 ///
-/// @param metrics prefixes of their names; none if the client is to push nothing
+/// @param metrics prefixes of metric names; empty if the client is to push nothing
 record MetricSubscription(List<String> metrics, int intervalMs) {
   private static final String ALL = "*";
   private static final int DEFAULT_INTERVAL_MS = 300_000;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class TelemetryHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryHandlers.class);
 
-  /// The metrics of clients take at most this part of the heap.
+  /// The metrics of clients take at most the heap size divided by this.
   private static final int HEAP_SHARE = 32;
 
   private final Host host;

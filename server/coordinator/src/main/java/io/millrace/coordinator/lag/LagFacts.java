@@ -9,7 +9,7 @@ import java.util.Optional;
 ///
 /// @param isReadFromOutside whether non-members commit offsets for it
 /// @param dropouts the last members that dropped out
-/// @param partitions those for which it has committed offsets
+/// @param partitions the partitions for which the group has committed offsets
 /// @param speed empty for the first sample
 /// @param nowMs milliseconds since the epoch
 public record LagFacts(

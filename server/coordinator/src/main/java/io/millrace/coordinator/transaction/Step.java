@@ -7,7 +7,7 @@ sealed interface Step<A> {
 
   record Changed<A>(Transaction next, A answer) implements Step<A> {}
 
-  /// The request keeps waiting after the change.
+  /// The transaction changes, but the request is not answered yet: it waits and is decided again.
   record ChangedFirst<A>(Transaction next) implements Step<A> {}
 
   /// The request must wait until the ending transaction is complete.

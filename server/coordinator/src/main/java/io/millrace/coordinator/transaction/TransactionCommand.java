@@ -125,7 +125,7 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
 
   /// Lists the transactions that a ListTransactions asks for.
   ///
-  /// @param pattern that transactional ids have to match as a whole
+  /// @param pattern a regular expression that must match the whole transactional id
   record ListAll(ListTransactionsRequest request, @Nullable Pattern pattern)
       implements TransactionCommand<List<ListTransactionsResponse.TransactionState>> {
     @Override

@@ -35,7 +35,7 @@ public enum TransactionState {
     return id;
   }
 
-  /// As tools show it.
+  /// The name that Kafka's tools show.
   public String title() {
     return title;
   }
@@ -77,7 +77,7 @@ public enum TransactionState {
     };
   }
 
-  /// The legal transitions.
+  /// Whether the transition from `previous` to this state is legal.
   boolean mayFollow(TransactionState previous) {
     return switch (this) {
       case EMPTY -> previous.isIdle();

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The settings of a consumer, share or streams group. Where a group has no value, a broker setting
-/// with another name provides the default. The broker also has limits for the values of groups:
+/// with another name provides the default. Broker settings also limit a group's values:
 /// `group.consumer.max.session.timeout.ms` is the maximum of `consumer.session.timeout.ms`.
 public final class GroupConfigs {
   private static final ConfigTable TABLE = OtherConfigs.group();

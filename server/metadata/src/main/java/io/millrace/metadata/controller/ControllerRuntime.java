@@ -191,7 +191,7 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
     return offset;
   }
 
-  /// The commit times of this node as leader.
+  /// How long this node's appends took to commit while it was the active controller.
   public CommitTimes commits() {
     return commits;
   }

@@ -1,4 +1,4 @@
-/// The metadata log: the port [MetadataLog], and its single-node implementation.
+/// The metadata log: the interface [MetadataLog], and its single-node implementation.
 @NullMarked
 package io.millrace.metadata.log;
 

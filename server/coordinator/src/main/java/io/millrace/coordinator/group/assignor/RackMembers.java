@@ -4,14 +4,15 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the least loaded member that is in the rack of a replica. A group has few racks, so that
-/// takes far less than looking at every member.
+/// Finds the least loaded member that is in the rack of a replica. A group has few racks, so one
+/// heap per rack is far cheaper than scanning every member.
 final class RackMembers {
   private final Layout layout;
   private final int[] loads;
   private final TreeMap<String, MemberHeap> byRack = new TreeMap<>();
 
-  /// @param loads of all members, by number; they may only grow between calls of [#fill]
+  /// @param loads the partition count of each member, by member index; the counts may only grow
+  ///   between calls of [#fill]
   RackMembers(Layout layout, int[] loads) {
     this.layout = layout;
     this.loads = loads;
@@ -42,7 +43,7 @@ final class RackMembers {
         });
   }
 
-  /// -1 if no member is in a rack of the partition.
+  /// Returns the member's index, or -1 if no member shares a rack with a replica of the partition.
   int leastLoaded(int topic, int partition) {
     int best = -1;
     for (String rack : layout.racks(topic, partition)) {

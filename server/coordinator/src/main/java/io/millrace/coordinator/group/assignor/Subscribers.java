@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The input of an [Assignor]: the members of a group and the topics to which they subscribe.
 ///
 /// @param members by id
-/// @param topics that exist; members may subscribe to others too, which are ignored
+/// @param topics the topics that exist; members may subscribe to others too, which are ignored
 public record Subscribers(SortedMap<String, Member> members, SortedMap<Uuid, Topic> topics) {
 
   /// A member, with the properties on which its assignment depends.

@@ -21,7 +21,8 @@ final class ConsumerSizes {
 
   private static final int TOPIC_BYTES = 220;
 
-  /// A name that a regular expression has matched. It is shared, unless it was loaded.
+  /// A topic name that a regular expression has matched. The string is shared with the metadata,
+  /// unless it was loaded from the log.
   private static final int MATCH_BYTES = 80;
 
   private ConsumerSizes() {}

@@ -5,7 +5,7 @@ import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/// Converts groups between protocols online.
+/// Converts a group between the classic and the consumer protocol (KIP-848) while it has members.
 public interface ProtocolChanges {
   /// Whether a group is a classic group. No other kind can become a consumer group, even if it is
   /// empty: it may have state elsewhere, as a share group has (KIP-932).
@@ -18,7 +18,7 @@ public interface ProtocolChanges {
   /// Replaces a consumer group by a classic group if all its members speak the classic protocol.
   /// Returns null if the group stays a consumer group.
   ///
-  /// @param written the group according to the log
-  /// @param next the group with its future members
+  /// @param written the group as stored in the log
+  /// @param next the group after the pending membership change
   @Nullable ConsumerDraft toClassicGroup(ConsumerGroup written, ConsumerGroup next, Now now);
 }
