@@ -137,7 +137,7 @@ await page.getByRole('button', { name: 'Delete user alice' }).waitFor({ state: '
 await fill('Principal; * for all', 'alice');
 await fill('Resource', 'topic:orders');
 await button('Allow');
-await message('access rules');
+await message('creating ACLs');
 
 // The topic is deleted.
 await page.getByRole('link', { name: 'Topics' }).click();

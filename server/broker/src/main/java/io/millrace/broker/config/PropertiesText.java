@@ -56,7 +56,7 @@ public final class PropertiesText {
       boolean isComment = line.startsWith("#") || line.startsWith("!");
       if (!isComment && line.chars().anyMatch(letter -> letter > 0x7f)) {
         throw new InvalidConfigException(
-            "a letter that is not UTF-8: save the file as UTF-8, or write the letter as \\uXXXX ("
+            "a character that is not UTF-8: save the file as UTF-8, or write the character as \\uXXXX ("
                 + fileName
                 + ":"
                 + (i + 1)

@@ -16,7 +16,7 @@ import java.util.List;
 /// Handles the ACL APIs as Kafka does without an authorizer: security is disabled. Tools that read
 /// ACLs, as MirrorMaker constantly does, continue without them.
 final class DisabledAclHandlers {
-  private static final String WHY = "there is no access control: everybody may do everything";
+  private static final String WHY = "no authorizer is configured, so every operation is allowed";
 
   private DisabledAclHandlers() {}
 
