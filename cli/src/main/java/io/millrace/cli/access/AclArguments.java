@@ -1,7 +1,7 @@
 package io.millrace.cli.access;
 
 import io.millrace.client.admin.AccessRule;
-import io.millrace.ops.acl.AclWords;
+import io.millrace.ops.acl.AclSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -33,6 +33,6 @@ final class AclArguments {
 
   /// Throws `IllegalArgumentException` with a message for the user.
   List<AccessRule> rules() {
-    return AclWords.acls(user, operations, resources, host, !isDenied);
+    return AclSyntax.acls(user, operations, resources, host, !isDenied);
   }
 }

@@ -3,7 +3,7 @@ package io.millrace.cli.access;
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
-import io.millrace.ops.acl.AclWords;
+import io.millrace.ops.acl.AclSyntax;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import picocli.CommandLine.Command;
@@ -27,15 +27,15 @@ final class AclList extends ClientCommand {
   public int run(Client client, PrintWriter out) {
     Rows rows = new Rows("user", "permission", "operation", "resource", "host");
     client.admin().accessRules().list().stream()
-        .filter(rule -> user.isEmpty() || rule.principal().equals(AclWords.principal(user)))
+        .filter(rule -> user.isEmpty() || rule.principal().equals(AclSyntax.principal(user)))
         .sorted(Comparator.comparing(AccessRule::principal).thenComparing(AccessRule::toString))
         .forEach(
             rule ->
                 rows.add(
                     rule.principal(),
                     rule.isAllowed() ? "may" : "may not",
-                    AclWords.word(rule.operation()),
-                    AclWords.describe(rule),
+                    AclSyntax.word(rule.operation()),
+                    AclSyntax.describe(rule),
                     rule.host()));
     rows.print(out, output);
     return OK;

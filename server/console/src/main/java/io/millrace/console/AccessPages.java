@@ -3,7 +3,7 @@ package io.millrace.console;
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
 import io.millrace.ops.acl.AclDecision;
-import io.millrace.ops.acl.AclWords;
+import io.millrace.ops.acl.AclSyntax;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.util.List;
@@ -28,8 +28,8 @@ final class AccessPages {
           new JsonLine()
               .put("user", rule.principal())
               .put("isAllowed", rule.isAllowed())
-              .put("operation", AclWords.word(rule.operation()))
-              .put("resource", AclWords.describe(rule))
+              .put("operation", AclSyntax.word(rule.operation()))
+              .put("resource", AclSyntax.describe(rule))
               .put("host", rule.host()));
     }
   }
@@ -43,7 +43,7 @@ final class AccessPages {
 
   /// Returns the ACLs that a form describes.
   static List<AccessRule> named(Parameters given) {
-    return AclWords.acls(
+    return AclSyntax.acls(
         given.text("user"),
         given.text("operation"),
         List.of(given.text("resource")),

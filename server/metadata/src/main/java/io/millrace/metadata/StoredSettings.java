@@ -48,10 +48,10 @@ public final class StoredSettings {
 
   private static SortedMap<String, String> validationErrors(
       ConfigTable table, SortedMap<String, String> settings) {
-    TreeMap<String, String> complaints = new TreeMap<>();
+    TreeMap<String, String> violations = new TreeMap<>();
     settings.forEach(
         (name, value) ->
-            table.validationError(name, value).ifPresent(why -> complaints.put(name, why)));
-    return complaints;
+            table.validationError(name, value).ifPresent(why -> violations.put(name, why)));
+    return violations;
   }
 }

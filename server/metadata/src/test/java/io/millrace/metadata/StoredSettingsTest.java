@@ -49,7 +49,7 @@ final class StoredSettingsTest {
     ClusterImage image = with(ConfigResource.ALL_BROKERS, name, value);
     Config started = started("log.roll.hours", "5");
     assertThat(StoredSettings.validationErrors(started, image, ConfigResource.ALL_BROKERS))
-        .hasEntrySatisfying(name, complaint -> assertThat(complaint).contains(why));
+        .hasEntrySatisfying(name, violation -> assertThat(violation).contains(why));
     Config effective = SharedSettings.ofAllBrokers(started, image);
     assertThat(effective.given()).isEqualTo(started.given());
     assertThat(TopicConfigs.effective(effective, Map.of()).get(TopicKeys.SEGMENT_MS))

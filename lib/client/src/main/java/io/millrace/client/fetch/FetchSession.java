@@ -38,15 +38,18 @@ final class FetchSession {
   /// @param leaderEpoch lets the leader detect that the client's metadata differs from its own
   /// @param maxBytes the partition's size limit for one response
   private record Requested(
-      PartitionFeed feed, PartitionFeed.FetchPosition place, int leaderEpoch, int maxBytes) {
+      PartitionFeed feed,
+      PartitionFeed.FetchPosition fetchPosition,
+      int leaderEpoch,
+      int maxBytes) {
     static Requested of(PartitionFeed feed, ClusterView cluster) {
-      PartitionFeed.FetchPosition place = feed.place();
+      PartitionFeed.FetchPosition fetchPosition = feed.fetchPosition();
       TopicView topic = cluster.topic(feed.partition().topic());
       int leaderEpoch =
-          topic == null || !topic.id().equals(place.topic()) || feed.preferredNode() >= 0
+          topic == null || !topic.id().equals(fetchPosition.topic()) || feed.preferredNode() >= 0
               ? -1
               : topic.partition(feed.partition().partition()).leaderEpoch();
-      return new Requested(feed, place, leaderEpoch, feed.maxFetchBytes());
+      return new Requested(feed, fetchPosition, leaderEpoch, feed.maxFetchBytes());
     }
 
     /// Whether an earlier request already gave the broker these parameters. A new feed for the same
@@ -56,15 +59,15 @@ final class FetchSession {
           && before.feed.equals(feed)
           && before.leaderEpoch == leaderEpoch
           && before.maxBytes == maxBytes
-          && before.place.equals(place);
+          && before.fetchPosition.equals(fetchPosition);
     }
 
     boolean isOfSameTopic(@Nullable Requested other) {
-      return other != null && other.place.topic().equals(place.topic());
+      return other != null && other.fetchPosition.topic().equals(fetchPosition.topic());
     }
 
     TopicIdentity topic() {
-      return new TopicIdentity(feed.partition().topic(), place.topic());
+      return new TopicIdentity(feed.partition().topic(), fetchPosition.topic());
     }
 
     int index() {
@@ -103,9 +106,9 @@ final class FetchSession {
   private static FetchPartition partition(Requested asked) {
     return FetchPartition.builder()
         .partition(asked.index())
-        .fetchOffset(asked.place.position())
+        .fetchOffset(asked.fetchPosition.position())
         .currentLeaderEpoch(asked.leaderEpoch)
-        .lastFetchedEpoch(asked.place.epoch())
+        .lastFetchedEpoch(asked.fetchPosition.epoch())
         .partitionMaxBytes(asked.maxBytes)
         .build();
   }
@@ -115,7 +118,7 @@ final class FetchSession {
   List<PartitionFeed> named() {
     List<PartitionFeed> feeds = new ArrayList<>();
     for (Requested each : named) {
-      if (each.feed.place().equals(each.place)) {
+      if (each.feed.fetchPosition().equals(each.fetchPosition)) {
         feeds.add(each.feed);
       }
     }
@@ -126,13 +129,15 @@ final class FetchSession {
   /// feed has moved or was replaced.
   @Nullable PartitionFeed feed(TopicPartition partition) {
     Requested last = asked.get(partition);
-    return last == null || last.feed.isClosed() || !last.feed.place().equals(last.place)
+    return last == null
+            || last.feed.isClosed()
+            || !last.feed.fetchPosition().equals(last.fetchPosition)
         ? null
         : last.feed;
   }
 
   private List<FetchTopic> topics(List<Requested> wanted) {
-    wanted.forEach(each -> names.put(each.place.topic(), each.feed.partition().topic()));
+    wanted.forEach(each -> names.put(each.fetchPosition.topic(), each.feed.partition().topic()));
     return ByTopic.list(
         wanted,
         Requested::topic,

@@ -108,7 +108,7 @@ public final class Fetcher implements Closeable {
             feeds.add(new PartitionFeed(partition, offset, ahead, sinks.apply(partition))));
     feeds.forEach(feed -> feed.moveTo(feed.position(), epochs.getOrDefault(feed.partition(), -1)));
     open.addAll(feeds);
-    place(feeds);
+    routeToNodes(feeds);
     return feeds;
   }
 
@@ -118,7 +118,7 @@ public final class Fetcher implements Closeable {
     feed.close();
   }
 
-  private void place(List<PartitionFeed> feeds) {
+  private void routeToNodes(List<PartitionFeed> feeds) {
     Map<Integer, List<PartitionFeed>> byNode = new TreeMap<>();
     for (PartitionFeed feed : feeds) {
       if (endIfUnusable(feed)) {
@@ -192,13 +192,13 @@ public final class Fetcher implements Closeable {
             () -> {
               cluster.host().clock().sleep(cluster.pause(1));
               left.forEach(this::reportMissingLeader);
-              place(left);
+              routeToNodes(left);
             });
   }
 
   private void reportMissingLeader(PartitionFeed feed) {
     if (!feed.isClosed() && cluster.metadata().view().leader(feed.partition()) == null) {
-      feed.trouble(cluster.observation()).retry("it has no leader, or does not exist", null);
+      feed.retries(cluster.observation()).retry("it has no leader, or does not exist", null);
     }
   }
 
@@ -217,7 +217,7 @@ public final class Fetcher implements Closeable {
           || error == ErrorCode.FENCED_LEADER_EPOCH
           || error == ErrorCode.UNKNOWN_TOPIC_ID
           || error == ErrorCode.UNKNOWN_SERVER_ERROR) {
-        feed.trouble(cluster.observation()).retry(error.toString(), null);
+        feed.retries(cluster.observation()).retry(error.toString(), null);
         feed.preferLeader();
         cluster.metadata().refresh();
         placeLater(List.of(feed));
@@ -235,7 +235,7 @@ public final class Fetcher implements Closeable {
         placeLater(List.of(feed));
       } else {
         feed.deliver(Chunk.damaged(feed, feed.position(), damage), -1);
-        place(List.of(feed));
+        routeToNodes(List.of(feed));
       }
     }
 
@@ -243,20 +243,20 @@ public final class Fetcher implements Closeable {
     public void prefer(PartitionFeed feed, int node) {
       feed.prefer(node, cluster.host().clock().deadlineIn(REPLICA_LEASE));
       watchReplicas();
-      place(List.of(feed));
+      routeToNodes(List.of(feed));
     }
 
     @Override
     public void leave(PartitionFeed feed) {
       feed.preferLeader();
-      place(List.of(feed));
+      routeToNodes(List.of(feed));
     }
 
     @Override
     public void unreachable(List<PartitionFeed> feeds, @Nullable IOException cause) {
       if (!isClosed) {
         if (cause != null) {
-          feeds.forEach(feed -> feed.trouble(cluster.observation()).retry(cause));
+          feeds.forEach(feed -> feed.retries(cluster.observation()).retry(cause));
         }
         cluster.metadata().refresh();
         feeds.forEach(feed -> feed.preferLeader());
@@ -287,7 +287,7 @@ public final class Fetcher implements Closeable {
       feed.moveTo(offset, -1);
       reportReset(feed.partition(), from, offset);
       feed.sink().moved(feed, from, offset);
-      place(List.of(feed));
+      routeToNodes(List.of(feed));
     } catch (ClientException e) {
       feed.sink().fail(e);
     }

@@ -129,7 +129,7 @@ final class NodeFetcher implements Closeable {
           leaveStaleReplica(wanted);
         } else if (refusals++ > 0) {
           String reason = ErrorCode.forCode(response.errorCode()).toString();
-          wanted.forEach(feed -> feed.trouble(cluster.observation()).retry(reason, null));
+          wanted.forEach(feed -> feed.retries(cluster.observation()).retry(reason, null));
           // Back off: if only the session had been lost, the second request would have succeeded.
           cluster.host().clock().sleep(cluster.pause(refusals));
         }
@@ -210,7 +210,7 @@ final class NodeFetcher implements Closeable {
             .add(FetchRequest.builder(), wanted, cluster.metadata().view())
             .maxWaitMs((int) wait.toMillis())
             .minBytes(1)
-            .maxBytes(ahead.atOnce())
+            .maxBytes(ahead.maxResponseBytes())
             .isolationLevel((byte) (settings.committedOnly() ? 1 : 0))
             .rackId(settings.rack())
             .build();
@@ -260,7 +260,7 @@ final class NodeFetcher implements Closeable {
           .metadata()
           .note(
               feed.partition(),
-              feed.place().topic(),
+              feed.fetchPosition().topic(),
               data.currentLeader().leaderId(),
               data.currentLeader().leaderEpoch());
     }
@@ -301,12 +301,12 @@ final class NodeFetcher implements Closeable {
   }
 
   private void deliver(PartitionFeed feed, PartitionData data, ByteBuffer bytes) {
-    PartitionFeed.FetchPosition place = feed.place();
+    PartitionFeed.FetchPosition from = feed.fetchPosition();
     ValidBatches intact =
         ValidBatches.of(
             bytes,
             new ValidBatches.Position(
-                place.position(), feed.isBetweenBatches(), data.highWatermark()));
+                from.position(), feed.isBetweenBatches(), data.highWatermark()));
     if (intact.damage() != null) {
       remove(feed);
       owner.damaged(feed, intact.damage());
@@ -319,7 +319,7 @@ final class NodeFetcher implements Closeable {
             feed,
             intact.bytes(),
             aborted == null ? List.of() : aborted,
-            place.position(),
+            from.position(),
             intact.next(),
             null),
         epoch(feed, intact.epoch()));

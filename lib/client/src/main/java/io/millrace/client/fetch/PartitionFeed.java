@@ -18,7 +18,7 @@ public final class PartitionFeed {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private FetchPosition place;
+  private FetchPosition fetchPosition;
 
   /// Whether a broker has confirmed the current topic id.
   @GuardedBy("lock")
@@ -38,7 +38,7 @@ public final class PartitionFeed {
 
   /// The number of consecutive responses with corrupt data.
   @GuardedBy("lock")
-  private int damages;
+  private int corruptResponses;
 
   /// The preferred read replica; -1 to fetch from the leader.
   private volatile int preferredNode = -1;
@@ -52,7 +52,7 @@ public final class PartitionFeed {
   /// The end offset for this reader at the last fetch; -1 before the first.
   private volatile long end = -1;
 
-  private volatile @Nullable RetryTracker trouble;
+  private volatile @Nullable RetryTracker retries;
 
   private volatile boolean isClosed;
 
@@ -65,7 +65,7 @@ public final class PartitionFeed {
   PartitionFeed(TopicPartition partition, long position, ReadAhead ahead, Sink sink) {
     this.partition = partition;
     this.ahead = ahead;
-    this.place = new FetchPosition(Uuid.ZERO, position, -1);
+    this.fetchPosition = new FetchPosition(Uuid.ZERO, position, -1);
     this.sink = sink;
   }
 
@@ -75,18 +75,18 @@ public final class PartitionFeed {
 
   /// Returns the next offset to fetch.
   public long position() {
-    return place().position;
+    return fetchPosition().position;
   }
 
   /// Returns the id of the topic being fetched; zero while unknown.
   public Uuid topic() {
-    return place().topic;
+    return fetchPosition().topic;
   }
 
-  FetchPosition place() {
+  FetchPosition fetchPosition() {
     lock.lock();
     try {
-      return place;
+      return fetchPosition;
     } finally {
       lock.unlock();
     }
@@ -98,19 +98,19 @@ public final class PartitionFeed {
   void follow(Uuid topic) {
     lock.lock();
     try {
-      if (topic.isZero() || topic.equals(place.topic)) {
+      if (topic.isZero() || topic.equals(fetchPosition.topic)) {
         return;
       }
       if (before != null && topic.equals(before.topic)) {
-        place = before;
+        fetchPosition = before;
         before = null;
         isConfirmed = true;
       } else if (isConfirmed) {
-        before = place;
-        place = new FetchPosition(topic, 0, -1);
+        before = fetchPosition;
+        fetchPosition = new FetchPosition(topic, 0, -1);
         isConfirmed = false;
       } else {
-        place = new FetchPosition(topic, place.position, place.epoch);
+        fetchPosition = new FetchPosition(topic, fetchPosition.position, fetchPosition.epoch);
       }
     } finally {
       lock.unlock();
@@ -188,20 +188,20 @@ public final class PartitionFeed {
 
   /// Whether the position is a batch boundary.
   boolean isBetweenBatches() {
-    return !isAtStart && place().epoch >= 0;
+    return !isAtStart && fetchPosition().epoch >= 0;
   }
 
-  RetryTracker trouble(Observation observation) {
-    RetryTracker known = trouble;
+  RetryTracker retries(Observation observation) {
+    RetryTracker known = retries;
     if (known == null) {
       known = observation.retryTracker("fetching " + partition);
-      trouble = known;
+      retries = known;
     }
     return known;
   }
 
   void endTrouble() {
-    RetryTracker known = trouble;
+    RetryTracker known = retries;
     if (known != null) {
       known.end();
     }
@@ -211,7 +211,7 @@ public final class PartitionFeed {
   void moveTo(long offset, int leaderEpoch) {
     lock.lock();
     try {
-      place = new FetchPosition(place.topic, offset, leaderEpoch);
+      fetchPosition = new FetchPosition(fetchPosition.topic, offset, leaderEpoch);
     } finally {
       lock.unlock();
     }
@@ -221,7 +221,7 @@ public final class PartitionFeed {
   int countDamage() {
     lock.lock();
     try {
-      return ++damages;
+      return ++corruptResponses;
     } finally {
       lock.unlock();
     }
@@ -234,9 +234,9 @@ public final class PartitionFeed {
       if (isClosed) {
         return;
       }
-      place = new FetchPosition(place.topic, chunk.next(), leaderEpoch);
+      fetchPosition = new FetchPosition(fetchPosition.topic, chunk.next(), leaderEpoch);
       isAtStart = false;
-      damages = 0;
+      corruptResponses = 0;
       held += chunk.bytes().remaining();
       ahead.take(chunk.bytes().remaining());
     } finally {

@@ -53,7 +53,7 @@ final class ReadAhead {
   }
 
   /// Returns the size limit for a whole response. Several brokers may respond at the same time.
-  int atOnce() {
+  int maxResponseBytes() {
     return Math.clamp(Math.min(limit - held.get(), limit / 4), MIN_PER_PARTITION, MAX_AT_ONCE);
   }
 

@@ -26,16 +26,16 @@ record ValidBatches(ByteBuffer bytes, long next, int epoch, @Nullable Damage dam
   /// @param end the partition's end offset just before the broker read; -1 if not reported
   record Position(long from, boolean isBetween, long end) {}
 
-  static ValidBatches of(ByteBuffer bytes, Position place) {
+  static ValidBatches of(ByteBuffer bytes, Position expected) {
     BatchCursor batch = RecordBatches.over(bytes);
-    Position now = place;
+    Position now = expected;
     int epoch = -1;
     int size = 0;
     String problem = null;
     while (problem == null && batch.next()) {
       problem = problem(batch, now);
       if (problem == null) {
-        now = new Position(batch.nextOffset(), true, place.end);
+        now = new Position(batch.nextOffset(), true, expected.end);
         epoch = batch.partitionLeaderEpoch();
         size += batch.sizeInBytes();
       }
@@ -55,55 +55,59 @@ record ValidBatches(ByteBuffer bytes, long next, int epoch, @Nullable Damage dam
           };
     }
     return new ValidBatches(
-        ByteBuffer.allocate(0), place.from, -1, new Damage(problem, nextIntact(bytes, place)));
+        ByteBuffer.allocate(0),
+        expected.from,
+        -1,
+        new Damage(problem, nextIntact(bytes, expected)));
   }
 
   /// Returns why a batch cannot be the next one, or null if it can.
-  private static @Nullable String problem(BatchCursor batch, Position place) {
+  private static @Nullable String problem(BatchCursor batch, Position expected) {
     if (!batch.isCrcValid()) {
       return "has a batch with a wrong checksum";
     }
     // Allow for records appended after the broker sampled the end offset: they are in this batch.
     long span = batch.lastOffsetDelta() + 1L;
     boolean isPossible =
-        batch.nextOffset() > place.from
-            && (!place.isBetween || batch.baseOffset() >= place.from)
-            && (place.end < 0 || batch.nextOffset() <= Math.max(place.end, place.from) + span)
-            && !isContradicted(batch, place);
+        batch.nextOffset() > expected.from
+            && (!expected.isBetween || batch.baseOffset() >= expected.from)
+            && (expected.end < 0
+                || batch.nextOffset() <= Math.max(expected.end, expected.from) + span)
+            && !isContradicted(batch, expected);
     return isPossible ? null : "has a batch with the wrong offset " + batch.baseOffset();
   }
 
   /// Whether a batch skips offsets and thereby overlaps the valid batch after it.
-  private static boolean isContradicted(BatchCursor batch, Position place) {
-    if (batch.baseOffset() <= place.from) {
+  private static boolean isContradicted(BatchCursor batch, Position expected) {
+    if (batch.baseOffset() <= expected.from) {
       return false;
     }
     BatchCursor behind = RecordBatches.over(batch.buffer());
     return behind.moveTo(batch.position() + batch.sizeInBytes()) == BatchStatus.COMPLETE
         && behind.baseOffset() < batch.nextOffset()
-        && behind.baseOffset() > place.from
+        && behind.baseOffset() > expected.from
         && behind.isCrcValid();
   }
 
   /// Returns the offset of the next valid batch. If there is none, returns the next offset: the
   /// broker's index may lead past the corruption.
-  private static long nextIntact(ByteBuffer bytes, Position place) {
+  private static long nextIntact(ByteBuffer bytes, Position expected) {
     BatchCursor batch = RecordBatches.over(bytes);
     // Try the length field first, because a scan can mistake a batch's payload for a batch.
-    if (batch.next() && isIntact(batch, batch.position() + batch.sizeInBytes(), place)) {
+    if (batch.next() && isIntact(batch, batch.position() + batch.sizeInBytes(), expected)) {
       return batch.baseOffset();
     }
     for (int at = bytes.position() + 1; at < bytes.limit(); at++) {
-      if (isIntact(batch, at, place)) {
+      if (isIntact(batch, at, expected)) {
         return batch.baseOffset();
       }
     }
-    return place.from + 1;
+    return expected.from + 1;
   }
 
-  private static boolean isIntact(BatchCursor batch, int at, Position place) {
+  private static boolean isIntact(BatchCursor batch, int at, Position expected) {
     return batch.moveTo(at) == BatchStatus.COMPLETE
-        && batch.baseOffset() > place.from
-        && problem(batch, place) == null;
+        && batch.baseOffset() > expected.from
+        && problem(batch, expected) == null;
   }
 }

@@ -73,10 +73,10 @@ public record OAuthSettings(
           "%s: option %s is for a validator that this version does not have. Tokens are checked by the settings sasl.oauthbearer.*"
               .formatted(origin, option));
     }
-    Optional<String> complaint =
+    Optional<String> violation =
         option.startsWith("ssl.") ? Protection.validationError(option, value) : Optional.empty();
-    if (complaint.isPresent()) {
-      throw new InvalidConfigException(origin + ": option " + complaint.get());
+    if (violation.isPresent()) {
+      throw new InvalidConfigException(origin + ": option " + violation.get());
     }
   }
 

@@ -87,10 +87,10 @@ public final class ServerProperties {
   }
 
   private static void checkProtection(String name, String value) {
-    Optional<String> complaint = Protection.validationError(name, value);
-    if (complaint.isPresent()) {
+    Optional<String> violation = Protection.validationError(name, value);
+    if (violation.isPresent()) {
       throw new InvalidConfigException(
-          complaint.get() + ". Remove the setting if the broker may run without");
+          violation.get() + ". Remove the setting if the broker may run without");
     }
   }
 
@@ -228,9 +228,9 @@ public final class ServerProperties {
   }
 
   /// Returns an error about the value of a setting. Not for secrets: it shows the value.
-  InvalidConfigException invalidValue(ConfigKey<?> key, String complaint) {
+  InvalidConfigException invalidValue(ConfigKey<?> key, String violation) {
     return errorAt(
-        key.name(), key + ": '" + config.findText(key.name()).orElse("") + "' " + complaint);
+        key.name(), key + ": '" + config.findText(key.name()).orElse("") + "' " + violation);
   }
 
   /// Returns an error whose message says where the name was set.

@@ -36,7 +36,7 @@ public final class GroupMetrics implements DetailedSource {
 
   private GroupSurvey survey(Exposition page) {
     return new GroupSurvey(
-        groups, backlogs, clock, GroupRow.OF_PARTITION + page.namesOf(LAG).size() - 1);
+        groups, backlogs, clock, GroupRow.SERIES_PER_PARTITION + page.namesOf(LAG).size() - 1);
   }
 
   @Override

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// A snapshot of the metrics of one group. It takes less heap than the group does.
 final class GroupRow {
   /// The number of series per partition, and per topic.
-  static final int OF_PARTITION = 3;
+  static final int SERIES_PER_PARTITION = 3;
 
-  static final int OF_TOPIC = 2;
+  static final int SERIES_PER_TOPIC = 2;
 
   /// Stands for a lag that the partition leader has not reported.
   static final long UNKNOWN = -1;
@@ -126,7 +126,7 @@ final class GroupRow {
 
   /// The maximum number of series of a group, excluding per-partition series.
   static long summarySeries(GroupStatus group) {
-    return 1L + group.history().counts().size() + (long) OF_TOPIC * group.offsets().size();
+    return 1L + group.history().counts().size() + (long) SERIES_PER_TOPIC * group.offsets().size();
   }
 
   /// The position to look up for an offset. Without per-partition detail only the log end offset is

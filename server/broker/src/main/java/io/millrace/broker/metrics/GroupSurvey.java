@@ -78,7 +78,7 @@ final class GroupSurvey {
   }
 
   private static long summarySeries(GroupCounts counts) {
-    return counts.groups() + counts.causes() + GroupRow.OF_TOPIC * counts.topics();
+    return counts.groups() + counts.causes() + GroupRow.SERIES_PER_TOPIC * counts.topics();
   }
 
   Result run(long maxSeries, Map<String, GroupRow> before) throws InterruptedException {

@@ -57,15 +57,15 @@ final class BrokerRules {
   /// Throws [InvalidConfigException] if a broker cannot be started with the settings.
   static void check(Config config) {
     for (Map.Entry<String, String> each : config.given().entrySet()) {
-      Optional<String> complaint = TopicConfigs.validationError(each.getKey(), each.getValue());
-      if (complaint.isPresent()) {
-        throw new InvalidConfigException(each.getKey() + ": " + complaint.get());
+      Optional<String> violation = TopicConfigs.validationError(each.getKey(), each.getValue());
+      if (violation.isPresent()) {
+        throw new InvalidConfigException(each.getKey() + ": " + violation.get());
       }
     }
     for (Order order : ALWAYS) {
-      Optional<String> complaint = contradiction(config, order);
-      if (complaint.isPresent()) {
-        throw new InvalidConfigException(complaint.get());
+      Optional<String> violation = contradiction(config, order);
+      if (violation.isPresent()) {
+        throw new InvalidConfigException(violation.get());
       }
     }
   }
@@ -73,18 +73,18 @@ final class BrokerRules {
   /// Returns an error message for each dynamic setting that cannot be applied on top of `below`, by
   /// name.
   static SortedMap<String, String> validationErrors(Config below, Map<String, String> settings) {
-    TreeMap<String, String> complaints = new TreeMap<>();
+    TreeMap<String, String> violations = new TreeMap<>();
     settings.forEach(
         (name, value) ->
-            complaint(name, value).ifPresent(complaint -> complaints.put(name, complaint)));
-    Config merged = merge(below, settings, complaints);
+            violation(name, value).ifPresent(violation -> violations.put(name, violation)));
+    Config merged = merge(below, settings, violations);
     for (Order order : WHILE_RUNNING) {
       contradiction(merged, order)
           .ifPresent(
-              complaint -> {
+              violation -> {
                 for (ConfigKey<?> key : List.of(order.less(), order.greater())) {
                   if (settings.containsKey(key.name())) {
-                    complaints.putIfAbsent(key.name(), complaint);
+                    violations.putIfAbsent(key.name(), violation);
                   }
                 }
               });
@@ -94,28 +94,28 @@ final class BrokerRules {
         merged.get(BrokerKeys.MAX_CONNECTIONS_PER_IP) == 0
             && merged.get(BrokerKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES).isBlank();
     if (isNobodyLetIn && settings.containsKey(perAddress)) {
-      complaints.put(
+      violations.put(
           perAddress,
           perAddress
               + " can be 0 only with max.connections.per.ip.overrides: nobody could connect");
     }
-    return complaints;
+    return violations;
   }
 
   /// The settings in `below`, overridden by the valid ones in `settings`.
-  static Config merge(Config below, Map<String, String> settings, Map<String, String> complaints) {
+  static Config merge(Config below, Map<String, String> settings, Map<String, String> violations) {
     TreeMap<String, String> merged = new TreeMap<>(below.given());
     settings.forEach(
         (name, value) -> {
           // Settings with a listener prefix are not in the table.
-          if (!complaints.containsKey(name) && below.table().find(name).isPresent()) {
+          if (!violations.containsKey(name) && below.table().find(name).isPresent()) {
             merged.put(name, value);
           }
         });
     return Config.of(below.table(), merged);
   }
 
-  private static Optional<String> complaint(String name, String value) {
+  private static Optional<String> violation(String name, String value) {
     Optional<ConfigDefinition> key = BrokerConfigs.find(name);
     if (key.isEmpty()) {
       return Optional.of(String.valueOf(BrokerConfigs.table().unknown(name).getMessage()));
@@ -127,10 +127,10 @@ final class BrokerRules {
       return Optional.of(
           name + " can change for one listener only: write listener.name.<listener>." + name);
     }
-    Optional<String> complaint = key.get().validationError(value);
-    if (complaint.isPresent()) {
+    Optional<String> violation = key.get().validationError(value);
+    if (violation.isPresent()) {
       String shown = key.get().isSensitive() ? "its value" : "'" + value + "'";
-      return Optional.of(name + ": " + shown + " " + complaint.get());
+      return Optional.of(name + ": " + shown + " " + violation.get());
     }
     boolean isLimitOfAll =
         LIMITS_OF_ALL.stream().anyMatch(limit -> limit.name().equals(key.get().name()));

@@ -95,10 +95,10 @@ public record ConfigDefinition(
   /// Reads and checks a value: a `Boolean`, `String`, `Integer`, `Short`, `Long`, `Double` or
   /// `List<String>`. Throws [InvalidConfigException].
   public Object parse(String text) {
-    Optional<String> complaint = validationError(text);
-    if (complaint.isPresent()) {
+    Optional<String> violation = validationError(text);
+    if (violation.isPresent()) {
       String shown = isSensitive() ? "its value" : "'" + text + "'";
-      throw new InvalidConfigException(name + ": " + shown + " " + complaint.get());
+      throw new InvalidConfigException(name + ": " + shown + " " + violation.get());
     }
     return constraint.normalized(type.parse(text));
   }

@@ -179,8 +179,8 @@ sealed interface Constraint {
 
     @Override
     public Optional<String> validationError(Object value) {
-      Optional<String> complaint = new NotEmpty().validationError(value);
-      return complaint.isPresent() ? complaint : new Unique().validationError(value);
+      Optional<String> violation = new NotEmpty().validationError(value);
+      return violation.isPresent() ? violation : new Unique().validationError(value);
     }
   }
 
@@ -274,13 +274,13 @@ sealed interface Constraint {
             return Optional.empty();
           }
         } catch (DateTimeParseException e) {
-          return complaintAboutAll();
+          return violationAboutAll();
         }
       }
-      return complaintAboutAll();
+      return violationAboutAll();
     }
 
-    private static Optional<String> complaintAboutAll() {
+    private static Optional<String> violationAboutAll() {
       return Optional.of("must be latest, earliest or by_duration:PnDTnHnMn.nS");
     }
   }

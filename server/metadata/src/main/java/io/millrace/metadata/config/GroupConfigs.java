@@ -39,8 +39,8 @@ public final class GroupConfigs {
     validationErrors(settings, broker)
         .values()
         .forEach(
-            complaint -> {
-              throw new InvalidConfigException(complaint);
+            violation -> {
+              throw new InvalidConfigException(violation);
             });
     Config config = effective(broker, settings);
     for (Liveness each : LIVENESS) {
@@ -59,21 +59,21 @@ public final class GroupConfigs {
   /// Returns an error message for each group setting that is invalid on its own, by name.
   public static SortedMap<String, String> validationErrors(
       Map<String, String> settings, Config broker) {
-    TreeMap<String, String> complaints = new TreeMap<>();
+    TreeMap<String, String> violations = new TreeMap<>();
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       String name = setting.getKey();
       String value = setting.getValue();
       Optional<ConfigDefinition> key = TABLE.find(name);
       if (key.isEmpty()) {
-        complaints.put(name, String.valueOf(TABLE.unknown(name).getMessage()));
+        violations.put(name, String.valueOf(TABLE.unknown(name).getMessage()));
       } else {
         key.get()
             .validationError(value)
             .or(() -> beyondLimits(key.get(), value, broker))
-            .ifPresent(why -> complaints.put(name, name + ": '" + value + "' " + why));
+            .ifPresent(why -> violations.put(name, name + ": '" + value + "' " + why));
       }
     }
-    return complaints;
+    return violations;
   }
 
   private static Optional<String> beyondLimits(

@@ -112,9 +112,9 @@ public final class TopicConfigs {
     for (ConfigDefinition key : TABLE.keys()) {
       for (Synonym synonym : key.synonyms()) {
         if (synonym.name().equals(brokerSetting)) {
-          Optional<String> complaint = key.validationError(asDefault(key, synonym, value));
-          if (complaint.isPresent()) {
-            return Optional.of("'%s' %s".formatted(value.strip(), complaint.get()));
+          Optional<String> violation = key.validationError(asDefault(key, synonym, value));
+          if (violation.isPresent()) {
+            return Optional.of("'%s' %s".formatted(value.strip(), violation.get()));
           }
         }
       }

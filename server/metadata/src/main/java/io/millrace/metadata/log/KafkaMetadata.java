@@ -221,10 +221,10 @@ public final class KafkaMetadata implements MetadataLog.Follower {
         .byResource()
         .forEach(
             (resource, settings) -> {
-              Map<String, String> complaints = validationErrors(resource, broker);
+              Map<String, String> violations = validationErrors(resource, broker);
               settings.forEach(
                   (name, value) -> {
-                    String why = complaints.get(name);
+                    String why = violations.get(name);
                     if (why != null) {
                       String shown =
                           StoredSettings.mayBeSecret(resource.type(), name)
@@ -250,15 +250,15 @@ public final class KafkaMetadata implements MetadataLog.Follower {
       return all;
     }
     Config defaults = BrokerConfigs.read(Map.of());
-    Map<String, String> complaints =
+    Map<String, String> violations =
         new TreeMap<>(StoredSettings.validationErrors(defaults, image, resource));
     for (String name : image.config(resource).keySet()) {
       // The files may be at other paths here, and have not been validated.
       if (resource.type() == ConfigResource.Type.BROKER && StoreKeys.contains(name)) {
-        complaints.put(name, "put it into server.properties, or set it again");
+        violations.put(name, "put it into server.properties, or set it again");
       }
     }
-    return complaints;
+    return violations;
   }
 
   /// The initial records of a cluster in which `broker` is the only broker and holds all partitions
@@ -289,10 +289,10 @@ public final class KafkaMetadata implements MetadataLog.Follower {
         .byResource()
         .forEach(
             (resource, settings) -> {
-              Map<String, String> complaints = validationErrors(resource, broker);
+              Map<String, String> violations = validationErrors(resource, broker);
               settings.forEach(
                   (name, value) -> {
-                    if (!complaints.containsKey(name)) {
+                    if (!violations.containsKey(name)) {
                       records.add(resource.toRecord(name, value));
                     }
                   });

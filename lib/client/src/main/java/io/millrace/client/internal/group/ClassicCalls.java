@@ -99,7 +99,7 @@ final class ClassicCalls {
         .deadlineIn(cluster.settings().requestTimeout().plus(settings.rebalanceTimeout(cluster)));
   }
 
-  ErrorCode beat(Member member) throws IOException {
+  ErrorCode heartbeat(Member member) throws IOException {
     HeartbeatRequest request =
         HeartbeatRequest.builder()
             .groupId(settings.groupId())

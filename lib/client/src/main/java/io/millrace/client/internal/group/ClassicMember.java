@@ -101,7 +101,7 @@ public final class ClassicMember implements Membership {
     settings.topics().forEach(cluster.metadata()::use);
     String name = "group " + settings.groupId();
     this.joining = cluster.host().tasks().start(name + " rebalances", this::follow);
-    this.beating = cluster.host().tasks().start(name + " heartbeats", this::beat);
+    this.beating = cluster.host().tasks().start(name + " heartbeats", this::sendHeartbeats);
   }
 
   @Override
@@ -418,13 +418,13 @@ public final class ClassicMember implements Membership {
   }
 
   /// The loop of the heartbeat task.
-  private void beat() throws InterruptedException {
+  private void sendHeartbeats() throws InterruptedException {
     Deadline next = cluster.host().clock().deadlineIn(HEARTBEAT);
     while (awaitBeat(next)) {
       next = cluster.host().clock().deadlineIn(HEARTBEAT);
       Member member = member();
       try {
-        ErrorCode error = calls.beat(member);
+        ErrorCode error = calls.heartbeat(member);
         if (isCurrent(member)) {
           if (error == ErrorCode.REBALANCE_IN_PROGRESS
               || detectNewPartitions()

@@ -105,7 +105,7 @@ public final class ConsumerMember implements Membership {
         new Uuid(cluster.host().entropy().nextLong(), cluster.host().entropy().nextLong())
             .toString();
     String name = "group " + settings.groupId();
-    this.beating = cluster.host().tasks().start(name + " heartbeats", this::beat);
+    this.beating = cluster.host().tasks().start(name + " heartbeats", this::sendHeartbeats);
     this.following = cluster.host().tasks().start(name + " assignment", this::follow);
   }
 
@@ -157,7 +157,7 @@ public final class ConsumerMember implements Membership {
   }
 
   /// The loop of the heartbeat task.
-  private void beat() throws InterruptedException {
+  private void sendHeartbeats() throws InterruptedException {
     int failures = 0;
     boolean isFull = true;
     boolean hasJoined = false;

@@ -48,7 +48,7 @@ final class AlterUsersHandler implements ApiHandler<AlterUserScramCredentialsReq
     List<AlterScramCredentials.Removal> removals = new ArrayList<>();
     List<UserScramCredentialRecord> changes = new ArrayList<>();
     for (ScramCredentialDeletion deletion : request.deletions()) {
-      complaint(deletion.name(), Scram.forId(deletion.mechanism()), Scram.MIN_ITERATIONS)
+      violation(deletion.name(), Scram.forId(deletion.mechanism()), Scram.MIN_ITERATIONS)
           .ifPresentOrElse(
               outcome -> refused.put(deletion.name(), outcome),
               () ->
@@ -57,7 +57,7 @@ final class AlterUsersHandler implements ApiHandler<AlterUserScramCredentialsReq
     }
     for (ScramCredentialUpsertion change : request.upsertions()) {
       Optional<Scram> scram = Scram.forId(change.mechanism());
-      complaint(change.name(), scram, change.iterations())
+      violation(change.name(), scram, change.iterations())
           .ifPresentOrElse(
               outcome -> refused.put(change.name(), outcome),
               () -> changes.add(record(change, scram.orElseThrow())));
@@ -78,7 +78,7 @@ final class AlterUsersHandler implements ApiHandler<AlterUserScramCredentialsReq
     return outcomes;
   }
 
-  private static Optional<Outcome> complaint(String user, Optional<Scram> scram, int iterations) {
+  private static Optional<Outcome> violation(String user, Optional<Scram> scram, int iterations) {
     if (user.isEmpty()) {
       return refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, "A user needs a name");
     }

@@ -132,9 +132,9 @@ public record NodeSecurityChecks(
     before.keySet().stream()
         .filter(name -> !after.containsKey(name))
         .forEach(name -> listener(name).filter(stores::has).ifPresent(set::add));
-    Optional<String> complaint =
+    Optional<String> violation =
         set.stream().flatMap(listener -> stores.validate(listener, after).stream()).findFirst();
-    if (complaint.isEmpty() && !validateOnly) {
+    if (violation.isEmpty() && !validateOnly) {
       set.stream()
           .filter(
               listener ->
@@ -142,7 +142,7 @@ public record NodeSecurityChecks(
                       .equals(StoreKeys.ofListener(after, listener)))
           .forEach(stores::reload);
     }
-    return complaint;
+    return violation;
   }
 
   /// Returns the listener whose key store or trust store a setting configures, if any.

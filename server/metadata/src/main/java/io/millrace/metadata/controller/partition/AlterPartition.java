@@ -159,11 +159,11 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> p
           "While it is recovering only the leader can be in the ISR, not " + isr);
     }
     for (IsrMember member : proposal.isr()) {
-      Optional<String> complaint = whyIneligible(image, topic, partition, member);
-      if (complaint.isPresent()) {
+      Optional<String> violation = whyIneligible(image, topic, partition, member);
+      if (violation.isPresent()) {
         return Outcome.failed(
             ErrorCode.INELIGIBLE_REPLICA,
-            "Broker %d %s".formatted(member.brokerId(), complaint.get()));
+            "Broker %d %s".formatted(member.brokerId(), violation.get()));
       }
     }
     return Outcome.DONE;

@@ -122,9 +122,9 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
     }
 
     private Outcome checkName(String name) {
-      Optional<String> complaint = TopicNames.validationError(name);
-      if (complaint.isPresent()) {
-        return invalidName(complaint.get());
+      Optional<String> violation = TopicNames.validationError(name);
+      if (violation.isPresent()) {
+        return invalidName(violation.get());
       }
       if (name.equals(TopicNames.CLUSTER_METADATA)) {
         return invalidName("'" + name + "' is the cluster's own log and cannot be a topic");

@@ -10,10 +10,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /// The short syntax for ACLs: `alice read,write topic:orders-*`.
-public final class AclWords {
+public final class AclSyntax {
   private static final String CLUSTER_NAME = "kafka-cluster";
 
-  private AclWords() {}
+  private AclSyntax() {}
 
   /// `alice` is short for `User:alice`.
   public static String principal(String user) {
@@ -57,7 +57,7 @@ public final class AclWords {
   }
 
   private static String words(Enum<?>... values) {
-    return Arrays.stream(values).map(AclWords::word).collect(Collectors.joining(", "));
+    return Arrays.stream(values).map(AclSyntax::word).collect(Collectors.joining(", "));
   }
 
   private static AccessRule rule(
