@@ -44,6 +44,12 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The broker that the raw load is tested against. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-test</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

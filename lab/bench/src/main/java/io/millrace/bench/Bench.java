@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "bench",
     description = "Measures Millrace.",
-    subcommands = CompareCommand.class,
+    subcommands = {CompareCommand.class, ChartCommand.class},
     mixinStandardHelpOptions = true)
 public final class Bench {
   private Bench() {}

@@ -49,11 +49,34 @@ final class CompareCommand implements Callable<Integer> {
     FAILOVER_TUNED,
     CONTROLLER,
     REPLICATION,
-    CLUSTER_PARTITIONS;
+    CLUSTER_PARTITIONS,
+    /// Stands for all parts after it, each of which runs the [Shape] of its name.
+    SHAPES,
+    SMALL_BATCHES,
+    WIDE,
+    SINGLE,
+    CROWD,
+    BULK,
+    TINY_RECORDS,
+    STEADY,
+    FAN_OUT,
+    CATCH_UP,
+    REPLICATED_SMALL_BATCHES;
 
-    /// Whether the part needs three nodes. These parts come last.
-    boolean isClustered() {
-      return compareTo(FAILOVER) >= 0;
+    /// Whether the part runs without `--only`. These parts come first.
+    boolean isDefault() {
+      return compareTo(FAILOVER) < 0;
+    }
+
+    boolean isShape() {
+      return compareTo(SHAPES) > 0;
+    }
+
+    /// The parts that this name stands for.
+    List<PartName> members() {
+      return this == SHAPES
+          ? Arrays.stream(values()).filter(PartName::isShape).toList()
+          : List.of(this);
     }
 
     @Override
@@ -66,10 +89,10 @@ final class CompareCommand implements Callable<Integer> {
       names = "--only",
       split = ",",
       description =
-          "Parts to run: ${COMPLETION-CANDIDATES}. Default: the single-broker parts, listed first."
-              + " Consume includes produce.")
+          "Parts to run: ${COMPLETION-CANDIDATES}. Default: those before failover."
+              + " Consume includes produce. Shapes stands for all parts after it.")
   private List<PartName> only =
-      Arrays.stream(PartName.values()).filter(name -> !name.isClustered()).toList();
+      Arrays.stream(PartName.values()).filter(PartName::isDefault).toList();
 
   @Option(
       names = "--brokers",
@@ -135,6 +158,22 @@ final class CompareCommand implements Callable<Integer> {
   private int clusterPartitions = 2000;
 
   @Option(
+      names = "--warm-seconds",
+      description = "Warm-up of each shape, with the same load. Default: ${DEFAULT-VALUE}.")
+  private int warmSeconds = 25;
+
+  @Option(
+      names = "--shape-seconds",
+      description = "Measured time of each shape. Default: ${DEFAULT-VALUE}.")
+  private int shapeSeconds = 8;
+
+  @Option(
+      names = "--chart",
+      paramLabel = "FILE",
+      description = "Writes the records/s of the shapes as an SVG bar chart.")
+  private @Nullable Path chart;
+
+  @Option(
       names = "--work",
       description = "Folder for the brokers' data. Default: lab/bench/target/run.")
   private Path work = Path.of("");
@@ -161,6 +200,17 @@ final class CompareCommand implements Callable<Integer> {
         System.err.println(checkout + " has no bin/millrace. Name the root of a checkout.");
         return 2;
       }
+    }
+    only = only.stream().flatMap(name -> name.members().stream()).toList();
+    if (chart != null && only.stream().noneMatch(PartName::isShape)) {
+      System.err.println("--chart draws the shapes, and none is selected. Add --only shapes.");
+      return 2;
+    }
+    if (warmSeconds < 0 || shapeSeconds < 1) {
+      System.err.printf(
+          "--warm-seconds is %d and --shape-seconds %d. They must be at least 0 and 1.%n",
+          warmSeconds, shapeSeconds);
+      return 2;
     }
     if (before != null) {
       brokers = Stream.concat(brokers.stream(), Stream.of(BrokerKind.MILLRACE_BEFORE)).toList();
@@ -192,6 +242,10 @@ final class CompareCommand implements Callable<Integer> {
             + table
             + "\nEvery sample: "
             + folder.resolve(stamp + ".jsonl"));
+    if (chart != null && Chart.hasData(results)) {
+      Chart.write(results, chart);
+      System.out.println("Chart: " + chart);
+    }
     return complete ? 0 : 1;
   }
 
@@ -256,7 +310,18 @@ final class CompareCommand implements Callable<Integer> {
       case CONTROLLER -> clustered(new ControllerPart(metadataPartitions, kills));
       case REPLICATION -> clustered(new ReplicationPart(repository, size, idle));
       case CLUSTER_PARTITIONS -> clustered(new ClusterPartitionsPart(clusterPartitions));
+      case SMALL_BATCHES, WIDE, SINGLE, CROWD, BULK, TINY_RECORDS, STEADY, FAN_OUT, CATCH_UP ->
+          alone(shapePart(name));
+      case REPLICATED_SMALL_BATCHES -> clustered(shapePart(name));
+      case SHAPES -> throw new IllegalArgumentException(name + " is a group of parts");
     };
+  }
+
+  private ShapePart shapePart(PartName name) {
+    return new ShapePart(
+        Shape.valueOf(name.name()),
+        Duration.ofSeconds(warmSeconds),
+        Duration.ofSeconds(shapeSeconds));
   }
 
   /// The brokers, rotated so that each round starts with a different one.
@@ -313,16 +378,20 @@ final class CompareCommand implements Callable<Integer> {
             .findFirst()
             .map(line -> line.replaceFirst(".*: ", ""))
             .orElse("unknown CPU");
+    String load =
+        only.stream().allMatch(PartName::isShape)
+            ? "each shape for " + shapeSeconds + " s after a warm-up of " + warmSeconds + " s"
+            : "records of 1 KB, batches of 64 KB, " + size + " GB";
     return """
         ## Millrace beside Apache Kafka %s
 
-        `acks=all`, records of 1 KB, batches of 64 KB, %s GB; durability mode in the heading of each column.
+        `acks=all`, %s; durability mode in the heading of each column.
         %d rounds, brokers in turn, fresh directories; client on the same machine.
         %d × %s, JDK %s, %s
         """
         .formatted(
             repository.kafkaVersion(),
-            size,
+            load,
             rounds,
             Runtime.getRuntime().availableProcessors(),
             cpu,

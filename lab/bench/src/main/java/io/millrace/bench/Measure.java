@@ -87,7 +87,32 @@ public enum Measure {
   CLUSTER_RESTART("Partitions with RF 3: start of that node until every ISR is full", "ms", 0, ""),
   ROLLING("Rolling restart under load", "ms", 0, ""),
   ROLLING_FAILED("Rolling restart: acknowledgements that failed", "records", 0, "0"),
-  ROLLING_LATENCY("Rolling restart: longest wait for an acknowledgement", "ms", 0, "");
+  ROLLING_LATENCY("Rolling restart: longest wait for an acknowledgement", "ms", 0, ""),
+  // Shape finds these by their names.
+  SMALL_BATCHES_RECORDS("small-batches: throughput", "records/s", 0, ""),
+  SMALL_BATCHES_CPU("small-batches: broker CPU per record", "µs", 2, ""),
+  WIDE_RECORDS("wide: throughput", "records/s", 0, ""),
+  WIDE_CPU("wide: broker CPU per record", "µs", 2, ""),
+  SINGLE_RECORDS("single: throughput", "records/s", 0, ""),
+  SINGLE_CPU("single: broker CPU per record", "µs", 2, ""),
+  CROWD_RECORDS("crowd: throughput", "records/s", 0, ""),
+  CROWD_CPU("crowd: broker CPU per record", "µs", 2, ""),
+  BULK_RECORDS("bulk: throughput", "records/s", 0, ""),
+  BULK_CPU("bulk: broker CPU per record", "µs", 2, ""),
+  TINY_RECORDS_RECORDS("tiny-records: throughput", "records/s", 0, ""),
+  TINY_RECORDS_CPU("tiny-records: broker CPU per record", "µs", 3, ""),
+  STEADY_RECORDS("steady: throughput", "records/s", 0, ""),
+  STEADY_CPU("steady: broker CPU per record", "µs", 2, ""),
+  STEADY_P50("steady: produce latency, p50", "ms", 2, ""),
+  STEADY_P99("steady: produce latency, p99", "ms", 2, ""),
+  FAN_OUT_RECORDS("fan-out: throughput", "records/s", 0, ""),
+  FAN_OUT_CPU("fan-out: broker CPU per record", "µs", 2, ""),
+  FAN_OUT_P50("fan-out: produce latency, p50", "ms", 2, ""),
+  FAN_OUT_P99("fan-out: produce latency, p99", "ms", 2, ""),
+  CATCH_UP_RECORDS("catch-up: throughput", "records/s", 0, ""),
+  CATCH_UP_CPU("catch-up: broker CPU per record", "µs", 3, ""),
+  REPLICATED_SMALL_BATCHES_RECORDS("replicated-small-batches: throughput", "records/s", 0, ""),
+  REPLICATED_SMALL_BATCHES_CPU("replicated-small-batches: broker CPU per record", "µs", 2, "");
 
   private final String title;
   private final String unit;

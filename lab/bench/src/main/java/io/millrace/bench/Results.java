@@ -14,6 +14,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// All samples of a comparison. Each is also appended to a file of JSON lines at once, so that
@@ -21,6 +23,23 @@ import java.util.stream.Stream;
 final class Results {
   /// One measured value.
   record Sample(int round, BrokerKind broker, Measure measure, double value) {
+    private static final Pattern JSON =
+        Pattern.compile(
+            "\\{\"round\":(\\d+),\"broker\":\"(.+?)\",\"measure\":\"(.+?)\",.*\"value\":(.+)}");
+
+    /// Parses what [#toJson] returns. Throws [IllegalArgumentException] for anything else.
+    static Sample fromJson(String line) {
+      Matcher fields = JSON.matcher(line);
+      if (!fields.matches()) {
+        throw new IllegalArgumentException("not a sample of bench compare");
+      }
+      return new Sample(
+          Integer.parseInt(fields.group(1)),
+          BrokerKind.valueOf(fields.group(2).toUpperCase(Locale.ROOT).replace('-', '_')),
+          Measure.valueOf(fields.group(3).toUpperCase(Locale.ROOT)),
+          Double.parseDouble(fields.group(4)));
+    }
+
     String toJson() {
       return String.format(
           Locale.ROOT,
@@ -38,6 +57,23 @@ final class Results {
 
   Results(Path file) {
     this.file = file;
+  }
+
+  /// Reads the samples of earlier comparisons. Throws [IllegalArgumentException] for a line that is
+  /// not a sample.
+  static Results read(List<Path> files) throws IOException {
+    var results = new Results(files.getLast());
+    for (Path file : files) {
+      List<String> lines = Files.readAllLines(file);
+      for (int i = 0; i < lines.size(); i++) {
+        try {
+          results.samples.add(Sample.fromJson(lines.get(i)));
+        } catch (IllegalArgumentException e) {
+          throw new IllegalArgumentException(file + ", line " + (i + 1) + ": " + e.getMessage(), e);
+        }
+      }
+    }
+    return results;
   }
 
   void add(Sample sample) throws IOException {

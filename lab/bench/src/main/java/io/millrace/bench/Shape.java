@@ -1,0 +1,79 @@
+package io.millrace.bench;
+
+import io.millrace.bench.raw.Producers;
+import java.util.Locale;
+
+/// A shape of traffic that [ShapePart] measures. The part of the same name runs it.
+enum Shape {
+  SMALL_BATCHES(100, new Producers(8, 20, 5, 200, 0), 0),
+  WIDE(2000, new Producers(8, 50, 4, 250, 0), 0),
+  SINGLE(6, new Producers(16, 1, 1, 100, 0), 0),
+  CROWD(50, new Producers(1000, 1, 1, 100, 0), 0),
+  BULK(6, new Producers(4, 1, 64, 1000, 0), 0),
+  TINY_RECORDS(6, new Producers(4, 1, 1000, 20, 0), 0),
+  STEADY(50, new Producers(50, 1, 1, 1000, 5000), 0),
+  FAN_OUT(12, new Producers(4, 1, 16, 1000, 1500), 8),
+  CATCH_UP(6, new Producers(4, 1, 64, 1000, 4000), 2),
+  REPLICATED_SMALL_BATCHES(100, new Producers(8, 20, 5, 200, 0), 0);
+
+  private final int partitions;
+
+  @SuppressWarnings("ImmutableEnumChecker") // a record of numbers
+  private final Producers producers;
+
+  private final int readers;
+
+  Shape(int partitions, Producers producers, int readers) {
+    this.partitions = partitions;
+    this.producers = producers;
+    this.readers = readers;
+  }
+
+  int partitions() {
+    return partitions;
+  }
+
+  Producers producers() {
+    return producers;
+  }
+
+  int readers() {
+    return readers;
+  }
+
+  /// Whether the readers start after the producers have ended, and only they are measured.
+  boolean isCatchUp() {
+    return this == CATCH_UP;
+  }
+
+  /// Whether the measured records are sent at a fixed rate.
+  boolean hasRate() {
+    return producers.hasRate() && !isCatchUp();
+  }
+
+  String id() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  Measure throughput() {
+    return measure("RECORDS");
+  }
+
+  Measure cpu() {
+    return measure("CPU");
+  }
+
+  /// Only if [#hasRate].
+  Measure p50() {
+    return measure("P50");
+  }
+
+  /// Only if [#hasRate].
+  Measure p99() {
+    return measure("P99");
+  }
+
+  private Measure measure(String figure) {
+    return Measure.valueOf(name() + "_" + figure);
+  }
+}

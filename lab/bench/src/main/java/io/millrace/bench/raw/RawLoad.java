@@ -1,0 +1,218 @@
+package io.millrace.bench.raw;
+
+import io.millrace.bench.load.Percentiles;
+import io.millrace.bench.raw.Setup.Leader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// Producers and readers of one topic, all served by the calling thread and one selector. Add them,
+/// then run the load once. Any error in a response ends the run with an exception.
+public final class RawLoad implements Closeable {
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+  private static final long SELECT_MS = 100;
+
+  /// The outcome of a run.
+  ///
+  /// @param recordsRead the sum over all readers
+  /// @param seconds the time until the last records were acknowledged or read
+  /// @param latency present if the producers have a rate
+  public record Result(
+      long requests,
+      long recordsAcknowledged,
+      long recordsRead,
+      double seconds,
+      Optional<Latency> latency) {}
+
+  /// The time from when a request was due until it was acknowledged. So a stall of the broker
+  /// counts for all requests that it delays.
+  public record Latency(double p50Ms, double p99Ms) {}
+
+  private final List<Leader> leaders;
+  private final Selector selector;
+  private final Tally tally = new Tally();
+  private final List<Connection> connections = new ArrayList<>();
+  private final List<RawProducer> producers = new ArrayList<>();
+  private final List<RawReader> readers = new ArrayList<>();
+  private int requestsPerSecond;
+  private long backlog;
+
+  /// Waits until the topic's leaders serve all its partitions.
+  public RawLoad(String bootstrap, String topic) throws IOException {
+    this.leaders = Setup.leaders(bootstrap, topic);
+    this.selector = Selector.open();
+  }
+
+  /// Connects the producers. Each connection gets a producer id of its own.
+  public void addProducers(Producers shape) throws IOException {
+    if (!producers.isEmpty()) {
+      throw new IllegalStateException("the load has producers already");
+    }
+    requestsPerSecond = shape.requestsPerSecond();
+    for (int i = 0; i < shape.count(); i++) {
+      for (Leader leader : leaders) {
+        var producer = new RawProducer(connect(leader), leader, shape, i, tally);
+        producer.register(selector);
+        producers.add(producer);
+      }
+    }
+  }
+
+  /// Connects readers that each read all partitions from their start.
+  public void addReadersFromStart(int count) throws IOException {
+    addReaders(count, Setup.EARLIEST);
+  }
+
+  /// Connects readers that each read all partitions from their current end.
+  public void addReadersFromEnd(int count) throws IOException {
+    addReaders(count, Setup.LATEST);
+  }
+
+  private void addReaders(int count, long from) throws IOException {
+    for (int i = 0; i < count; i++) {
+      for (Leader leader : leaders) {
+        var reader = new RawReader(connect(leader), leader, from, tally);
+        reader.register(selector);
+        readers.add(reader);
+        backlog += reader.backlog();
+      }
+    }
+  }
+
+  private Connection connect(Leader leader) throws IOException {
+    var connection = new Connection(leader.address());
+    connections.add(connection);
+    return connection;
+  }
+
+  /// Runs the load without a limit on the number of requests.
+  public Result run(Duration duration) throws IOException {
+    return run(duration, Long.MAX_VALUE);
+  }
+
+  /// Produces until the time is over or `maxRequests` are sent, then waits until everything is
+  /// acknowledged and read. Without producers, reads until the time is over or all is read.
+  public Result run(Duration duration, long maxRequests) throws IOException {
+    tally.requestsLeft = producers.isEmpty() ? 0 : maxRequests;
+    if (requestsPerSecond > 0) {
+      long due = Math.ceilDiv(duration.toMillis() * requestsPerSecond, 1000);
+      tally.requestsLeft = Math.min(maxRequests, due);
+      tally.keepLatencies(Math.toIntExact(tally.requestsLeft));
+    }
+    long startNs = System.nanoTime();
+    tally.progressNs = startNs;
+    Thread timer = Thread.ofPlatform().daemon().start(() -> wakeWhenDue(startNs));
+    try {
+      serve(startNs, duration.toNanos());
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } finally {
+      timer.interrupt();
+    }
+    long[] latenciesNs = tally.sortedLatenciesNs();
+    return new Result(
+        tally.requestsAcknowledged,
+        tally.recordsAcknowledged,
+        tally.recordsRead,
+        (double) (tally.progressNs - startNs) / NANOS_PER_SECOND,
+        latenciesNs.length == 0
+            ? Optional.empty()
+            : Optional.of(
+                new Latency(
+                    Percentiles.of(latenciesNs, 0.5) / 1e6,
+                    Percentiles.of(latenciesNs, 0.99) / 1e6)));
+  }
+
+  private void serve(long startNs, long durationNs) throws IOException {
+    for (RawReader reader : readers) {
+      reader.fetch();
+    }
+    for (RawProducer producer : producers) {
+      producer.onReady();
+    }
+    Consumer<SelectionKey> onSelected = RawLoad::onSelected;
+    while (true) {
+      long nowNs = System.nanoTime();
+      sendDue(startNs, nowNs);
+      if (nowNs - startNs >= durationNs) {
+        if (producers.isEmpty()) {
+          return;
+        }
+        tally.requestsLeft = 0;
+      }
+      if (tally.requestsLeft == 0 && unacknowledged() == 0 && unread() <= 0) {
+        return;
+      }
+      if (nowNs - tally.progressNs > Connection.TIMEOUT.toNanos()) {
+        throw new IOException(
+            "no progress for %d s: %d requests are unacknowledged and %d records unread"
+                .formatted(Connection.TIMEOUT.toSeconds(), unacknowledged(), unread()));
+      }
+      selector.select(onSelected, SELECT_MS);
+    }
+  }
+
+  private static void onSelected(SelectionKey key) {
+    try {
+      ((Connection) key.attachment()).onSelected();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private long unacknowledged() {
+    return tally.requestsSent - tally.requestsAcknowledged;
+  }
+
+  private long unread() {
+    int copies = readers.size() / leaders.size();
+    return backlog + copies * tally.recordsAcknowledged - tally.recordsRead;
+  }
+
+  /// Sends the requests that are due at a fixed rate, over the connections in turn.
+  private void sendDue(long startNs, long nowNs) throws IOException {
+    while (requestsPerSecond > 0) {
+      long dueNs = dueNs(startNs, tally.requestsSent);
+      RawProducer producer = producers.get((int) (tally.requestsSent % producers.size()));
+      if (dueNs - nowNs > 0 || !producer.canSend()) {
+        return;
+      }
+      producer.send(dueNs);
+    }
+  }
+
+  private long dueNs(long startNs, long request) {
+    return startNs + request * NANOS_PER_SECOND / requestsPerSecond;
+  }
+
+  /// Wakes the selector whenever a request is due. Its own timeout has whole milliseconds, which
+  /// would delay requests by about as much as the latency that is measured.
+  private void wakeWhenDue(long startNs) {
+    long request = 0;
+    while (requestsPerSecond > 0 && !Thread.currentThread().isInterrupted()) {
+      long waitNs = dueNs(startNs, request) - System.nanoTime();
+      if (waitNs > 0) {
+        LockSupport.parkNanos(waitNs);
+      } else {
+        selector.wakeup();
+        request++;
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    selector.close();
+    for (Connection connection : connections) {
+      connection.close();
+    }
+  }
+}
