@@ -219,7 +219,8 @@ final class AdministrationWithKafkaTest {
     assertThat(run("consume jobs -g workers -n 1")).isEqualTo("1\n");
     assertThat(run("group list --lagging")).contains("workers");
     assertThat(run("group describe workers")).contains("0 members");
-    assertThat(run("group lag workers")).contains("workers is 2 records", "nobody consumes");
+    assertThat(run("group lag workers"))
+        .contains("workers has a lag of 2 records", "nobody consumes");
     run("group seek others --to-file - --yes", run("group export workers"));
     run("group seek others --by 1 --yes");
     assertThat(run("group export others")).isEqualTo("jobs\t0\t2\n");

@@ -76,7 +76,8 @@ final class CommandsTest {
     assertThat(sh("millrace consume ten -g job -n 3").good()).isEqualTo("1\n2\n3\n");
     assertThat(sh("millrace group export job").good()).isEqualTo("ten\t0\t3\n");
     assertThat(sh("millrace consume ten -g job -n 2").good()).isEqualTo("4\n5\n");
-    assertThat(sh("millrace group lag job").good()).contains("job is 5 records", "nobody consumes");
+    assertThat(sh("millrace group lag job").good())
+        .contains("job has a lag of 5 records", "nobody consumes");
     assertThat(sh("millrace consume ten -g job").good()).isEqualTo("6\n7\n8\n9\n10\n");
     sh("millrace group seek job --to 8 --yes").good();
     assertThat(sh("millrace consume ten -g job").good()).isEqualTo("9\n10\n");
