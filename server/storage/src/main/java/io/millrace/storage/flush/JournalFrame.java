@@ -104,7 +104,9 @@ public final class JournalFrame {
   }
 
   private void putEntry(ByteBuffer name, long baseOffset, int position, int size) {
-    buffer.putShort((short) name.remaining()).put(name.array());
+    int length = name.remaining();
+    buffer.putShort((short) length);
+    buffer.put(buffer.position(), name, 0, length).position(buffer.position() + length);
     buffer.putLong(baseOffset).putInt(position).putInt(size);
   }
 

@@ -113,7 +113,7 @@ final class BufferedTail {
       if (position < start) {
         return -1;
       }
-      int size = (int) Math.clamp(end - position, 0, into.remaining());
+      int size = Math.clamp(end - position, 0, into.remaining());
       for (int done = 0; done < size; ) {
         int at = (int) position - base + done;
         int count = Math.min(size - done, CHUNK_BYTES - at % CHUNK_BYTES);

@@ -111,7 +111,7 @@ public final class LogSlice implements RecordData, Closeable {
     SegmentFile held = owner.get();
     int bufferedFrom = held == null ? 0 : held.bufferedFrom();
     for (Range range : ranges) {
-      int inFile = (int) Math.clamp((long) bufferedFrom - range.position(), 0, range.sizeInBytes());
+      int inFile = Math.clamp((long) bufferedFrom - range.position(), 0, range.sizeInBytes());
       int sent = inFile < MIN_SENDFILE_BYTES ? 0 : inFile;
       if (sent > 0) {
         sink.send(file(), range.position(), sent);

@@ -27,7 +27,7 @@ final class WriteBehindTest {
       PATH.resolve(PARTITION.toString()).resolve(LogNames.file(0, LogNames.LOG));
   private static final LogDirectoryOptions OPTIONS = Fixture.OPTIONS.withJournalBytes(16 << 20);
   private static final int RECORDS = 20;
-  private static final int BATCH_BYTES = Fixture.batch(1, 100, 0).remaining();
+  private static final long BATCH_BYTES = Fixture.batch(1, 100, 0).remaining();
 
   private interface Scenario {
     void run(SimulatedHost host, FaultyDisk disk, LogDirectory directory, PartitionLog log)
