@@ -16,13 +16,13 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 
 /// Bugs that are planted in a copy of the journal's classes. Each removes one statement from a
-/// method: a call without a result, or an assignment to a field.
+/// method: a call, whose result becomes null, or an assignment to a field.
 enum JournalBug {
   ACKNOWLEDGES_BEFORE_THE_FORCE("flush.Journal$Half", "append", "force"),
   RECYCLES_BEFORE_SEGMENTS_ARE_FORCED("flush.JournalRecycling", "settleLog", "force"),
   FREES_MEMORY_BEFORE_IT_IS_WRITTEN("segment.BufferedTail", "drain", "write"),
   FORCES_A_SEGMENT_WITHOUT_ITS_TAIL("flush.Flusher", "force", "drain"),
-  MOVES_THE_BORDER_WITHOUT_THE_BYTES("segment.BufferedTail", "append", "start"),
+  READS_ONLY_UP_TO_THE_BORDER("segment.TailedFile", "read", "get"),
   TRUNCATES_WITH_BYTES_IN_MEMORY("log.LogTruncation", "run", "drain"),
   REPLAYS_IN_THE_WRONG_ORDER("recovery.JournalReplay", "run", "sort"),
   REPLAYS_OVER_NEWER_BYTES("flush.Journal", "forgetSegments", "putForgotten"),
@@ -86,6 +86,9 @@ enum JournalBug {
   private void copyUnlessOmitted(CodeBuilder code, CodeElement element) {
     if (element instanceof InvokeInstruction call && call.name().equalsString(omitted)) {
       dropOperands(code, call.typeSymbol().parameterList(), call.opcode() != Opcode.INVOKESTATIC);
+      if (!call.typeSymbol().returnType().isPrimitive()) {
+        code.aconst_null();
+      }
     } else if (element instanceof FieldInstruction field
         && field.opcode() == Opcode.PUTFIELD
         && field.name().equalsString(omitted)) {
