@@ -54,6 +54,7 @@ final class CoordinatorTest {
 
   private Simulation simulation = new Simulation(1);
   private SimulatedHost host = simulation.host("node");
+  private LogDirectoryOptions options = LogDirectoryOptions.of(0, Optional.empty());
   private @Nullable LedPartition partition;
   private @Nullable Coordinator<TallyMachine> coordinator;
 
@@ -73,9 +74,7 @@ final class CoordinatorTest {
   private void lead() {
     run(
         () -> {
-          LogDirectory directory =
-              LogDirectory.open(
-                  host, Path.of("/data"), LogDirectoryOptions.of(0, Optional.empty()));
+          LogDirectory directory = LogDirectory.open(host, Path.of("/data"), options);
           PartitionLog log = directory.openLog(NAME, new Uuid(1, 2), LogConfig.DEFAULTS);
           LedPartition opened = new LedPartition(host.clock(), log, 7, 1);
           partition = opened;
@@ -228,6 +227,9 @@ final class CoordinatorTest {
 
   @Test
   void commandsThatComeTogetherShareBatches() {
+    // In the simulator, other tasks run during an append only if it writes to its file.
+    options = options.withJournalBytes(0);
+    start(1);
     run(
         () -> {
           List<Tasks.Task> tasks = new ArrayList<>();

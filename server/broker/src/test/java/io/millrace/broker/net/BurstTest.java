@@ -386,10 +386,16 @@ final class BurstTest {
       return count;
     }
 
-    /// Each of the small responses is one buffer.
+    /// No small response is split across buffers.
     @Override
     public void write(ByteBuffer... sources) {
-      writes.add(Arrays.stream(sources).map(frame -> frame.getInt(frame.position() + 4)).toList());
+      List<Integer> ids = new ArrayList<>();
+      for (ByteBuffer frames : sources) {
+        for (int at = frames.position(); at < frames.limit(); at += 4 + frames.getInt(at)) {
+          ids.add(frames.getInt(at + 4));
+        }
+      }
+      writes.add(ids);
     }
 
     @Override
