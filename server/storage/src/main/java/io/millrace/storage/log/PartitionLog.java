@@ -1,6 +1,7 @@
 package io.millrace.storage.log;
 
 import io.millrace.host.Clock;
+import io.millrace.host.DiskFullException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.BatchCursor;
@@ -160,6 +161,19 @@ public final class PartitionLog {
   /// The offset that the next record gets.
   public long logEndOffset() {
     return view.endOffset();
+  }
+
+  /// Writes the records that are only in memory to their file, where they survive the end of the
+  /// process, though not a power loss.
+  public void writeTail() throws IOException {
+    try {
+      view.segments().active().file().drain();
+    } catch (DiskFullException e) {
+      throw e;
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+    home.failure().throwIfHappened();
   }
 
   /// All records below this offset are on stable storage.

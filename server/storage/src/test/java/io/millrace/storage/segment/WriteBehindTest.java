@@ -43,6 +43,15 @@ final class WriteBehindTest {
         });
   }
 
+  @Test
+  void aTailIsWrittenOnRequest() {
+    survivesPowerLoss(
+        (host, _, _, log) -> {
+          log.writeTail();
+          assertThat(host.disk().size(SEGMENT)).isEqualTo(RECORDS * BATCH_BYTES);
+        });
+  }
+
   /// The journal is erased after some minutes, which it must not be now.
   @Test
   void recordsStayReadableWhileTheDiskIsFull() {

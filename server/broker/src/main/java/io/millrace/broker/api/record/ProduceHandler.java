@@ -290,6 +290,21 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       return outcome == ErrorCode.NONE || isAppended ? this : failed(index, outcome, null);
     }
 
+    /// With `acks=1` a record may be acknowledged before it is committed. As in Kafka, it must then
+    /// survive the end of the process.
+    Append written() {
+      if (partition == null || result == null || partition.isCommitted(result.lastOffset() + 1)) {
+        return this;
+      }
+      try {
+        partition.log().writeTail();
+        return this;
+      } catch (IOException e) {
+        // Every version of Produce has this error, and clients retry after it.
+        return failed(index, ErrorCode.NOT_LEADER_OR_FOLLOWER, e.getMessage());
+      }
+    }
+
     private List<ProduceResponse.BatchIndexAndErrorMessage> recordErrors() {
       return badRecords.stream()
           .map(
@@ -404,7 +419,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       for (int i = 0; i < topics.size(); i++) {
         List<ProduceResponse.PartitionProduceResponse> partitions = new ArrayList<>();
         for (Append append : byTopic.get(i)) {
-          partitions.add(append.response());
+          partitions.add(append.written().response());
         }
         responses.add(
             ProduceResponse.TopicProduceResponse.builder()
