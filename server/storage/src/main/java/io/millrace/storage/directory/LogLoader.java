@@ -284,6 +284,7 @@ final class LogLoader {
 
   /// Renames the directory of a partition that does not belong there, so that it is kept.
   void setAside(TopicPartition partition, String why) throws IOException {
+    prepare(); // the journal may hold its last records, and finds it only by this name
     Path renamed = rename(partition, LogNames.STRAY_DIRECTORY);
     strays.add(renamed, home.checkpoints().state(partition));
     LOG.warn("{} was set aside as {}: {}", partition, renamed.getFileName(), why);

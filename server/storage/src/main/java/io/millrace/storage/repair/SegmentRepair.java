@@ -87,10 +87,11 @@ final class SegmentRepair {
   /// Whether all of a segment can be read, from the disk and from the page cache.
   private boolean verifyIntact(Segment segment) {
     int size = segment.sizeInBytes();
+    int inFile = Math.min(size, segment.file().bufferedFrom());
     try {
       Disk.File file = segment.file().acquire();
       try (Disk.File uncached = disk.openUncached(segment.file().path())) {
-        return verifyIntact(file, segment, size) && verifyIntact(uncached, segment, size);
+        return verifyIntact(file, segment, size) && verifyIntact(uncached, segment, inFile);
       } finally {
         segment.file().release();
       }

@@ -113,6 +113,9 @@ final class FullDiskTest {
             .isInstanceOf(DiskFullException.class);
       }
       disk.isFull = false;
+      // The replay is still pending, and would not find a renamed directory.
+      assertThatThrownBy(() -> all.opened().get(1).setAsideStrays(_ -> false))
+          .isInstanceOf(DiskFullException.class);
       host.clock().sleep(Duration.ofSeconds(2));
       PartitionLog log = all.opened().get(1).openLog(PLAIN, Fixture.TOPIC_ID, Fixture.CONFIG);
       assertThat(Fixture.readAll(log, 0, 10_000)).hasSize(5);

@@ -248,6 +248,27 @@ final class SegmentRepairTest {
     assertHoldsForGood();
   }
 
+  @Test
+  void aSegmentWhoseEndIsInMemoryIsIntact() {
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost node = simulation.host("node");
+      simulation.run(
+          node,
+          "repair",
+          () -> {
+            try (LogDirectory opened =
+                LogDirectory.open(node, Path.of("/data"), Fixture.withJournal())) {
+              PartitionLog active = opened.openLog(log.partition(), Fixture.TOPIC_ID, CONFIG);
+              Fixture.append(active, Fixture.batch(1, 10, 0));
+              active.flush();
+              Fixture.append(active, Fixture.batch(1, 10, 0));
+              assertThat(new SegmentRepair(active, OtherReplicas.NONE).run(0)).isTrue();
+              assertThat(active.view().segments().count()).isOne();
+            }
+          });
+    }
+  }
+
   private boolean isReadable(long offset) throws IOException {
     try (LogSlice slice = log.read(offset, 1000, BATCHES, true)) {
       return slice.sizeInBytes() > 0;
