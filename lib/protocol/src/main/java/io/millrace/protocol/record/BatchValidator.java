@@ -172,6 +172,24 @@ public final class BatchValidator {
 
   private static void validateRecords(BatchCursor batch, Rules rules, long nowMs) {
     RecordRules recordRules = new RecordRules(rules, nowMs);
+    if (!passesQuickCheck(batch, recordRules)) {
+      checkEachRecord(batch, rules, recordRules);
+    }
+    if (rules.timestampType() == TimestampType.CREATE_TIME) {
+      batch.setMaxTimestamp(recordRules.maxTimestamp());
+    }
+  }
+
+  private static boolean passesQuickCheck(BatchCursor batch, RecordRules recordRules) {
+    if (batch.compression() != Compression.NONE) {
+      return false;
+    }
+    PlainRecords records = new PlainRecords(RecordCursor.storedRecords(batch));
+    return records.scan(batch.recordCount())
+        && recordRules.checkAll(records, batch.baseTimestamp());
+  }
+
+  private static void checkEachRecord(BatchCursor batch, Rules rules, RecordRules recordRules) {
     try (RecordScanner records = batch.scan(rules.decompressionLimit())) {
       while (records.next()) {
         // Kafka renumbers such records, but no client is known to need that.
@@ -185,9 +203,6 @@ public final class BatchValidator {
       }
     }
     recordRules.end();
-    if (rules.timestampType() == TimestampType.CREATE_TIME) {
-      batch.setMaxTimestamp(recordRules.maxTimestamp());
-    }
   }
 
   private static InvalidBatchException invalid(String what) {

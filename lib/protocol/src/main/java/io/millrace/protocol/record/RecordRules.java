@@ -40,6 +40,23 @@ final class RecordRules {
     return bad.size() < MAX_NAMED;
   }
 
+  /// Checks all records at once. Returns false, and notes nothing, unless all are certainly valid.
+  boolean checkAll(PlainRecords records, long baseTimestamp) {
+    if (keysRequired && !records.allHaveKeys()) {
+      return false;
+    }
+    if (!keepsTimestamps) {
+      return true;
+    }
+    long lowest = saturatedAdd(baseTimestamp, records.minTimestampDelta());
+    long highest = saturatedAdd(baseTimestamp, records.maxTimestampDelta());
+    if (lowest <= earliest || highest >= latest) {
+      return false; // also after an overflow
+    }
+    maxTimestamp = Math.max(maxTimestamp, highest);
+    return true;
+  }
+
   /// Timestamps before 1970 are negative and valid, except for -1, which means no timestamp.
   private void checkTimestamp(RecordScanner record, long baseTimestamp) {
     long timestamp = record.timestamp();

@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.SplittableRandom;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -248,5 +249,46 @@ final class BatchFuzzTest {
 
   private static int hash(@Nullable ByteBuffer bytes) {
     return bytes == null ? 0 : bytes.hashCode();
+  }
+
+  @Test
+  void theQuickCheckAcceptsOnlyWhatTheCursorReads() {
+    int accepted = 0;
+    for (long seed = 0; seed < 25L * ROUNDS; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      int count = random.nextInt(1, 8);
+      ByteBuffer batch =
+          TestBatch.copy(TestRecord.batch(Compression.NONE, TestRecord.random(random, count)));
+      switch (random.nextInt(4)) {
+        case 0 -> flipped(random, batch, RecordBatches.HEADER_SIZE, 1);
+        case 1 -> extremes(random, batch, RecordBatches.HEADER_SIZE);
+        case 2 ->
+            batch = truncated(batch, random.nextInt(RecordBatches.HEADER_SIZE + 1, batch.limit()));
+        default -> {}
+      }
+      BatchCursor cursor = BatchValidator.single(batch);
+      PlainRecords quick = new PlainRecords(RecordCursor.storedRecords(cursor));
+      if (quick.scan(count)) {
+        accepted++;
+        assertAgreesWithTheCursor(quick, cursor, "seed " + seed);
+      }
+    }
+    assertThat(accepted).isStrictlyBetween(ROUNDS, 25 * ROUNDS);
+  }
+
+  private static void assertAgreesWithTheCursor(
+      PlainRecords quick, BatchCursor batch, String what) {
+    LongSummaryStatistics deltas = new LongSummaryStatistics();
+    boolean allHaveKeys = true;
+    try (RecordCursor each = batch.records(DecompressionLimit.UNLIMITED)) {
+      while (each.next()) {
+        assertThat(each.offset() - batch.baseOffset()).as(what).isEqualTo(deltas.getCount());
+        deltas.accept(each.timestamp() - batch.baseTimestamp());
+        allHaveKeys &= each.hasKey();
+      }
+    }
+    assertThat(quick.minTimestampDelta()).as(what).isEqualTo(deltas.getMin());
+    assertThat(quick.maxTimestampDelta()).as(what).isEqualTo(deltas.getMax());
+    assertThat(quick.allHaveKeys()).as(what).isEqualTo(allHaveKeys);
   }
 }
