@@ -188,7 +188,8 @@ public final class BrokerServer {
               peers,
               connectToBrokers(controller.metadata()));
       ReplicasPart replicas =
-          new ReplicasPart(node, controller, self, peers, partitions, coordinators);
+          new ReplicasPart(
+              node, controller, self, peers, partitions, coordinators, connections.traffic());
       parts.add(replicas);
       parts.add(coordinators);
       parts.add(new ClusterPart(node, controller));

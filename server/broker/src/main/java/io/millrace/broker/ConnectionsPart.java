@@ -107,6 +107,10 @@ final class ConnectionsPart implements Part {
         budgets.descriptors().maxConnections(), budgets.connectionBytes(), encrypted);
   }
 
+  Traffic traffic() {
+    return observer.traffic();
+  }
+
   /// Connections from other nodes do not count against the node-wide limit if clients have a
   /// separate listener.
   private Duration pauseFor(String listener, String address) {

@@ -9,6 +9,7 @@ import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.RegisteredImages;
 import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.metrics.ReplicaMetrics;
+import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.peer.BrokerPeers;
 import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.producer.ClusterProducer;
@@ -65,7 +66,8 @@ final class ReplicasPart implements Part {
       BrokerLifecycle self,
       BrokerPeers peers,
       Partitions partitions,
-      CoordinatorsPart coordinators) {
+      CoordinatorsPart coordinators,
+      Traffic traffic) {
     this.partitions = partitions;
     Host host = node.host();
     ClusterMetadata metadata = controller.metadata();
@@ -118,6 +120,7 @@ final class ReplicasPart implements Part {
             sessions,
             node.config().fetch().maxBytes(),
             metadata,
+            traffic,
             host.clock()));
     routes.addAll(ClusterRoutes.ofDirectories(node.directories(), moves, host.disk()));
 

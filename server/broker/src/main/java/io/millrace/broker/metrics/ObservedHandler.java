@@ -11,8 +11,6 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
-import io.millrace.protocol.message.ProduceRequest;
-import io.millrace.protocol.message.ProduceResponse;
 import java.io.IOException;
 import java.util.Locale;
 
@@ -49,19 +47,15 @@ final class ObservedHandler<Q extends ApiMessage> implements HandlerDecorator<Q>
   public Reply handle(Q request, RequestContext context) throws IOException, InterruptedException {
     boolean isOfFollower = request instanceof FetchRequest fetch && Followers.idOf(fetch) >= 0;
     String kind = isOfFollower ? OF_FOLLOWERS : api() == ApiKey.FETCH ? OF_CONSUMERS : name;
-    SentBatches sent = request instanceof ProduceRequest produce ? new SentBatches(produce) : null;
+
     long begin = observer.clock().nanos();
     Reply reply = handler.handle(request, context);
     observer.times().noteHandled(kind, begin, observer.clock().nanos());
-    if (sent != null && reply instanceof Reply.Silent) {
-      sent.note(observer.traffic(), null);
-    }
+
     return reply.map(
         response -> {
           observer.times().noteAnswered(kind, begin, observer.clock().nanos());
-          if (sent != null && response instanceof ProduceResponse produced) {
-            sent.note(observer.traffic(), produced);
-          } else if (!isOfFollower && response instanceof FetchResponse fetched) {
+          if (!isOfFollower && response instanceof FetchResponse fetched) {
             noteFetched(fetched);
           }
           return response;

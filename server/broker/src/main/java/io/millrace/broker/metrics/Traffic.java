@@ -28,7 +28,7 @@ public final class Traffic implements DetailedSource {
   }
 
   /// The counts of one topic, or of all.
-  static final class Counts {
+  public static final class Counts {
     final LongAdder bytesIn = new LongAdder();
     final LongAdder messagesIn = new LongAdder();
     final LongAdder bytesOut = new LongAdder();
@@ -37,7 +37,7 @@ public final class Traffic implements DetailedSource {
     final LongAdder fetchRequests = new LongAdder();
     final LongAdder failedFetchRequests = new LongAdder();
 
-    void noteProduced(long bytes, long messages, boolean hasFailed) {
+    public void noteProduced(long bytes, long messages, boolean hasFailed) {
       produceRequests.increment();
       bytesIn.add(bytes);
       messagesIn.add(messages);
@@ -55,14 +55,14 @@ public final class Traffic implements DetailedSource {
     }
   }
 
-  Counts all() {
+  public Counts all() {
     return all;
   }
 
   /// The counts of a topic. An unknown topic gets throwaway counts.
   ///
   /// @param name empty if the request names the topic by its id
-  Counts of(String name, Uuid id) {
+  public Counts of(String name, Uuid id) {
     if (name.isEmpty()) {
       Counts known = byId.get(id);
       return known != null ? known : byIdOf(id);

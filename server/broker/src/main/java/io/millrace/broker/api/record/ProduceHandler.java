@@ -1,5 +1,6 @@
 package io.millrace.broker.api.record;
 
+import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.FlushGroup;
@@ -13,13 +14,13 @@ import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ProduceRequest;
-import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
+import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
 import io.millrace.storage.health.LogDirectoryHangsException;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,9 +65,11 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   private final Clock clock;
   private final ProduceVerification verification;
   private final RejectedBatches refused;
+  private final Traffic traffic;
 
   public ProduceHandler(
-      PartitionLocator partitions, Clock clock, ProduceVerification verification) {
+      PartitionLocator partitions, Clock clock, ProduceVerification verification, Traffic traffic) {
+    this.traffic = traffic;
     this.partitions = partitions;
     this.clock = clock;
     this.verification = verification;
@@ -84,37 +86,37 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       throws IOException, InterruptedException {
     short acks = request.acks();
     ProduceVerification.Verified verified = verification.verify(request, context);
-    Appends appends = new Appends(request.topicData().size());
+    Appends appends = new Appends(request.topicData().size(), acks == ACKS_ALL, traffic);
     for (ProduceRequest.TopicProduceData topic : request.topicData()) {
       List<Append> ofTopic = new ArrayList<>(topic.partitionData().size());
       for (ProduceRequest.PartitionProduceData data : topic.partitionData()) {
         PartitionKey key = key(topic, data, context.version());
         Append append = append(key, data, verified.of(key), request, context);
-        if (append.error == ErrorCode.NONE) {
+        if (append.error() == ErrorCode.NONE) {
           refused.forget(key, data.records());
         } else {
-          refused.note(key, data.records(), append.error);
+          refused.note(key, data.records(), append.error());
         }
         ofTopic.add(append);
       }
       appends.add(topic, ofTopic);
     }
     if (acks == ACKS_NONE) {
+      appends.count();
       Optional<Append> failed = appends.firstFailed();
       return failed.isEmpty()
           ? new Reply.Silent()
           : new Reply.Close("a produce request without acks failed: " + failed.get());
     }
-    boolean isAll = acks == ACKS_ALL;
-    if (appends.areDone(isAll)) {
+    if (appends.areDone()) {
       return new Reply.Now(appends.response());
     }
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
-    return new Reply.Later(new Acknowledgement(appends, isAll, deadline, clock));
+    return new Reply.Later(new Acknowledgement(appends, deadline, clock));
   }
 
   /// The response that waits for the commit of the appends.
-  private record Acknowledgement(Appends appends, boolean isAll, Deadline deadline, Clock clock)
+  private record Acknowledgement(Appends appends, Deadline deadline, Clock clock)
       implements Reply.Answer {
     /// Waits for the flush, but not for followers: meanwhile the producer's next requests should
     /// reach them too.
@@ -126,7 +128,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     @Override
     public boolean isReady() {
-      return appends.areDone(isAll);
+      return appends.areDone();
     }
 
     @Override
@@ -136,7 +138,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     @Override
     public ApiMessage await() throws InterruptedException {
-      return appends.await(isAll, deadline);
+      return appends.await(deadline);
     }
   }
 
@@ -205,7 +207,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       return append(partition, data.index(), batches, verdict.guard(), flushes, version);
     } catch (InvalidBatchException e) {
       LOG.info("Refused records for {}: {}", partition.name(), e.getMessage());
-      return new Append(data.index(), null, null, e.errorCode(), e.getMessage(), e.badRecords());
+      return Append.invalid(data.index(), e);
     }
   }
 
@@ -248,8 +250,10 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             ? ErrorCode.KAFKA_STORAGE_ERROR
             : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     try {
+      int start = batches.position();
+      int bytes = batches.remaining();
       AppendResult result = partition.append(batches, guard, flushes.deferred());
-      return new Append(index, partition, result, ErrorCode.NONE, null, List.of());
+      return Append.of(index, partition, result, bytes, BatchHeader.recordCount(batches, start));
     } catch (LogDirectoryFailedException
         | LogDirectoryFullException
         | LogDirectoryHangsException e) {
@@ -257,178 +261,6 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     } catch (IOException e) {
       LOG.error("Cannot append to {}", partition.name(), e);
       return Append.failed(index, failure, e.getMessage());
-    }
-  }
-
-  /// The outcome for one partition. `partition` and `result` are null after an error.
-  private record Append(
-      int index,
-      @Nullable LedPartition partition,
-      @Nullable AppendResult result,
-      ErrorCode error,
-      @Nullable String message,
-      List<InvalidBatchException.BadRecord> badRecords) {
-
-    static Append failed(int index, ErrorCode error, @Nullable String message) {
-      return new Append(index, null, null, error, message, List.of());
-    }
-
-    /// Whether the response need not wait. `isAll`: for `acks=all`.
-    boolean isDone(boolean isAll) {
-      return partition == null
-          || result == null
-          || partition.isCommitted(result.lastOffset() + 1)
-          || (!isAll && !partition.commitsAlone());
-    }
-
-    Append await(boolean isAll, Deadline deadline) throws InterruptedException {
-      if (partition == null || result == null || isDone(isAll)) {
-        return this;
-      }
-      ErrorCode outcome = partition.awaitAcknowledged(result.lastOffset() + 1, deadline);
-      boolean isAppended = !isAll && outcome != ErrorCode.NOT_LEADER_OR_FOLLOWER;
-      return outcome == ErrorCode.NONE || isAppended ? this : failed(index, outcome, null);
-    }
-
-    /// With `acks=1` a record may be acknowledged before it is committed. As in Kafka, it must then
-    /// survive the end of the process.
-    Append written() {
-      if (partition == null || result == null || partition.isCommitted(result.lastOffset() + 1)) {
-        return this;
-      }
-      try {
-        partition.log().writeTail();
-        return this;
-      } catch (IOException e) {
-        // Every version of Produce has this error, and clients retry after it.
-        return failed(index, ErrorCode.NOT_LEADER_OR_FOLLOWER, e.getMessage());
-      }
-    }
-
-    private List<ProduceResponse.BatchIndexAndErrorMessage> recordErrors() {
-      return badRecords.stream()
-          .map(
-              bad ->
-                  ProduceResponse.BatchIndexAndErrorMessage.builder()
-                      .batchIndex(bad.index())
-                      .batchIndexErrorMessage(bad.reason())
-                      .build())
-          .toList();
-    }
-
-    ProduceResponse.PartitionProduceResponse response() {
-      ProduceResponse.PartitionProduceResponse.Builder response =
-          ProduceResponse.PartitionProduceResponse.builder()
-              .index(index)
-              .errorCode(error.code())
-              .errorMessage(message);
-      if (!badRecords.isEmpty()) {
-        response.recordErrors(recordErrors());
-      }
-      if (result == null) {
-        return response.baseOffset(-1).build();
-      }
-      if (error == ErrorCode.NONE && result.baseOffset() == AppendResult.FORGOTTEN) {
-        // Clients treat this as a success without an offset. The records are committed if `acks`
-        // asked for that.
-        response.errorCode(ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code());
-      }
-      return response
-          .baseOffset(result.baseOffset())
-          .logAppendTimeMs(result.logAppendTimeMs())
-          .logStartOffset(result.logStartOffset())
-          .build();
-    }
-  }
-
-  /// The outcomes of one request, by topic in the order of the request.
-  private static final class Appends {
-    private final List<ProduceRequest.TopicProduceData> topics;
-    private final List<List<Append>> byTopic;
-
-    Appends(int topicCount) {
-      topics = new ArrayList<>(topicCount);
-      byTopic = new ArrayList<>(topicCount);
-    }
-
-    void add(ProduceRequest.TopicProduceData topic, List<Append> appends) {
-      // The records are released after the request; only the topic name is still needed.
-      topics.add(topic);
-      byTopic.add(appends);
-    }
-
-    Optional<Append> firstFailed() {
-      for (List<Append> appends : byTopic) {
-        for (Append append : appends) {
-          if (append.error != ErrorCode.NONE) {
-            return Optional.of(append);
-          }
-        }
-      }
-      return Optional.empty();
-    }
-
-    boolean haveFollowers() {
-      for (List<Append> appends : byTopic) {
-        for (Append append : appends) {
-          if (append.partition != null && !append.partition.commitsAlone()) {
-            return true;
-          }
-        }
-      }
-      return false;
-    }
-
-    boolean areDone(boolean isAll) {
-      for (List<Append> appends : byTopic) {
-        for (Append append : appends) {
-          if (!append.isDone(isAll)) {
-            return false;
-          }
-        }
-      }
-      return true;
-    }
-
-    /// Returns whether all appends were committed before the deadline.
-    boolean awaitCommitted(Deadline deadline) throws InterruptedException {
-      for (List<Append> appends : byTopic) {
-        for (Append append : appends) {
-          if (append.partition != null
-              && append.result != null
-              && append.partition.awaitCommitted(append.result.lastOffset() + 1, deadline)
-                  != ErrorCode.NONE) {
-            return false;
-          }
-        }
-      }
-      return true;
-    }
-
-    ApiMessage await(boolean isAll, Deadline deadline) throws InterruptedException {
-      for (List<Append> appends : byTopic) {
-        for (int i = 0; i < appends.size(); i++) {
-          appends.set(i, appends.get(i).await(isAll, deadline));
-        }
-      }
-      return response();
-    }
-
-    ApiMessage response() {
-      List<ProduceResponse.TopicProduceResponse> responses = new ArrayList<>(topics.size());
-      for (int i = 0; i < topics.size(); i++) {
-        List<ProduceResponse.PartitionProduceResponse> partitions = new ArrayList<>();
-        for (Append append : byTopic.get(i)) {
-          partitions.add(append.written().response());
-        }
-        responses.add(
-            ProduceResponse.TopicProduceResponse.builder()
-                .name(topics.get(i).name())
-                .topicId(topics.get(i).topicId())
-                .partitionResponses(partitions)
-                .build());
-      }
-      return ProduceResponse.builder().responses(responses).build();
     }
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.broker.api.record;
 import io.millrace.broker.api.Route;
 import io.millrace.broker.api.TopicIds;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.host.Clock;
 import io.millrace.replication.FetchSessions;
@@ -21,10 +22,11 @@ public final class RecordRoutes {
       FetchSessions sessions,
       int maxFetchBytes,
       ClusterMetadata metadata,
+      Traffic traffic,
       Clock clock) {
     RecordGuards guards = new RecordGuards(new TopicIds(metadata));
     return List.of(
-        new Route<>(new ProduceHandler(locator, clock, verification), guards::produce),
+        new Route<>(new ProduceHandler(locator, clock, verification, traffic), guards::produce),
         new Route<>(new FetchHandler(sessions, clock, maxFetchBytes), guards::fetch),
         new Route<>(new ListOffsetsHandler(locator), guards::listOffsets),
         new Route<>(new OffsetForLeaderEpochHandler(locator), guards::offsetForLeaderEpoch),

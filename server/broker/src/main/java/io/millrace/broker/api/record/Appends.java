@@ -1,0 +1,134 @@
+package io.millrace.broker.api.record;
+
+import io.millrace.broker.metrics.Traffic;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The outcomes of one produce request, by topic in the order of the request.
+final class Appends {
+  private final List<ProduceRequest.TopicProduceData> topics;
+  private final List<List<Append>> byTopic;
+
+  private final boolean isAll;
+  private final Traffic traffic;
+
+  /// @param isAll whether the request has `acks=all`
+  Appends(int topicCount, boolean isAll, Traffic traffic) {
+    this.isAll = isAll;
+    this.traffic = traffic;
+    topics = new ArrayList<>(topicCount);
+    byTopic = new ArrayList<>(topicCount);
+  }
+
+  void add(ProduceRequest.TopicProduceData topic, List<Append> appends) {
+    // The records are released after the request; only the topic name is still needed.
+    topics.add(topic);
+    byTopic.add(appends);
+  }
+
+  Optional<Append> firstFailed() {
+    for (List<Append> appends : byTopic) {
+      for (Append append : appends) {
+        if (append.error() != ErrorCode.NONE) {
+          return Optional.of(append);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  boolean haveFollowers() {
+    for (List<Append> appends : byTopic) {
+      for (Append append : appends) {
+        if (append.hasFollowers()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  boolean areDone() {
+    for (List<Append> appends : byTopic) {
+      for (Append append : appends) {
+        if (!append.isDone(isAll)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /// Returns whether all appends were committed before the deadline.
+  boolean awaitCommitted(Deadline deadline) throws InterruptedException {
+    for (List<Append> appends : byTopic) {
+      for (Append append : appends) {
+        if (!append.awaitCommitted(deadline)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  ApiMessage await(Deadline deadline) throws InterruptedException {
+    for (List<Append> appends : byTopic) {
+      for (int i = 0; i < appends.size(); i++) {
+        appends.set(i, appends.get(i).await(isAll, deadline));
+      }
+    }
+    return response();
+  }
+
+  ApiMessage response() {
+    List<ProduceResponse.TopicProduceResponse> responses = new ArrayList<>(topics.size());
+    for (int i = 0; i < topics.size(); i++) {
+      List<Append> appends = byTopic.get(i);
+      if (!isAll) {
+        appends.replaceAll(Append::written);
+      }
+      List<ProduceResponse.PartitionProduceResponse> partitions = new ArrayList<>(appends.size());
+      for (Append append : appends) {
+        partitions.add(append.response());
+      }
+      responses.add(
+          ProduceResponse.TopicProduceResponse.builder()
+              .name(topics.get(i).name())
+              .topicId(topics.get(i).topicId())
+              .partitionResponses(partitions)
+              .build());
+    }
+    count();
+    return ProduceResponse.builder().responses(responses).build();
+  }
+
+  /// Adds the outcomes to the metrics. They are final by now.
+  void count() {
+    long allBytes = 0;
+    long allMessages = 0;
+    boolean hasAnyFailed = false;
+    for (int i = 0; i < topics.size(); i++) {
+      long bytes = 0;
+      long messages = 0;
+      boolean hasFailed = false;
+      for (Append append : byTopic.get(i)) {
+        bytes += append.bytes();
+        messages += append.messages();
+        hasFailed |= append.error() != ErrorCode.NONE;
+      }
+      traffic
+          .of(topics.get(i).name(), topics.get(i).topicId())
+          .noteProduced(bytes, messages, hasFailed);
+      allBytes += bytes;
+      allMessages += messages;
+      hasAnyFailed |= hasFailed;
+    }
+    traffic.all().noteProduced(allBytes, allMessages, hasAnyFailed);
+  }
+}
