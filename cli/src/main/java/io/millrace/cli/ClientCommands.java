@@ -31,6 +31,7 @@ public final class ClientCommands {
               "copy",
               "config",
               "user",
+              "kafka",
               "acl" ->
               true;
           case "completion", "profile", "--help", "-h", "--version", "-V" -> true;

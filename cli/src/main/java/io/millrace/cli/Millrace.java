@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.kafka.KafkaTools;
 import io.millrace.cli.log.LineLogging;
 import io.millrace.cli.stored.LogVerify;
 import io.millrace.cli.text.StandardOutput;
@@ -74,6 +75,9 @@ public final class Millrace {
       List<String> asked = new ArrayList<>(args.subList(1, args.size()));
       asked.add("--help");
       return run(asked);
+    }
+    if (!args.isEmpty() && args.getFirst().equals("kafka")) {
+      return KafkaTools.run(args.subList(1, args.size()));
     }
     // picocli needs about 80 ms for a valid command line, even with the AOT cache: half of a start.
     // So it handles only help, versions and errors.

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /// Prints the client events that nothing else reports. Failures that end the command are excluded.
-final class Notices implements ClientListener {
+public final class Notices implements ClientListener {
   /// An unavailable broker fails many requests, and one line covers them all.
   private static final Duration REPETITION = Duration.ofMinutes(1);
 
@@ -26,12 +26,12 @@ final class Notices implements ClientListener {
   private long toldNanos;
 
   /// @param tellsOfRetries false for scripts, which get one line if a command gives up
-  Notices(Consumer<String> out, boolean tellsOfRetries) {
+  public Notices(Consumer<String> out, boolean tellsOfRetries) {
     this.out = out;
     this.tellsOfRetries = tellsOfRetries;
   }
 
-  void enable() {
+  public void enable() {
     isEnabled = true;
   }
 

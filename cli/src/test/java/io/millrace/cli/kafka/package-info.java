@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.cli.kafka;
+
+import org.jspecify.annotations.NullMarked;
