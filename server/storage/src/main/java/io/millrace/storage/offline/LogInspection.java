@@ -176,7 +176,7 @@ public final class LogInspection implements Closeable {
   /// The partitions that have a log here, or had one according to the last checkpoint.
   public SortedSet<TopicPartition> partitions() throws IOException {
     TreeSet<TopicPartition> found = new TreeSet<>();
-    List<String> names = disk.list(path);
+    TreeSet<String> names = new TreeSet<>(disk.list(path));
     for (String name : names) {
       Optional<TopicPartition> partition = LogNames.partition(name);
       if (partition.isPresent() && disk.isDirectory(path.resolve(name))) {
@@ -185,7 +185,8 @@ public final class LogInspection implements Closeable {
     }
     for (TopicPartition known : directory.home().checkpoints().unopened()) {
       // The log of a deleted topic has another name until its files are gone.
-      if (names.stream().noneMatch(name -> name.startsWith(known + "."))) {
+      String renamed = names.ceiling(known + ".");
+if (renamed == null || !renamed.startsWith(known + ".")) {
         found.add(known);
       }
     }

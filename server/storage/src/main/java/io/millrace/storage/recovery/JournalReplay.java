@@ -1,5 +1,7 @@
 package io.millrace.storage.recovery;
 
+import io.millrace.host.DiskFullException;
+import java.io.File;
 import io.millrace.host.Disk;
 import io.millrace.host.Host;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
@@ -32,8 +34,8 @@ public final class JournalReplay {
   /// The maximum number of segments open at the same time.
   private static final int MAX_OPEN = 256;
 
-  /// The memory for runs.
-  private static final int MAX_RUN_BYTES = 16 << 20;
+  /// The memory for runs. Each time it is full, every segment is opened and written.
+  private static final long MAX_RUN_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 4 << 20, 128 << 20);
 
   private final Host host;
   private final Disk disk;
@@ -121,31 +123,75 @@ public final class JournalReplay {
       return;
     }
     try {
+      writeAll(parts);
+    } catch (DiskFullException e) {
+      writeWithOwnSpace(parts);
+    }
+    SegmentTails.forceAll(host, written);
+  }
+
+  private void writeAll(List<Part> parts) throws IOException {
+    try {
       forEach(parts, this::write);
       writeRuns();
     } finally {
+      runs.clear();
+      runBytes = 0;
       close(0);
     }
-    SegmentTails.forceAll(host, written);
+  }
+
+  /// Replays on a full disk, with the space that the journal itself can give up: the unused ends of its files, and the older file once its entries are in the segments.
+  private void writeWithOwnSpace(List<Part> parts) throws IOException {
+    long remaining = 0;
+    for (Part part : parts) {
+      long used = forEach(part, _ -> {});
+      truncate(part, used);
+      remaining += used;
+    }
+    try {
+      writeAll(parts.subList(0, parts.size() - 1));
+      SegmentTails.forceAll(host, written);
+      for (Part older : parts.subList(0, parts.size() - 1)) {
+        truncate(older, 0);
+      }
+      writeAll(List.of(parts.getLast()));
+    } catch (DiskFullException e) {
+      throw new DiskFullException(
+          "%s is full, and acknowledged records are still to be written from its journal. They are safe there. Free up to %d MB".formatted(directory, Math.ceilDiv(remaining, 1 << 20)), e);
+    }
+  }
+
+  private void truncate(Part part, long size) throws IOException {
+    try (Disk.File file = disk.open(directory.resolve(Journal.FILE + part.number()), Disk.OpenMode.EXISTING)) {
+      file.truncate(size);
+      file.force();
+    }
   }
 
   /// Visits the frames of all files in order. A file's last frame is followed by stale frames from
   /// an earlier pass, which have lower sequence numbers.
   private static void forEach(List<Part> parts, Visitor visitor) throws IOException {
     for (Part part : parts) {
-      long position = 0;
-      long next = part.firstSequence();
-      JournalFrame.Stored frame = JournalFrame.read(part.file(), position);
-      while (frame != null && frame.sequence() == next) {
-        position += frame.sizeInBytes();
-        next++;
-        visitor.frame(frame);
-        frame = JournalFrame.read(part.file(), position);
-      }
-    }
-  }
+  var _ = forEach(part, visitor);
+}
+}
 
-  private void note(JournalFrame.Stored frame) {
+/// Returns the position after the last frame.
+private static long forEach(Part part, Visitor visitor) throws IOException {
+  long position = 0;
+  long next = part.firstSequence();
+  JournalFrame.Stored frame = JournalFrame.read(part.file(), position);
+  while (frame != null && frame.sequence() == next) {
+    position += frame.sizeInBytes();
+    next++;
+    visitor.frame(frame);
+    frame = JournalFrame.read(part.file(), position);
+  }
+  return position;
+}
+
+private void note(JournalFrame.Stored frame) {
     lastGeneration = frame.checkpointGeneration();
     for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
       if (entry.isVoid()) {
