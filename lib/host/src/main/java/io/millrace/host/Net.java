@@ -94,6 +94,11 @@ public interface Net {
   interface Connection extends Closeable {
     Endpoint remote();
 
+    /// The address of this machine that the connection arrived at, if it is known.
+    default Optional<String> localAddress() {
+      return Optional.empty();
+    }
+
     /// Returns the principal in the peer's certificate, if the peer authenticated with one. Waits
     /// for the handshake.
     default Optional<Principal> certifiedName() throws IOException {

@@ -40,7 +40,16 @@ public enum OwnField {
   WENT_BACK(10_009),
   /// Bytes in a broker's registration: for each log directory its id, and the last stamp that the
   /// broker has seen recorded.
-  RECORDED_STAMPS(10_010);
+  RECORDED_STAMPS(10_010),
+
+  /// In a broker's metadata records and in its description: its [BrokerMode].
+  BROKER_MODE(10_011),
+
+  /// In a partition's metadata records and in a reassignment request: its [Placement].
+  PLACEMENT(10_012),
+
+  /// Bytes in a broker's heartbeat: the use of its disks, and the sizes of its largest replicas.
+  DISK_USE(10_013);
 
   /// The value of a missing field. It is not written.
   public static final long ABSENT = -1;

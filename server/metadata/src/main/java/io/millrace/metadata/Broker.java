@@ -2,6 +2,8 @@ package io.millrace.metadata;
 
 import io.millrace.metadata.record.BrokerRegistrationChangeRecord;
 import io.millrace.metadata.record.RegisterBrokerRecord;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,13 +40,17 @@ public record Broker(
   /// @param fenced whether it is registered, but may not lead partitions and is not shown to
   ///   clients
   /// @param inControlledShutdown whether it is handing over its leaderships before it stops
-  public record State(boolean fenced, boolean inControlledShutdown) {
-    public static final State ACTIVE = new State(false, false);
-    public static final State FENCED = new State(true, false);
+  public record State(boolean fenced, boolean inControlledShutdown, BrokerMode mode) {
+    public static final State ACTIVE = new State(false, false, BrokerMode.NORMAL);
+    public static final State FENCED = new State(true, false, BrokerMode.NORMAL);
   }
 
   public boolean fenced() {
     return state.fenced();
+  }
+
+  public BrokerMode mode() {
+    return state.mode();
   }
 
   public boolean inControlledShutdown() {
@@ -68,7 +74,7 @@ public record Broker(
   }
 
   Broker withFenced(boolean fenced) {
-    return with(logDirs, new State(fenced, inControlledShutdown()));
+    return with(logDirs, new State(fenced, inControlledShutdown(), mode()));
   }
 
   private Broker with(List<Uuid> newLogDirs, State newState) {
@@ -95,7 +101,10 @@ public record Broker(
         Optional.ofNullable(record.rack()),
         List.copyOf(record.logDirs()),
         Collections.unmodifiableSortedMap(features),
-        new State(record.fenced(), record.inControlledShutdown()));
+        new State(
+            record.fenced(),
+            record.inControlledShutdown(),
+            BrokerMode.in(record.unknownTaggedFields(), BrokerMode.NORMAL)));
   }
 
   /// The record that registers the broker.
@@ -124,6 +133,10 @@ public record Broker(
               .maxSupportedVersion(each.getValue().max())
               .build());
     }
+    List<RawTaggedField> own = new ArrayList<>(storage.toFields());
+    if (mode() != BrokerMode.NORMAL) {
+      own.addAll(mode().toFields());
+    }
     return RegisterBrokerRecord.builder()
         .brokerId(id)
         .incarnationId(incarnationId)
@@ -134,7 +147,7 @@ public record Broker(
         .fenced(fenced())
         .inControlledShutdown(inControlledShutdown())
         .logDirs(logDirs)
-        .unknownTaggedFields(storage.toFields())
+        .unknownTaggedFields(own)
         .build();
   }
 
@@ -152,6 +165,9 @@ public record Broker(
     boolean isFenced = change.fenced() == 0 ? fenced() : change.fenced() == 1;
     return with(
         change.logDirs().isEmpty() ? logDirs : List.copyOf(change.logDirs()),
-        new State(isFenced, inControlledShutdown() || change.inControlledShutdown() == 1));
+        new State(
+            isFenced,
+            inControlledShutdown() || change.inControlledShutdown() == 1,
+            BrokerMode.in(change.unknownTaggedFields(), mode())));
   }
 }

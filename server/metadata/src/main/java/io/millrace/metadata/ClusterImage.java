@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -128,6 +129,11 @@ public record ClusterImage(
   /// active, and the directory must not be known to be offline.
   public boolean isActive(int broker, Uuid directory) {
     return broker(broker).filter(each -> each.isActive() && each.isOnline(directory)).isPresent();
+  }
+
+  /// The mode of a broker; normal if it is not registered.
+  public BrokerMode mode(int broker) {
+    return broker(broker).map(Broker::mode).orElse(BrokerMode.NORMAL);
   }
 
   /// The current impairment of a replica of `topic` on `broker` in `directory`.

@@ -11,6 +11,9 @@ import org.pcollections.TreePMap;
 ///
 /// @param levels by name, without unused features
 public record Features(PSortedMap<String, Short> levels) {
+  /// Set in clusters that began with a balancer, where it is on by default.
+  public static final String BALANCER = "millrace.balancer";
+
   static final Features NONE = new Features(TreePMap.empty());
 
   /// The level of a feature, 0 if it is not used.

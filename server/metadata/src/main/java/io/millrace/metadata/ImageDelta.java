@@ -158,7 +158,7 @@ public record ImageDelta(
             BeginTransactionRecord _,
             EndTransactionRecord _,
             ZkMigrationStateRecord _ ->
-            throw new IllegalStateException("a record that no controller here writes: " + record);
+            throw new LaterRecordException(record);
       }
     }
 

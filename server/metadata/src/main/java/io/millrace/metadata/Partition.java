@@ -3,6 +3,7 @@ package io.millrace.metadata;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.protocol.OwnField;
+import io.millrace.protocol.Placement;
 import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -26,7 +27,9 @@ public record Partition(
     InSync inSync,
     Leadership leadership,
     int partitionEpoch,
-    long impairedSinceMs) {
+    long impairedSinceMs,
+    Placement placement) {
+
   public static final int NO_LEADER = -1;
 
   /// The protocol's value for "the leader did not change" in a PartitionChangeRecord.
@@ -76,9 +79,49 @@ public record Partition(
     }
   }
 
+  /// A partition that the balancer may move.
+  public Partition(
+      List<Integer> replicas,
+      List<Uuid> directories,
+      Reassignment reassignment,
+      InSync inSync,
+      Leadership leadership,
+      int partitionEpoch,
+      long impairedSinceMs) {
+    this(
+        replicas,
+        directories,
+        reassignment,
+        inSync,
+        leadership,
+        partitionEpoch,
+        impairedSinceMs,
+        Placement.FREE);
+  }
+
+  /// Returns a copy with another placement. What describes a reassignment ends with it.
+  public Partition with(Placement other) {
+    return new Partition(
+        replicas,
+        directories,
+        reassignment,
+        inSync,
+        leadership,
+        partitionEpoch,
+        impairedSinceMs,
+        isReassigning() ? other : other.settled());
+  }
+
   Partition impairedSince(long sinceMs) {
     return new Partition(
-        replicas, directories, reassignment, inSync, leadership, partitionEpoch, sinceMs);
+        replicas,
+        directories,
+        reassignment,
+        inSync,
+        leadership,
+        partitionEpoch,
+        sinceMs,
+        placement);
   }
 
   /// The replicas that are in sync.
@@ -114,6 +157,20 @@ public record Partition(
   /// that are being removed.
   public int replicationFactor() {
     return replicas.size() - removing().size();
+  }
+
+  /// The replicas that the partition has once its reassignment, if any, is complete.
+  public List<Integer> targetReplicas() {
+    return isReassigning()
+        ? replicas.stream().filter(each -> !removing().contains(each)).toList()
+        : replicas;
+  }
+
+  /// The replicas that the partition had before its reassignment, if any, began.
+  public List<Integer> originalReplicas() {
+    return isReassigning()
+        ? replicas.stream().filter(each -> !adding().contains(each)).toList()
+        : replicas;
   }
 
   /// The broker that leads, [#NO_LEADER] if none does.
@@ -192,13 +249,17 @@ public record Partition(
             record.leaderRecoveryState() == RECOVERING,
             (int) OwnField.UNCLEAN_EPOCH.in(record.unknownTaggedFields())),
         record.partitionEpoch(),
-        OwnField.SINCE_MS.in(record.unknownTaggedFields()));
+        OwnField.SINCE_MS.in(record.unknownTaggedFields()),
+        Placement.in(record.unknownTaggedFields(), Placement.FREE));
   }
 
   /// The record that creates the partition.
   public PartitionRecord toRecord(Uuid topicId, int index) {
     List<RawTaggedField> own = new ArrayList<>(OwnField.SINCE_MS.of(impairedSinceMs));
     own.addAll(OwnField.UNCLEAN_EPOCH.of(uncleanEpoch()));
+    if (!placement.equals(Placement.FREE)) {
+      own.addAll(placement.toFields());
+    }
     return PartitionRecord.builder()
         .partitionId(index)
         .topicId(topicId)
@@ -225,22 +286,23 @@ public record Partition(
     byte recovery = change.leaderRecoveryState();
     Partition after =
         new Partition(
-            changed(replicas, change.replicas()),
-            changed(directories, change.directories()),
-            new Reassignment(
-                changed(removing(), change.removingReplicas()),
-                changed(adding(), change.addingReplicas())),
-            new InSync(
-                changed(isr(), change.isr()),
-                changed(elr(), change.eligibleLeaderReplicas()),
-                changed(lastKnownElr(), change.lastKnownElr())),
-            new Leadership(
-                isElection ? change.leader() : leader(),
-                epoch,
-                recovery == RECOVERY_UNCHANGED ? recovering() : recovery == RECOVERING,
-                isElection && recovery == RECOVERING ? epoch : uncleanEpoch()),
-            partitionEpoch + 1,
-            impairedSinceMs);
+                changed(replicas, change.replicas()),
+                changed(directories, change.directories()),
+                new Reassignment(
+                    changed(removing(), change.removingReplicas()),
+                    changed(adding(), change.addingReplicas())),
+                new InSync(
+                    changed(isr(), change.isr()),
+                    changed(elr(), change.eligibleLeaderReplicas()),
+                    changed(lastKnownElr(), change.lastKnownElr())),
+                new Leadership(
+                    isElection ? change.leader() : leader(),
+                    epoch,
+                    recovery == RECOVERY_UNCHANGED ? recovering() : recovery == RECOVERING,
+                    isElection && recovery == RECOVERING ? epoch : uncleanEpoch()),
+                partitionEpoch + 1,
+                impairedSinceMs)
+            .with(Placement.in(change.unknownTaggedFields(), placement));
     if (after.isFullyInSync()) {
       return after.impairedSince(OwnField.ABSENT);
     }
@@ -258,7 +320,8 @@ public record Partition(
         InSync.of(isr()),
         leadership,
         partitionEpoch,
-        impairedSinceMs);
+        impairedSinceMs,
+        placement);
   }
 
   /// The recovery state of a leader in the protocol.

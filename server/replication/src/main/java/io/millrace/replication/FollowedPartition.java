@@ -146,10 +146,9 @@ public final class FollowedPartition implements HostedPartition {
         || log.isOffline();
   }
 
-  /// Whether fetches are limited by the throttle. They are not once this replica has all committed
-  /// records: it may be in sync then, and producers may wait for it.
-  boolean isThrottled() {
-    return replica.throttled().asFollower() && log.logEndOffset() < leaderHighWatermark;
+  /// The leader's high watermark in its last response; `Long.MAX_VALUE` before the first.
+  long leaderHighWatermark() {
+    return leaderHighWatermark;
   }
 
   /// Whether the replica has stopped fetching for good, because its role has ended or its log

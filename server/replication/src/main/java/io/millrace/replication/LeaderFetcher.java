@@ -5,7 +5,6 @@ import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.StopSignal;
-import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
@@ -53,7 +52,7 @@ final class LeaderFetcher {
   private final Clock clock;
   private final LeaderConnections connections;
   private final FetcherOptions options;
-  private final ReplicationThrottle throttle;
+  private final FollowerThrottles throttles;
   private final FollowerSession session;
   private final StopSignal stop;
   private final DeferredFlushes flushes = new DeferredFlushes();
@@ -90,12 +89,12 @@ final class LeaderFetcher {
       Clock clock,
       LeaderConnections connections,
       FetcherOptions options,
-      ReplicationThrottle throttle) {
+      FollowerThrottles throttles) {
     this.leader = leader;
     this.clock = clock;
     this.connections = connections;
     this.options = options;
-    this.throttle = throttle;
+    this.throttles = throttles;
     this.session = new FollowerSession(options);
     this.stop = new StopSignal(clock);
   }
@@ -181,15 +180,17 @@ final class LeaderFetcher {
         List<FollowedPartition> ready = new ArrayList<>(slots.size());
         Deadline wait = Deadline.NEVER;
         List<Slot> flushing = new ArrayList<>();
-        Deadline heldUntil = throttle.heldUntil();
+
         long now = clock.nanos();
         for (Slot slot : slots.values()) {
           if (slot.isHalted || slot.partition.hasStopped()) {
             continue;
           }
+          ReplicationThrottle throttle = throttles.of(slot.partition);
+          Deadline heldUntil = throttle == null ? slot.notBefore : throttle.heldUntil();
           if (!slot.notBefore.hasPassed(now)) {
             wait = wait.earlier(slot.notBefore);
-          } else if (slot.partition.isThrottled() && !heldUntil.hasPassed(now)) {
+          } else if (!heldUntil.hasPassed(now)) {
             wait = wait.earlier(heldUntil);
           } else if (slot.partition.mayReportEnd()) {
             slot.flushDue = Deadline.NEVER;
@@ -321,11 +322,7 @@ final class LeaderFetcher {
     if (slot == null || !asked.contains(slot.partition)) {
       return;
     }
-    RecordData records = answer.records();
-    if (records != null && slot.partition.isThrottled()) {
-      throttle.record(records.sizeInBytes());
-    }
-    FollowedPartition.Progress progress = slot.partition.take(answer, flushes);
+    FollowedPartition.Progress progress = throttles.take(slot.partition, answer, flushes);
     lock.lock();
     try {
       switch (progress) {

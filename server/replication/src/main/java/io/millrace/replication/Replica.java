@@ -15,6 +15,7 @@ public final class Replica {
   private final PartitionLog log;
   private volatile long highWatermark;
   private volatile Throttled throttled = Throttled.NEVER;
+  private volatile boolean isBalancing;
 
   /// Whether the replica has followed a leader since the log was opened.
   private volatile boolean hasFollowed;
@@ -51,6 +52,15 @@ public final class Replica {
 
   public void throttle(Throttled roles) {
     throttled = roles;
+  }
+
+  /// Sets whether this replica is being copied here under the balancer's throttle.
+  public void setBalancing(boolean isBalancing) {
+    this.isBalancing = isBalancing;
+  }
+
+  boolean isBalancing() {
+    return isBalancing;
   }
 
   public Throttled throttled() {

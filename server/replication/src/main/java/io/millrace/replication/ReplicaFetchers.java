@@ -16,7 +16,7 @@ public final class ReplicaFetchers implements Closeable {
   private final Host host;
   private final LeaderConnections connections;
   private final FetcherOptions options;
-  private final ReplicationThrottle throttle;
+  private final FollowerThrottles throttles;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -31,12 +31,14 @@ public final class ReplicaFetchers implements Closeable {
     this.host = host;
     this.connections = connections;
     this.options = options;
-    this.throttle = new ReplicationThrottle(host.clock());
+    this.throttles =
+        new FollowerThrottles(
+            new ReplicationThrottle(host.clock()), new ReplicationThrottle(host.clock()));
   }
 
   /// Limits the fetch rate of replicas that are catching up.
-  public ReplicationThrottle throttle() {
-    return throttle;
+  public FollowerThrottles throttles() {
+    return throttles;
   }
 
   /// Fetches the partition until [#unfollow].
@@ -66,7 +68,8 @@ public final class ReplicaFetchers implements Closeable {
   }
 
   private Running start(int leader) {
-    LeaderFetcher fetcher = new LeaderFetcher(leader, host.clock(), connections, options, throttle);
+    LeaderFetcher fetcher =
+        new LeaderFetcher(leader, host.clock(), connections, options, throttles);
     // A fetcher writes files, which would block the carrier of a virtual thread.
     return new Running(fetcher, host.tasks().startDedicated("fetcher-" + leader, fetcher::run));
   }

@@ -128,7 +128,7 @@ final class ReplicationThrottleTest {
   @Test
   void aFollowerLeavesOutWhatIsThrottledAndBehind() {
     ReplicaFetchers fetchers = new ReplicaFetchers(logs.host, _ -> new Leader(), OPTIONS);
-    fetchers.throttle().limitTo(RATE);
+    fetchers.throttles().configured().limitTo(RATE);
     List<FollowedPartition> followed = new ArrayList<>();
     logs.run(
         () -> {

@@ -79,7 +79,7 @@ final class SimulatedBroker {
       ReplicationThrottle throttle = new ReplicationThrottle(host.clock());
       context = new LeaderContext(id, host.clock(), this, this::propose, MAX_LAG, false, throttle);
       throttle.limitTo(cluster.throttledRate);
-      fetchers.throttle().limitTo(cluster.throttledRate);
+      fetchers.throttles().configured().limitTo(cluster.throttledRate);
     }
 
     void run() throws IOException, InterruptedException {

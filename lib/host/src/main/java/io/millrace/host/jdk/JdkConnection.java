@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 
 /// A connected socket in blocking mode.
 final class JdkConnection implements Net.Connection {
@@ -31,6 +32,11 @@ final class JdkConnection implements Net.Connection {
   @Override
   public Net.Endpoint remote() {
     return remote;
+  }
+
+  @Override
+  public Optional<String> localAddress() {
+    return Optional.of(channel.socket().getLocalAddress().getHostAddress());
   }
 
   @Override

@@ -61,6 +61,11 @@ public final class TlsConnection implements Net.Connection {
     return plain.remote();
   }
 
+  @Override
+  public Optional<String> localAddress() {
+    return plain.localAddress();
+  }
+
   /// Waits for the handshake to complete.
   ///
   /// @throws NotTlsException if the peer does not use TLS

@@ -1,6 +1,7 @@
 package io.millrace.storage.checkpoint;
 
 import io.millrace.host.Disk;
+import io.millrace.host.LaterFormatException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.SmallFile;
@@ -84,7 +85,15 @@ public final class DirectoryCheckpoint {
   /// Empty if the file is missing or damaged. [Disk#exists] tells which.
   public static Optional<Content> read(Disk disk, Path directory) throws IOException {
     Optional<ByteBuffer> bytes = SmallFile.read(disk, directory.resolve(FILE));
+    if (bytes.isPresent() && isIntact(bytes.get())) {
+      LaterFormatException.check(directory.resolve(FILE), bytes.get().getShort(4), VERSION);
+    }
     return bytes.flatMap(DirectoryCheckpoint::decode);
+  }
+
+  private static boolean isIntact(ByteBuffer in) {
+    int size = in.limit() - 4;
+    return size >= HEADER_BYTES && in.getInt(0) == MAGIC && in.getInt(size) == checksum(in, size);
   }
 
   static ByteBuffer encode(long generation, Collection<CheckpointedLog> logs) {
@@ -145,12 +154,10 @@ public final class DirectoryCheckpoint {
 
   static Optional<Content> decode(ByteBuffer in) {
     int size = in.limit() - 4;
-    if (size < HEADER_BYTES
-        || in.getInt(0) != MAGIC
+    if (!isIntact(in)
         || in.getShort(4) < FIRST_VERSION
         || in.getShort(4) > VERSION
-        || in.getInt(HEADER_BYTES - 4) != size - HEADER_BYTES
-        || in.getInt(size) != checksum(in, size)) {
+        || in.getInt(HEADER_BYTES - 4) != size - HEADER_BYTES) {
       return Optional.empty();
     }
     try {

@@ -1,6 +1,7 @@
 package io.millrace.storage.directory;
 
 import io.millrace.host.Host;
+import io.millrace.host.LaterFormatException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.compaction.CompactionOptions;
@@ -119,6 +120,8 @@ public final class LogDirectories implements Closeable {
         throw e;
       }
       LOG.error("{}; it is offline until restart, with all its partitions", e.getMessage());
+    } catch (LaterFormatException e) {
+      throw e;
     } catch (IOException e) {
       LOG.error("log directory {} is offline until restart: {}", path, e.toString());
       LOG.debug("the failure of {}", path, e);

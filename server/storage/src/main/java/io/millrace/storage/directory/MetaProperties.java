@@ -2,6 +2,7 @@ package io.millrace.storage.directory;
 
 import io.millrace.host.Disk;
 import io.millrace.host.Entropy;
+import io.millrace.host.LaterFormatException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.LogNames;
@@ -114,13 +115,16 @@ public record MetaProperties(int nodeId, String clusterId, Uuid directoryId) {
         + "\n";
   }
 
-  private static MetaProperties parse(Path path, String text) throws LogDirectoryException {
+  private static MetaProperties parse(Path path, String text) throws IOException {
     Map<String, String> values = new HashMap<>();
     for (String line : text.split("\n", -1)) {
       int equals = line.indexOf('=');
       if (!line.startsWith("#") && equals > 0) {
         values.put(line.substring(0, equals).trim(), line.substring(equals + 1).trim());
       }
+    }
+    if (values.getOrDefault("version", "").matches("[0-9]{1,9}")) {
+      LaterFormatException.check(path, Integer.parseInt(values.getOrDefault("version", "")), 1);
     }
     if (!"1".equals(values.get("version"))) {
       throw damaged(path, "version", "1", values);

@@ -85,6 +85,11 @@ public final class DiskReserve {
     this.configured = configured;
   }
 
+  /// The size and free space of the disk at the last check. Does not touch the disk.
+  public Disk.Space space() {
+    return space;
+  }
+
   /// The size of the reserve on a disk of this size.
   static long bytes(Optional<Long> configured, long diskBytes) {
     return configured.isPresent()

@@ -186,7 +186,7 @@ public final class LogInspection implements Closeable {
     for (TopicPartition known : directory.home().checkpoints().unopened()) {
       // The log of a deleted topic has another name until its files are gone.
       String renamed = names.ceiling(known + ".");
-if (renamed == null || !renamed.startsWith(known + ".")) {
+      if (renamed == null || !renamed.startsWith(known + ".")) {
         found.add(known);
       }
     }

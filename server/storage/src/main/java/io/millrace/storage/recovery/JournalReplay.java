@@ -1,8 +1,8 @@
 package io.millrace.storage.recovery;
 
-import io.millrace.host.DiskFullException;
 import java.io.File;
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.file.LogNames;
@@ -35,7 +35,8 @@ public final class JournalReplay {
   private static final int MAX_OPEN = 256;
 
   /// The memory for runs. Each time it is full, every segment is opened and written.
-  private static final long MAX_RUN_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 4 << 20, 128 << 20);
+  private static final long MAX_RUN_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 16, 4 << 20, 128 << 20);
 
   private final Host host;
   private final Disk disk;
@@ -141,7 +142,8 @@ public final class JournalReplay {
     }
   }
 
-  /// Replays on a full disk, with the space that the journal itself can give up: the unused ends of its files, and the older file once its entries are in the segments.
+  /// Replays on a full disk, with the space that the journal itself can give up: the unused ends of
+  /// its files, and the older file once its entries are in the segments.
   private void writeWithOwnSpace(List<Part> parts) throws IOException {
     long remaining = 0;
     for (Part part : parts) {
@@ -158,12 +160,15 @@ public final class JournalReplay {
       writeAll(List.of(parts.getLast()));
     } catch (DiskFullException e) {
       throw new DiskFullException(
-          "%s is full, and acknowledged records are still to be written from its journal. They are safe there. Free up to %d MB".formatted(directory, Math.ceilDiv(remaining, 1 << 20)), e);
+          "%s is full, and acknowledged records are still to be written from its journal. They are safe there. Free up to %d MB"
+              .formatted(directory, Math.ceilDiv(remaining, 1 << 20)),
+          e);
     }
   }
 
   private void truncate(Part part, long size) throws IOException {
-    try (Disk.File file = disk.open(directory.resolve(Journal.FILE + part.number()), Disk.OpenMode.EXISTING)) {
+    try (Disk.File file =
+        disk.open(directory.resolve(Journal.FILE + part.number()), Disk.OpenMode.EXISTING)) {
       file.truncate(size);
       file.force();
     }
@@ -173,25 +178,25 @@ public final class JournalReplay {
   /// an earlier pass, which have lower sequence numbers.
   private static void forEach(List<Part> parts, Visitor visitor) throws IOException {
     for (Part part : parts) {
-  var _ = forEach(part, visitor);
-}
-}
-
-/// Returns the position after the last frame.
-private static long forEach(Part part, Visitor visitor) throws IOException {
-  long position = 0;
-  long next = part.firstSequence();
-  JournalFrame.Stored frame = JournalFrame.read(part.file(), position);
-  while (frame != null && frame.sequence() == next) {
-    position += frame.sizeInBytes();
-    next++;
-    visitor.frame(frame);
-    frame = JournalFrame.read(part.file(), position);
+      var _ = forEach(part, visitor);
+    }
   }
-  return position;
-}
 
-private void note(JournalFrame.Stored frame) {
+  /// Returns the position after the last frame.
+  private static long forEach(Part part, Visitor visitor) throws IOException {
+    long position = 0;
+    long next = part.firstSequence();
+    JournalFrame.Stored frame = JournalFrame.read(part.file(), position);
+    while (frame != null && frame.sequence() == next) {
+      position += frame.sizeInBytes();
+      next++;
+      visitor.frame(frame);
+      frame = JournalFrame.read(part.file(), position);
+    }
+    return position;
+  }
+
+  private void note(JournalFrame.Stored frame) {
     lastGeneration = frame.checkpointGeneration();
     for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
       if (entry.isVoid()) {

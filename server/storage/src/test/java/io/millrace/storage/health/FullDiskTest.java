@@ -95,35 +95,44 @@ final class FullDiskTest {
   }
 
   @Test
-void aJournalMakesSpaceForItsOwnReplay() {
-  try (Simulation simulation = new Simulation(7)) {
-    SimulatedHost host = simulation.host("node");
-    simulation.run(host, "write", () -> {
-      PartitionLog log = LogDirectory.open(host, PATH, OPTIONS).openLog(PLAIN, Fixture.TOPIC_ID, Fixture.CONFIG);
-      for (int i = 0; i < 5; i++) {
-        Fixture.append(log, Fixture.batch(1, 10, i));
-        while (log.flushedOffset() <= i) {
-          host.clock().sleep(Duration.ofMillis(1));
-        }
-      }
-    });
-    host.kill();
-    host.restart();
-    Path segment = PATH.resolve(PLAIN.toString()).resolve(LogNames.file(0, LogNames.LOG));
-    long batchBytes = Fixture.batch(1, 10, 0).remaining();
-    simulation.run(host, "start", () -> {
-      try (Disk.File file = host.disk().open(segment, Disk.OpenMode.EXISTING)) {
-        file.truncate(batchBytes);
-      }
-      host.disk().setCapacity(host.disk().usedBytes());
-      try (LogDirectory directory = LogDirectory.open(host, PATH, OPTIONS)) {
-        assertThat(directory.openLog(PLAIN, Fixture.TOPIC_ID, Fixture.CONFIG).logEndOffset()).isEqualTo(5);
-      }
-    });
+  void aJournalMakesSpaceForItsOwnReplay() {
+    try (Simulation simulation = new Simulation(7)) {
+      SimulatedHost host = simulation.host("node");
+      simulation.run(
+          host,
+          "write",
+          () -> {
+            PartitionLog log =
+                LogDirectory.open(host, PATH, OPTIONS)
+                    .openLog(PLAIN, Fixture.TOPIC_ID, Fixture.CONFIG);
+            for (int i = 0; i < 5; i++) {
+              Fixture.append(log, Fixture.batch(1, 10, i));
+              while (log.flushedOffset() <= i) {
+                host.clock().sleep(Duration.ofMillis(1));
+              }
+            }
+          });
+      host.kill();
+      host.restart();
+      Path segment = PATH.resolve(PLAIN.toString()).resolve(LogNames.file(0, LogNames.LOG));
+      long batchBytes = Fixture.batch(1, 10, 0).remaining();
+      simulation.run(
+          host,
+          "start",
+          () -> {
+            try (Disk.File file = host.disk().open(segment, Disk.OpenMode.EXISTING)) {
+              file.truncate(batchBytes);
+            }
+            host.disk().setCapacity(host.disk().usedBytes());
+            try (LogDirectory directory = LogDirectory.open(host, PATH, OPTIONS)) {
+              assertThat(directory.openLog(PLAIN, Fixture.TOPIC_ID, Fixture.CONFIG).logEndOffset())
+                  .isEqualTo(5);
+            }
+          });
+    }
   }
-}
 
-private static void startFull(Host host, List<Path> paths)
+  private static void startFull(Host host, List<Path> paths)
       throws IOException, InterruptedException {
     Path segment = paths.get(1).resolve(PLAIN.toString()).resolve(LogNames.file(0, LogNames.LOG));
     try (Disk.File file = host.disk().open(segment, Disk.OpenMode.EXISTING)) {

@@ -3,15 +3,23 @@ package io.millrace.client.internal.admin;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.host.Net;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.Placement;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AddRaftVoterResponse;
+import io.millrace.protocol.message.AlterBalanceRequest;
+import io.millrace.protocol.message.AlterBalanceResponse;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest.ReassignablePartition;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
 import io.millrace.protocol.message.AlterPartitionReassignmentsResponse;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.CheckStopRequest;
+import io.millrace.protocol.message.CheckStopResponse;
+import io.millrace.protocol.message.DescribeBalanceRequest;
+import io.millrace.protocol.message.DescribeBalanceResponse;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeConfigsRequest;
@@ -23,13 +31,24 @@ import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.DescribeTopicPartitionsRequest;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
+import io.millrace.protocol.message.ElectLeadersRequest;
+import io.millrace.protocol.message.ElectLeadersResponse;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.IncrementalAlterConfigsRequest;
+import io.millrace.protocol.message.IncrementalAlterConfigsResponse;
 import io.millrace.protocol.message.ListPartitionReassignmentsRequest;
 import io.millrace.protocol.message.ListPartitionReassignmentsResponse;
+import io.millrace.protocol.message.RemoveRaftVoterRequest;
+import io.millrace.protocol.message.RemoveRaftVoterResponse;
+import io.millrace.protocol.message.UnregisterBrokerRequest;
+import io.millrace.protocol.message.UnregisterBrokerResponse;
+import io.millrace.protocol.message.UnregisterControllerRequest;
+import io.millrace.protocol.message.UnregisterControllerResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,15 +65,26 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterOperations {
   private static final byte BROKER_ENDPOINTS = 1;
   private static final byte TOPIC_RESOURCE = 2;
+  private static final byte BROKER_RESOURCE = 4;
+  private static final byte SET_MODE = 0;
+  private static final byte CANCEL_MOVES = 1;
+  private static final byte UNPIN = 2;
+
+  /// Longer than the time for which a broker looks for the controller.
+  private static final Duration CONTROLLER_LIMIT = Duration.ofSeconds(35);
+
   private static final String METADATA_TOPIC = "__cluster_metadata";
 
   private final Cluster cluster;
 
-  /// The first bootstrap broker that responded; null until one has.
+  private final Set<Net.Endpoint> known = new LinkedHashSet<>();
+
+  /// The first known broker that responded; null until one has, and after a failure.
   private Net.@Nullable Endpoint chosen;
 
   public ClusterOperations(Cluster cluster) {
     this.cluster = cluster;
+    known.addAll(cluster.settings().bootstrap());
   }
 
   /// Returns all brokers, including fenced ones.
@@ -88,6 +118,46 @@ public final class ClusterOperations {
               .partitionIndex(next.partitionIndex())
               .build());
     }
+  }
+
+  /// Returns the replicas of a partition; none if it does not exist.
+  public List<Integer> replicas(TopicPartition partition) throws IOException {
+    var request =
+        DescribeTopicPartitionsRequest.builder()
+            .topics(
+                List.of(
+                    DescribeTopicPartitionsRequest.TopicRequest.builder()
+                        .name(partition.topic())
+                        .build()))
+            .responsePartitionLimit(1)
+            .cursor(
+                DescribeTopicPartitionsRequest.Cursor.builder()
+                    .topicName(partition.topic())
+                    .partitionIndex(partition.partition())
+                    .build())
+            .build();
+    var response =
+        (DescribeTopicPartitionsResponse) send(ApiKey.DESCRIBE_TOPIC_PARTITIONS, 0, request);
+    return response.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .findFirst()
+        .map(each -> each.replicaNodes())
+        .orElse(List.of());
+  }
+
+  /// Makes the first replica of a partition its leader, if it can lead.
+  public void electPreferred(TopicPartition partition) throws IOException {
+    var wanted =
+        ElectLeadersRequest.TopicPartitions.builder()
+            .topic(partition.topic())
+            .partitions(List.of(partition.partition()))
+            .build();
+    var request =
+        ElectLeadersRequest.builder()
+            .topicPartitions(List.of(wanted))
+            .timeoutMs(controllerTimeoutMs())
+            .build();
+    check(((ElectLeadersResponse) send(ApiKey.ELECT_LEADERS, 2, request)).errorCode(), null);
   }
 
   /// Returns the name of a topic, or its id if it has no name.
@@ -207,6 +277,144 @@ public final class ClusterOperations {
         .map(node -> node.replicaDirectoryId());
   }
 
+  /// Takes a voter out of the metadata quorum, or makes the quorum forget a former voter. Returns
+  /// false if the node is neither.
+  public boolean removeVoter(int id) throws IOException {
+    var request =
+        RemoveRaftVoterRequest.builder()
+            .clusterId(null)
+            .voterId(id)
+            .voterDirectoryId(Uuid.ZERO)
+            .build();
+    var response =
+        (RemoveRaftVoterResponse)
+            send(anyBroker(), ApiKey.REMOVE_RAFT_VOTER, 0, request, CONTROLLER_LIMIT);
+    if (response.errorCode() == ErrorCode.VOTER_NOT_FOUND.code()) {
+      return false;
+    }
+    check(response.errorCode(), response.errorMessage());
+    return true;
+  }
+
+  /// Makes the cluster forget a node that has stopped, as a broker and as a controller.
+  public void unregister(int id) throws IOException {
+    var broker =
+        (UnregisterBrokerResponse)
+            send(
+                ApiKey.UNREGISTER_BROKER,
+                0,
+                UnregisterBrokerRequest.builder().brokerId(id).build());
+    if (broker.errorCode() != ErrorCode.BROKER_ID_NOT_REGISTERED.code()) {
+      check(broker.errorCode(), broker.errorMessage());
+    }
+    var controller =
+        (UnregisterControllerResponse)
+            send(
+                ApiKey.UNREGISTER_CONTROLLER,
+                0,
+                UnregisterControllerRequest.builder().controllerId(id).build());
+    if (controller.errorCode() != ErrorCode.CONTROLLER_ID_NOT_REGISTERED.code()) {
+      check(controller.errorCode(), controller.errorMessage());
+    }
+  }
+
+  /// Describes the balancer's plan, with at most `maxMoves` moves.
+  public DescribeBalanceResponse balance(int maxMoves) throws IOException {
+    var response =
+        (DescribeBalanceResponse)
+            sendOwn(
+                ApiKey.DESCRIBE_BALANCE,
+                DescribeBalanceRequest.builder().maxMoves(maxMoves).build());
+    check(response.errorCode(), response.errorMessage());
+    return response;
+  }
+
+  public void setMode(int broker, BrokerMode mode) throws IOException {
+    alterBalance(AlterBalanceRequest.builder().action(SET_MODE).brokerId(broker).mode(mode.id()));
+  }
+
+  /// Cancels the balancer's moves in progress.
+  public void cancelMoves() throws IOException {
+    alterBalance(AlterBalanceRequest.builder().action(CANCEL_MOVES));
+  }
+
+  /// Leaves the partitions of a topic, or of all topics, to the balancer again.
+  public void unpin(@Nullable String topic) throws IOException {
+    alterBalance(AlterBalanceRequest.builder().action(UNPIN).topic(topic));
+  }
+
+  private void alterBalance(AlterBalanceRequest.Builder request) throws IOException {
+    var response = (AlterBalanceResponse) sendOwn(ApiKey.ALTER_BALANCE, request.build());
+    check(response.errorCode(), response.errorMessage());
+  }
+
+  /// Returns what would become unavailable if a node stopped now.
+  public List<String> stopObstacles(int node) throws IOException {
+    var response =
+        (CheckStopResponse)
+            sendOwn(ApiKey.CHECK_STOP, CheckStopRequest.builder().nodeId(node).build());
+    check(response.errorCode(), response.errorMessage());
+    return response.obstacles();
+  }
+
+  /// Changes a setting for all brokers.
+  public void configure(String setting, String value) throws IOException {
+    var change =
+        IncrementalAlterConfigsRequest.AlterableConfig.builder().name(setting).value(value).build();
+    var resource =
+        IncrementalAlterConfigsRequest.AlterConfigsResource.builder()
+            .resourceType(BROKER_RESOURCE)
+            .resourceName("")
+            .configs(List.of(change))
+            .build();
+    var response =
+        (IncrementalAlterConfigsResponse)
+            send(
+                ApiKey.INCREMENTAL_ALTER_CONFIGS,
+                1,
+                IncrementalAlterConfigsRequest.builder().resources(List.of(resource)).build());
+    for (var result : response.responses()) {
+      check(result.errorCode(), result.errorMessage());
+    }
+  }
+
+  /// Learns the addresses of the other brokers, so that a long operation survives the stop of the
+  /// one that it began with.
+  public void discoverBrokers() throws IOException {
+    cluster()
+        .brokers()
+        .forEach(broker -> known.add(new Net.Endpoint(broker.host(), broker.port())));
+  }
+
+  private ApiMessage sendOwn(ApiKey api, ApiMessage request) throws IOException {
+    chosen = null; // it may have stopped since
+    if (!cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api)) {
+      throw new RefusedException(
+          ErrorCode.UNSUPPORTED_VERSION,
+          "this cluster has no balancer: it runs Kafka, or an earlier version of Millrace on some nodes");
+    }
+    return send(anyBroker(), api, 0, request, CONTROLLER_LIMIT);
+  }
+
+  /// The cluster has answered with an error.
+  public static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private final ErrorCode error;
+
+    RefusedException(ErrorCode error, String message) {
+      super(message);
+      this.error = error;
+    }
+
+    /// Whether the same request may succeed once a controller is elected.
+    public boolean isTemporary() {
+      return error == ErrorCode.NOT_CONTROLLER
+          || error == ErrorCode.REQUEST_TIMED_OUT
+          || error == ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    }
+  }
+
   /// Returns the reassignments in progress, each with the brokers that it adds.
   public Map<TopicPartition, List<Integer>> reassignments() throws IOException {
     var response =
@@ -234,7 +442,10 @@ public final class ClusterOperations {
   ///
   /// @param replicas the new replicas by partition; an empty list cancels the reassignment
   /// @param changesFactor whether the replication factor may change
-  public void reassign(Map<TopicPartition, List<Integer>> replicas, boolean changesFactor)
+  /// @param placement whether the balancer may move the partitions later, and whether its throttle
+  ///   applies
+  public void reassign(
+      Map<TopicPartition, List<Integer>> replicas, boolean changesFactor, Placement placement)
       throws IOException {
     if (replicas.isEmpty()) {
       return;
@@ -266,6 +477,7 @@ public final class ClusterOperations {
                 AlterPartitionReassignmentsRequest.builder()
                     .timeoutMs(controllerTimeoutMs())
                     .allowReplicationFactorChange(changesFactor)
+                    .unknownTaggedFields(placement.toFields())
                     .topics(topics)
                     .build());
     check(response.errorCode(), response.errorMessage());
@@ -291,13 +503,22 @@ public final class ClusterOperations {
   private ApiMessage send(
       Net.Endpoint broker, ApiKey api, int version, ApiMessage request, Duration timeout)
       throws IOException {
-    return cluster
-        .pool()
-        .call(broker, api, (short) version, request, cluster.host().clock().deadlineIn(timeout));
+    try {
+      return cluster
+          .pool()
+          .call(broker, api, (short) version, request, cluster.host().clock().deadlineIn(timeout));
+    } catch (IOException e) {
+      if (broker.equals(chosen)) {
+        chosen = null;
+        known.remove(broker);
+        known.add(broker); // tried last from now on
+      }
+      throw e;
+    }
   }
 
   private Net.Endpoint anyBroker() throws IOException {
-    List<Net.Endpoint> bootstrap = cluster.settings().bootstrap();
+    List<Net.Endpoint> bootstrap = List.copyOf(known);
     for (int i = 0; chosen == null; i++) {
       try {
         cluster.pool().versions(bootstrap.get(i), cluster.requestDeadline());
@@ -314,7 +535,8 @@ public final class ClusterOperations {
   private static void check(short errorCode, @Nullable String message) throws IOException {
     ErrorCode error = ErrorCode.forCode(errorCode);
     if (error != ErrorCode.NONE) {
-      throw new IOException(message == null ? error.toString() : error + ": " + message);
+      throw new RefusedException(
+          error, message == null ? error.toString() : error + ": " + message);
     }
   }
 }

@@ -140,6 +140,10 @@ final class ConfigRules {
       return invalidConfig(
           name + " has to be the same on all brokers: set it for all, or for a topic");
     }
+    if (name.startsWith("balancer.") && !isForAll) {
+      return invalidConfig(
+          name + " is read by whichever node is the controller: set it for all brokers");
+    }
     if (mode == UpdateMode.PER_BROKER && isForAll) {
       return invalidRequest(name + " can only be set for one broker, not for all");
     }

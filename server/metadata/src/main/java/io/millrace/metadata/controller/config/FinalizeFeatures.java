@@ -26,6 +26,9 @@ public record FinalizeFeatures(SortedMap<String, Short> levels) implements Comma
       for (Map.Entry<String, Short> each : levels.entrySet()) {
         records.add(Features.toRecord(each.getKey(), each.getValue()));
       }
+      if (situation.image().topics().names().isEmpty()) {
+        records.add(Features.toRecord(Features.BALANCER, (short) 1));
+      }
     }
     records.addAll(SharedSettings.missing(situation.started(), situation.image()));
     return new Decision<>(records, Outcome.DONE);

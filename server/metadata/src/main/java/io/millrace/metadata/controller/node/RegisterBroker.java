@@ -15,6 +15,7 @@ import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.controller.partition.AssignReplicas;
 import io.millrace.metadata.controller.partition.PartitionChanges;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -101,7 +102,10 @@ public record RegisterBroker(
             rack,
             List.copyOf(logDirs),
             features,
-            isSame ? before.get().state() : Broker.State.FENCED);
+            isSame
+                ? before.get().state()
+                : new Broker.State(
+                    true, false, before.map(Broker::mode).orElse(BrokerMode.NORMAL)));
     Optional<Outcome> refusal =
         unsupportedFeature(image, broker)
             .or(

@@ -8,6 +8,8 @@ import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.PartitionOutcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.Placement;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -23,8 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// removed. The reassignment ends with the ISR change that brings all new replicas in sync
 /// ([PartitionChange]).
 public record AlterPartitionReassignments(
-    List<ReassignPartition> partitions, boolean allowReplicationFactorChange)
+    List<ReassignPartition> partitions, boolean allowReplicationFactorChange, Placement placement)
     implements Command<List<PartitionOutcome>> {
+
+  /// An operator's reassignments, which pin their partitions.
+  public AlterPartitionReassignments(
+      List<ReassignPartition> partitions, boolean allowReplicationFactorChange) {
+    this(partitions, allowReplicationFactorChange, Placement.PINNED);
+  }
 
   /// The target brokers of a partition, the preferred leader first. Null cancels the current
   /// reassignment.
@@ -44,7 +52,7 @@ public record AlterPartitionReassignments(
     return new Decision<>(changes.records(), answers);
   }
 
-  private Outcome decide(ClusterImage image, ReassignPartition wanted, PartitionChanges changes) {
+  Outcome decide(ClusterImage image, ReassignPartition wanted, PartitionChanges changes) {
     Optional<Topic> topic = image.topic(wanted.topic());
     @Nullable Partition partition =
         topic.isEmpty() ? null : topic.get().partition(wanted.partition());
@@ -65,7 +73,7 @@ public record AlterPartitionReassignments(
       PartitionChange change,
       PartitionChanges changes) {
     Partition partition = change.before();
-    List<Integer> original = original(partition);
+    List<Integer> original = partition.originalReplicas();
     Outcome outcome = check(image, wanted.partition(), target);
     if (!outcome.isDone()) {
       return outcome;
@@ -89,10 +97,16 @@ public record AlterPartitionReassignments(
       return outcome;
     }
     changes.add(
-        change.replicas(
-            replicas,
-            new Partition.Reassignment(removing, minus(target, original)),
-            changes.directories()));
+        change
+            .replicas(
+                replicas,
+                new Partition.Reassignment(removing, minus(target, original)),
+                changes.directories())
+            .placement(
+                new Placement(
+                    placement.isPinned() || partition.placement().isPinned(),
+                    placement.isBalancing(),
+                    placement.isThrottled())));
     return Outcome.DONE;
   }
 
@@ -105,19 +119,25 @@ public record AlterPartitionReassignments(
           "Partition %d of topic '%s' is not being reassigned"
               .formatted(wanted.partition(), wanted.topic()));
     }
-    List<Integer> original = original(partition);
-    if (original.isEmpty() || loses(change, original)) {
+    if (!tryRevert(change, changes)) {
       return invalid(
           "Partition %d of topic '%s' cannot go back to %s: too few of them are in sync"
-              .formatted(wanted.partition(), wanted.topic(), original));
+              .formatted(wanted.partition(), wanted.topic(), partition.originalReplicas()));
     }
-    changes.add(change.replicas(original, Partition.Reassignment.NONE, changes.directories()));
+    // The balancer would start its move again.
+    changes.add(partition.placement().isBalancing() ? change.placement(Placement.PINNED) : change);
     return Outcome.DONE;
   }
 
-  /// The replicas before the current reassignment.
-  private static List<Integer> original(Partition partition) {
-    return minus(partition.replicas(), partition.adding());
+  /// Makes `change` cancel the reassignment. Returns false, and leaves it as it is, if too few of
+  /// the original replicas are in sync.
+  static boolean tryRevert(PartitionChange change, PartitionChanges changes) {
+    List<Integer> original = change.before().originalReplicas();
+    if (original.isEmpty() || loses(change, original)) {
+      return false;
+    }
+    change.replicas(original, Partition.Reassignment.NONE, changes.directories());
+    return true;
   }
 
   /// Whether too few of `replicas` have all committed records.
@@ -144,6 +164,11 @@ public record AlterPartitionReassignments(
       if (image.broker(id).isEmpty()) {
         return invalid(
             "The assignment of partition %d names broker %d, which is not registered"
+                .formatted(partition, id));
+      }
+      if (image.mode(id) == BrokerMode.REMOVED) {
+        return invalid(
+            "The assignment of partition %d names broker %d, which was removed"
                 .formatted(partition, id));
       }
     }

@@ -6,6 +6,7 @@ import io.millrace.metadata.Impairment;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
@@ -38,6 +39,11 @@ public final class Assignments {
       if (image.broker(id).isEmpty()) {
         return invalid(
             "The assignment of partition %d names broker %d, which is not registered"
+                .formatted(partition, id));
+      }
+      if (image.mode(id) == BrokerMode.REMOVED) {
+        return invalid(
+            "The assignment of partition %d names broker %d, which was removed"
                 .formatted(partition, id));
       }
     }
@@ -74,7 +80,11 @@ public final class Assignments {
         directories,
         Partition.Reassignment.NONE,
         Partition.InSync.of(isr),
-        Partition.Leadership.first(Collections.min(isr, Comparator.comparing(impairment))),
+        Partition.Leadership.first(
+            Collections.min(
+                isr,
+                Comparator.comparing(impairment)
+                    .thenComparing(id -> situation.image().mode(id) != BrokerMode.NORMAL))),
         0,
         isr.size() == brokers.size() ? OwnField.ABSENT : situation.nowMs());
   }

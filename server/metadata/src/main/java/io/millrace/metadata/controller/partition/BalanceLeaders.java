@@ -5,6 +5,7 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.protocol.BrokerMode;
 
 /// Restores the preferred leader of up to `limit` partitions, where it is in sync.
 public record BalanceLeaders(int limit) implements Command<Moved> {
@@ -22,6 +23,7 @@ public record BalanceLeaders(int limit) implements Command<Moved> {
     int preferred = partition.replicas().getFirst();
     return partition.hasLeader()
         && partition.leader() != preferred
+        && image.mode(preferred) == BrokerMode.NORMAL
         && partition.isr().contains(preferred)
         && image.isActive(preferred, partition.directory(preferred));
   }

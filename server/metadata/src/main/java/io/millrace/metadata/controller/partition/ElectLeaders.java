@@ -68,7 +68,7 @@ public record ElectLeaders(ElectionType type, @Nullable List<TopicPartition> par
             ? Outcome.DONE
             : Outcome.failed(
                 ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-                "Broker %d is preferred, but not in service and in sync, or its disk is full or hangs"
+                "Broker %d is preferred, but is not in service and in sync, is in maintenance or draining, or has a disk that is full or hangs"
                     .formatted(preferred));
       }
       case UNCLEAN -> {

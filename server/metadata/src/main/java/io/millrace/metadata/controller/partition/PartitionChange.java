@@ -6,7 +6,10 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.record.PartitionChangeRecord;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.OwnField;
+import io.millrace.protocol.Placement;
+import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +35,8 @@ import java.util.function.IntPredicate;
 ///    replica that can lead is elected, in replica order: first from the ISR, then from the ELR. If
 ///    both fail, the last leader is elected or, if the topic allows unclean elections, any replica.
 ///    Such a leader may lack committed records, so the partition is recovering until its leader
-///    reports that it has recovered.
+///    reports that it has recovered. Among equally impaired replicas, those on brokers that are in
+///    maintenance or draining come last.
 public final class PartitionChange {
   private final Situation situation;
   private final ClusterImage image;
@@ -44,6 +48,7 @@ public final class PartitionChange {
   private List<Integer> replicas;
   private List<Uuid> directories;
   private Partition.Reassignment reassignment;
+  private Placement placement;
   private List<Integer> isr;
   private List<Integer> elr;
   private List<Integer> lastKnown;
@@ -69,6 +74,7 @@ public final class PartitionChange {
     this.replicas = before.replicas();
     this.directories = before.directories();
     this.reassignment = before.reassignment();
+    this.placement = before.placement();
     this.isr = before.isr();
     this.elr = before.elr();
     this.lastKnown = before.lastKnownElr();
@@ -140,6 +146,11 @@ public final class PartitionChange {
     this.directories = List.copyOf(newDirectories);
     this.reassignment = newReassignment;
     this.isr = without(isr, broker -> !newReplicas.contains(broker));
+    return this;
+  }
+
+  PartitionChange placement(Placement newPlacement) {
+    this.placement = newPlacement;
     return this;
   }
 
@@ -253,7 +264,7 @@ public final class PartitionChange {
   private boolean isAsGood(int broker, Optional<Integer> best) {
     return isr.contains(broker)
         && isActive(broker)
-        && impairment(broker) == impairment(best.orElseThrow());
+        && compareAsLeaders(broker, best.orElseThrow()) == 0;
   }
 
   private void electEligible(int elected) {
@@ -293,11 +304,20 @@ public final class PartitionChange {
     for (int broker : replicas) {
       if (candidates.contains(broker)
           && isActive(broker)
-          && (best == Partition.NO_LEADER || impairment(broker).compareTo(impairment(best)) < 0)) {
+          && (best == Partition.NO_LEADER || compareAsLeaders(broker, best) < 0)) {
         best = broker;
       }
     }
     return best == Partition.NO_LEADER ? Optional.empty() : Optional.of(best);
+  }
+
+  /// Orders replicas by impairment, and then brokers in normal mode first.
+  private int compareAsLeaders(int one, int other) {
+    int byImpairment = impairment(one).compareTo(impairment(other));
+    return byImpairment != 0
+        ? byImpairment
+        : Boolean.compare(
+            image.mode(one) != BrokerMode.NORMAL, image.mode(other) != BrokerMode.NORMAL);
   }
 
   private Impairment impairment(int broker) {
@@ -322,12 +342,16 @@ public final class PartitionChange {
   }
 
   private Optional<PartitionChangeRecord> written() {
+    boolean changes = !placement.equals(before.placement());
+    List<RawTaggedField> own = new ArrayList<>(OwnField.SINCE_MS.of(situation.nowMs()));
+    if (changes) {
+      own.addAll(placement.toFields());
+    }
     PartitionChangeRecord.Builder record =
         PartitionChangeRecord.builder()
             .topicId(topic.id())
             .partitionId(index)
-            .unknownTaggedFields(OwnField.SINCE_MS.of(situation.nowMs()));
-    boolean changes = false;
+            .unknownTaggedFields(own);
     // A new leader epoch notifies the fetchers of a removed replica. It also makes the leader
     // forget the position of a replica that has lost records.
     if (leader != before.leader() || !replicas.containsAll(before.replicas()) || !lost.isEmpty()) {

@@ -3,6 +3,7 @@ package io.millrace.metadata.controller.partition;
 import io.millrace.host.Entropy;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Chooses brokers for the replicas of new partitions.
 ///
@@ -18,25 +20,35 @@ import java.util.TreeMap;
 /// so that leaders spread evenly over brokers and racks. The other replicas follow along the ring,
 /// first on racks that the partition does not use yet, then on any broker. Each time the leaders
 /// have gone round the ring, the search for followers begins one step later, so that partitions
-/// with the same leader have different followers. Fenced brokers get replicas only if there are too
-/// few others, and never lead.
+/// with the same leader have different followers. Brokers that are fenced or in maintenance get
+/// replicas only if there are too few others. Draining brokers get none.
 public final class ReplicaPlacer {
   private final List<Broker> ring;
-  private final List<Broker> fenced;
+  private final List<Broker> reserve;
+  private final int draining;
 
   public ReplicaPlacer(Collection<Broker> brokers) {
-    ring = interleaveRacks(brokers.stream().filter(Broker::isActive).toList());
-    fenced = interleaveRacks(brokers.stream().filter(each -> !each.isActive()).toList());
+    List<Broker> staying = brokers.stream().filter(each -> !each.mode().isLeaving()).toList();
+    boolean hasNormal =
+        staying.stream().anyMatch(each -> each.isActive() && each.mode() == BrokerMode.NORMAL);
+    Predicate<Broker> isPreferred =
+        each -> each.isActive() && (each.mode() == BrokerMode.NORMAL || !hasNormal);
+    ring = interleaveRacks(staying.stream().filter(isPreferred).toList());
+    reserve = interleaveRacks(staying.stream().filter(isPreferred.negate()).toList());
+    draining = brokers.size() - staying.size();
   }
 
   /// Succeeds if there are enough brokers for this replication factor.
   public Outcome check(int replicationFactor) {
-    int brokerCount = ring.size() + fenced.size();
+    int brokerCount = ring.size() + reserve.size();
     if (replicationFactor > brokerCount) {
       return Outcome.failed(
           ErrorCode.INVALID_REPLICATION_FACTOR,
-          "Replication factor %d needs as many brokers, but %d are registered"
-              .formatted(replicationFactor, brokerCount));
+          "Replication factor %d needs as many brokers, but %d are registered%s"
+              .formatted(
+                  replicationFactor,
+                  brokerCount + draining,
+                  draining == 0 ? "" : ", of which " + draining + " are draining"));
     }
     return ring.isEmpty()
         ? Outcome.failed(
@@ -70,7 +82,7 @@ public final class ReplicaPlacer {
         }
       }
     }
-    for (Broker candidate : fenced) {
+    for (Broker candidate : reserve) {
       if (chosen.size() < replicationFactor) {
         chosen.add(candidate);
       }

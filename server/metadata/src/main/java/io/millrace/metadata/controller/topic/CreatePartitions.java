@@ -13,6 +13,7 @@ import io.millrace.metadata.controller.partition.DirectoryPlacer;
 import io.millrace.metadata.controller.partition.ReplicaLimits;
 import io.millrace.metadata.controller.partition.ReplicaPlacer;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.Placement;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +118,8 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
       Outcome outcome = limits.take(topic.name(), replicas);
       for (int i = 0; outcome.isDone() && i < more; i++) {
         Partition partition =
-            Assignments.newPartition(situation, List.copyOf(replicas.get(i)), directories);
+            Assignments.newPartition(situation, List.copyOf(replicas.get(i)), directories)
+                .with(assigned == null ? Placement.FREE : Placement.PINNED);
         records.add(partition.toRecord(topic.id(), existing + i));
       }
       return outcome;

@@ -20,6 +20,7 @@ import io.millrace.metadata.controller.partition.DirectoryPlacer;
 import io.millrace.metadata.controller.partition.ReplicaLimits;
 import io.millrace.metadata.controller.partition.ReplicaPlacer;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.Placement;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -259,7 +260,9 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       ConfigResource resource = ConfigResource.topic(wanted.name());
       settings.forEach((name, value) -> records.add(resource.toRecord(name, value)));
       for (int index = 0; index < replicas.size(); index++) {
-        Partition partition = Assignments.newPartition(situation, replicas.get(index), directories);
+        Partition partition =
+            Assignments.newPartition(situation, replicas.get(index), directories)
+                .with(wanted.assignments().isEmpty() ? Placement.FREE : Placement.PINNED);
         records.add(partition.toRecord(topic.id(), index));
         topic = topic.with(index, partition);
       }

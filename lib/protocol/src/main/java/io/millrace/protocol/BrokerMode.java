@@ -1,0 +1,53 @@
+package io.millrace.protocol;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// What an operator has ordered for a broker. The mode survives restarts.
+public enum BrokerMode {
+  NORMAL(0),
+  /// Keeps its replicas, but leads only where no other replica can.
+  MAINTENANCE(1),
+  /// Hands its replicas to other brokers, and gets no new ones.
+  DRAINING(2),
+  /// Holds nothing, stops, and does not start again.
+  REMOVED(3);
+
+  private final byte id;
+
+  BrokerMode(int id) {
+    this.id = (byte) id;
+  }
+
+  public byte id() {
+    return id;
+  }
+
+  public static Optional<BrokerMode> forId(long id) {
+    for (BrokerMode mode : values()) {
+      if (mode.id == id) {
+        return Optional.of(mode);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Reads [OwnField#BROKER_MODE]. Returns `otherwise` if the field is missing or unknown.
+  public static BrokerMode in(List<RawTaggedField> fields, BrokerMode otherwise) {
+    return forId(OwnField.BROKER_MODE.in(fields)).orElse(otherwise);
+  }
+
+  public List<RawTaggedField> toFields() {
+    return OwnField.BROKER_MODE.of(id);
+  }
+
+  /// Whether the broker is on its way out of the cluster.
+  public boolean isLeaving() {
+    return this == DRAINING || this == REMOVED;
+  }
+
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

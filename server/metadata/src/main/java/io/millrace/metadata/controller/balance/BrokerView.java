@@ -1,0 +1,19 @@
+package io.millrace.metadata.controller.balance;
+
+import io.millrace.metadata.DiskUse;
+
+/// A broker as the [Planner] sees it.
+///
+/// @param rack empty if it has none
+/// @param maxReplicas up to how many replicas it takes new ones
+public record BrokerView(int id, String rack, Role role, int maxReplicas, DiskUse disk) {
+  public enum Role {
+    /// Gives and takes replicas.
+    AVAILABLE,
+    /// Keeps its replicas, and takes none: it is in maintenance, or down for a while.
+    RESTING,
+    DRAINING,
+    /// Has been down for so long that its replicas are rebuilt.
+    LOST
+  }
+}
