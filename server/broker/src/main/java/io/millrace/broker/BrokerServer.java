@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.broker.api.ConnectionAddresses;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
 import io.millrace.broker.config.ListenerSecurity;
@@ -11,7 +12,10 @@ import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.membership.BrokerRegistration;
 import io.millrace.broker.membership.DataDirectories;
 import io.millrace.broker.membership.HeartbeatTiming;
+import io.millrace.broker.membership.InSyncCheck;
 import io.millrace.broker.membership.NodeResources;
+import io.millrace.broker.membership.Removal;
+import io.millrace.broker.metadata.AutoJoin;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataLogFactory;
 import io.millrace.broker.metadata.QuorumLogs;
@@ -72,6 +76,7 @@ public final class BrokerServer {
   private @Nullable ClusterMetadata metadata;
   private @Nullable CoordinatorsPart coordinators;
   private @Nullable DisksPart disksPart;
+  private Runnable whenRemoved = () -> {};
 
   @FunctionalInterface
   private interface Closing {
@@ -169,6 +174,9 @@ public final class BrokerServer {
     ControllerPart controller =
         new ControllerPart(node, logs.open(host.with(home.disk()), config, home, network), network);
     metadata = controller.metadata();
+    AutoJoin join = new AutoJoin(host, config, network);
+    closings.push(join::close);
+    join.start();
     SecurityPart security = new SecurityPart(node, controller);
     ConnectionsPart connections = new ConnectionsPart(node, controller, security, listeners);
 
@@ -197,6 +205,9 @@ public final class BrokerServer {
       security
           .audit()
           .ifPresent(queue -> parts.add(new AuditPart(node, queue, replicas.producer())));
+      controller
+          .runtime()
+          .addListener(new Removal(host.disk(), config, self.incarnation(), whenRemoved));
       broker = Optional.of(self);
     }
     parts.add(connections);
@@ -210,10 +221,11 @@ public final class BrokerServer {
       closings.push(part::close);
       part.start();
     }
-    connections.serveClients(parts, handler -> gate.apply(health.over(handler)));
+    ConnectionAddresses addresses = new ConnectionAddresses(config);
+    connections.serveClients(parts, handler -> gate.apply(health.over(addresses.over(handler))));
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
-    pages.begin(metrics, security.pageAccess(), this::obstacle);
+    pages.begin(metrics, security.pageAccess(), this::obstacle, () -> backlog(controller));
     closings.push(pages::end);
     config.push().ifPresent(this::push);
   }
@@ -257,6 +269,18 @@ public final class BrokerServer {
   /// Returns the reason why this node is not serving, if any.
   Optional<String> obstacle() {
     return Optional.ofNullable(disksPart).flatMap(DisksPart::obstacle).or(this::fencing);
+  }
+
+  private Optional<String> backlog(ControllerPart controller) {
+    return controller.runtime().quorum().describe().hasLeader()
+        ? InSyncCheck.obstacle(controller.metadata().committed(), config.node().id())
+        : Optional.of("This node knows no active controller.");
+  }
+
+  /// Sets what is called when an operator has removed this node from its cluster, and its owner
+  /// should stop it. Call before [#start]. The action must not block.
+  public void onRemoved(Runnable action) {
+    whenRemoved = action;
   }
 
   private Optional<String> fencing() {

@@ -27,6 +27,7 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.balance.Balancer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ final class ControllerPart implements Part {
   private final ClusterMetrics metrics;
   private final ClusterMetadata metadata;
   private final BrokerSessions sessions;
+  private final Balancer balancer;
   private final MetadataFeed feed;
   private final ControllerRoutes routes;
   private final List<Route<?>> listenerRoutes;
@@ -67,6 +69,8 @@ final class ControllerPart implements Part {
     runtime.addLeadershipListener(sessions);
     runtime.addLeadershipListener(new InitialFeatures(host, runtime));
     runtime.addLeadershipListener(feed);
+    balancer = new Balancer(host, runtime, node.config().settings());
+    runtime.addLeadershipListener(balancer);
     node.config()
         .settings()
         .find(BrokerKeys.INITIAL_ADMINISTRATOR)
@@ -77,8 +81,9 @@ final class ControllerPart implements Part {
             new LocalController(node.id(), node.clusterId(), runtime, metadata, clock),
             node.settings(),
             node.config(),
-            new QuorumDescriber(runtime.quorum(), sessions, metadata, clock)::describe);
-    listenerRoutes = new ArrayList<>(routes.atController(sessions));
+            new QuorumDescriber(runtime.quorum(), sessions, metadata, clock)::describe,
+            balancer);
+    listenerRoutes = new ArrayList<>(routes.atController(sessions, balancer));
     listenerRoutes.addAll(routes.ofMetadataLog(opened, feed));
 
     OwnRequests own =
@@ -158,6 +163,7 @@ final class ControllerPart implements Part {
   @Override
   public void close() throws IOException {
     feed.close();
+    balancer.close();
     sessions.close();
     runtime.close();
   }

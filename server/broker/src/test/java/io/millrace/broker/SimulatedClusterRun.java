@@ -119,6 +119,8 @@ final class SimulatedClusterRun {
     settings.put("log.scrub.interval.ms", "10000");
     settings.put("log.max.open.files", "16");
     settings.put("disk.stall.timeout.ms", "2000");
+    settings.put("balancer.quiet.ms", "1000");
+    settings.put("balancer.restore.after.ms", "5000");
     return settings;
   }
 

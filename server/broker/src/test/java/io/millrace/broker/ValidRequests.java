@@ -2,12 +2,15 @@ package io.millrace.broker;
 
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.AlterBalanceRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.CheckStopRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.DescribeBacklogRequest;
+import io.millrace.protocol.message.DescribeBalanceRequest;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeLogDirsRequest;
 import io.millrace.protocol.message.DescribeProducersRequest;
@@ -131,6 +134,9 @@ final class ValidRequests {
               .clientInstanceId(new Uuid(1, 2))
               .metrics(ByteBuffer.allocate(0))
               .build();
+      case DESCRIBE_BALANCE -> DescribeBalanceRequest.builder().maxMoves(5).build();
+      case ALTER_BALANCE -> AlterBalanceRequest.builder().action((byte) 2).topic(topic).build();
+      case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
       case GROUP_HISTORY -> GroupHistoryRequest.builder().groupId("consumers-of-" + topic).build();
       case ALTER_REPLICA_LOG_DIRS ->
           AlterReplicaLogDirsRequest.builder()

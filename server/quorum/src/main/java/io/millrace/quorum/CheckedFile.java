@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import io.millrace.host.Disk;
+import io.millrace.host.LaterFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -25,6 +26,17 @@ final class CheckedFile {
     }
     disk.rename(unfinished, directory.resolve(name));
     disk.forceDirectory(directory);
+  }
+
+  /// The content, which begins with a magic number and a version; null if the file is damaged.
+  /// Throws [LaterFormatException] for a version above `version`.
+  static @Nullable ByteBuffer read(Disk disk, Path path, int magic, int version)
+      throws IOException {
+    ByteBuffer content = read(disk, path);
+    if (content != null && content.remaining() >= 2 * Integer.BYTES && content.getInt(0) == magic) {
+      LaterFormatException.check(path, content.getInt(Integer.BYTES), version);
+    }
+    return content;
   }
 
   /// The content; null if the file is damaged.

@@ -82,7 +82,7 @@ final class Founders {
   static Founders open(Host host, Path directory, int nodeId) throws IOException {
     Path path = directory.resolve(NAME);
     @Nullable ByteBuffer bytes =
-        host.disk().exists(path) ? CheckedFile.read(host.disk(), path) : null;
+        host.disk().exists(path) ? CheckedFile.read(host.disk(), path, MAGIC, VERSION) : null;
     if (bytes == null
         || bytes.remaining() < HEADER_SIZE
         || bytes.getInt() != MAGIC
@@ -200,7 +200,7 @@ final class Founders {
     }
   }
 
-  private boolean isComplete() {
+  boolean isComplete() {
     lock.lock();
     try {
       return marks.size() == count;

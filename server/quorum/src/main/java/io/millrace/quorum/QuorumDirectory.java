@@ -25,9 +25,7 @@ import org.slf4j.LoggerFactory;
 final class QuorumDirectory {
   /// The advice to the operator when a node's directory is no longer usable.
   static final String REMEDY =
-      "Remove the node from the voters, delete the directory, start the node with"
-          + " controller.quorum.bootstrap.servers in place of controller.quorum.voters, and add it"
-          + " again with millrace cluster add-voter";
+      "Remove the node from the voters and add it again: start the other voters, and then this node with an empty data directory and controller.quorum.auto.join.enable=true. Or run millrace cluster remove-voter, start the node with an empty directory and controller.quorum.bootstrap.servers in place of controller.quorum.voters, and run millrace cluster add-voter";
 
   private static final Logger LOG = LoggerFactory.getLogger(QuorumDirectory.class);
 
@@ -37,7 +35,8 @@ final class QuorumDirectory {
     return directory.resolve(group.toString()).resolve("current").resolve("raft-meta");
   }
 
-  static void create(Host host, QuorumSettings settings, @Nullable Snapshot image)
+  static void create(
+      Host host, QuorumSettings settings, @Nullable Snapshot image, boolean isJoining)
       throws IOException {
     Disk disk = host.disk();
     Path directory = settings.directory();
@@ -67,6 +66,9 @@ final class QuorumDirectory {
     disk.forceDirectory(snapshots);
     disk.forceDirectory(current);
     disk.forceDirectory(engine);
+    if (isJoining) {
+      write(disk, unfinished.resolve(Joining.MARK), "");
+    }
     VoteShadow.create(host, unfinished, group, term);
     Founders.create(host, unfinished, settings.self().nodeId(), settings.voters().size());
     disk.rename(unfinished, directory);

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import org.apache.kafka.connect.connector.Task;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.DiskFullException;
@@ -109,13 +110,13 @@ public final class RatisMetadataLog implements MetadataLog {
   /// directory, because the others may rely on its contents. Such a node is removed from the
   /// voters, and added with another directory id.
   public static void format(Host host, QuorumSettings settings) throws IOException {
-    QuorumDirectory.create(host, settings, null);
+    QuorumDirectory.create(host, settings, null, false);
   }
 
   /// Creates the directory of the first voter of a quorum from `image`, the metadata that it has
   /// kept as a single node until now. It is the only voter in `settings`; others are added later.
   public static void format(Host host, QuorumSettings settings, Snapshot image) throws IOException {
-    QuorumDirectory.create(host, settings, image);
+    QuorumDirectory.create(host, settings, image, false);
   }
 
   /// Opens the log, which joins the quorum when [#follow] is called.

@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.host.Disk;
 import io.millrace.host.Host;
+import io.millrace.host.LaterFormatException;
 import io.millrace.metadata.log.MetadataBatches;
 import io.millrace.metadata.log.MetadataLog.Snapshot;
 import io.millrace.metadata.log.MetadataLogException;
@@ -148,6 +149,9 @@ final class SnapshotFiles implements StateMachineStorage {
     }
     host.disk().forceDirectory(directory());
     host.disk().forceDirectory(Objects.requireNonNull(directory().getParent()));
+    if (bytes.remaining() >= HEADER_SIZE && bytes.getInt(HEADER_SIZE - 4) == checksum(bytes)) {
+      LaterFormatException.check(path, bytes.getInt(4), VERSION);
+    }
     if (bytes.remaining() < HEADER_SIZE
         || bytes.getInt(0) != MAGIC
         || bytes.getInt(4) != VERSION

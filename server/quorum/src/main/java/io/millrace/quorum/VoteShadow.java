@@ -133,7 +133,7 @@ final class VoteShadow {
 
   private static Vote read(Disk disk, Path path, UUID group) throws IOException {
     checkExists(disk, path); // D
-    @Nullable ByteBuffer bytes = CheckedFile.read(disk, path);
+    @Nullable ByteBuffer bytes = CheckedFile.read(disk, path, MAGIC, VERSION);
     int bodySize = 4 + 4 + 16 + 8 + 8 + 4;
     if (bytes == null
         || bytes.remaining() < bodySize

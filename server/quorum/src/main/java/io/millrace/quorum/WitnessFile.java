@@ -32,7 +32,7 @@ final class WitnessFile {
 
   static WitnessFile open(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(NAME);
-    ByteBuffer bytes = disk.exists(path) ? CheckedFile.read(disk, path) : null;
+    ByteBuffer bytes = disk.exists(path) ? CheckedFile.read(disk, path, MAGIC, VERSION) : null;
     TreeMap<Integer, Witnesses.Progress> known = new TreeMap<>();
     boolean isBehind = false;
     if (bytes != null

@@ -75,6 +75,11 @@ public record QuorumConfig(
           "has no address for controller.listener.names: a node that keeps the metadata with"
               + " others needs one, as in CONTROLLER://host:9093");
     }
+    if (config.get(BrokerKeys.ADVERTISED_PER_CONNECTION) && membership != Membership.ALONE) {
+      throw properties.invalidValue(
+          BrokerKeys.ADVERTISED_PER_CONNECTION,
+          "works for a single node only: the nodes of a cluster need advertised.listeners");
+    }
     if (node.isBroker() && membership != Membership.ALONE) {
       checkReachable(properties, network, bootstrap, machine);
     }

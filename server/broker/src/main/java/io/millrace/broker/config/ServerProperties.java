@@ -325,6 +325,16 @@ public final class ServerProperties {
       return List.of(keys).stream().anyMatch(key -> given.containsKey(key.name()));
     }
 
+    /// The value that a setting has so far, with its placeholders.
+    public Optional<String> value(String name) {
+      return Optional.ofNullable(given.get(name)).map(Given::value);
+    }
+
+    /// Whether a placeholder refers to an environment variable.
+    public boolean mentions(String variable) {
+      return given.values().stream().anyMatch(each -> each.value().contains(":" + variable + "}"));
+    }
+
     /// Drops a setting that another one has replaced.
     public Builder remove(ConfigKey<?> key) {
       given.remove(key.name());

@@ -11,6 +11,7 @@ import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.Impairment;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.controller.node.StorageProof;
+import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
@@ -37,6 +38,7 @@ public final class BrokerDisks {
   private final BrokerConfig config;
   private final ClusterMetadata metadata;
   private final Clock clock;
+  private final DiskUseReports use;
 
   /// A single node with one directory keeps its metadata there, so both are rolled back together.
   private final boolean usesStamps;
@@ -55,6 +57,7 @@ public final class BrokerDisks {
     this.config = config;
     this.metadata = metadata;
     this.clock = clock;
+    this.use = new DiskUseReports(directories, clock);
     this.usesStamps =
         config.quorum().membership() != QuorumConfig.Membership.ALONE
             || config.storage().directories().size() > 1
@@ -144,6 +147,13 @@ public final class BrokerDisks {
   String olderMetadata() {
     return "the metadata of the cluster are older than the data of broker %d in %s, or know nothing of them: the controllers have started with empty directories or from a backup. Nothing was changed here. Give the controllers their volumes back. If those are lost for good, start this broker once with --set accept.older.metadata=true"
         .formatted(config.node().id(), config.storage().directories().getFirst());
+  }
+
+  /// The tagged fields of the next heartbeat.
+  List<RawTaggedField> heartbeatFields() {
+    List<RawTaggedField> fields = new ArrayList<>(DirectoryStatus.toFields(report()));
+    fields.addAll(use.next());
+    return fields;
   }
 
   /// The stamps and impairments of the directories that are online.

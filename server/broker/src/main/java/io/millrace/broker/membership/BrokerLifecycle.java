@@ -1,5 +1,6 @@
 package io.millrace.broker.membership;
 
+import org.apache.kafka.connect.connector.Task;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.peer.ControllerChannel;
@@ -9,7 +10,6 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.Broker;
-import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.config.Config;
@@ -321,7 +321,7 @@ public final class BrokerLifecycle implements ImageListener {
             .wantFence(false)
             .wantShutDown(isLeaving)
             .offlineLogDirs(failedDirectories.get())
-            .unknownTaggedFields(DirectoryStatus.toFields(registration.disks().report()))
+            .unknownTaggedFields(registration.disks().heartbeatFields())
             .build();
     try {
       long sentAtNanos = clock.nanos();

@@ -6,6 +6,7 @@ import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -133,9 +134,13 @@ public final class ClusterIdentity {
           }
           continue;
         }
-        if (response.voters().stream().anyMatch(each -> each.nodeId() == config.node().id())) {
+        boolean rejoins =
+            config.node().isController()
+                && config.settings().get(BrokerKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE);
+        if (!rejoins
+            && response.voters().stream().anyMatch(each -> each.nodeId() == config.node().id())) {
           throw new IOException(
-              "node %d votes in the metadata quorum, says %s:%d, but %s is empty: what it held is lost. Remove the node from the voters (kafka-metadata-quorum remove-controller), start it again, and add it with millrace cluster add-voter"
+              "node %d votes in the metadata quorum, says %s:%d, but %s is empty: what it held is lost. Start it with controller.quorum.auto.join.enable=true. Or remove it with millrace cluster remove-voter, start it again, and add it with millrace cluster add-voter"
                   .formatted(
                       config.node().id(),
                       controller.host(),

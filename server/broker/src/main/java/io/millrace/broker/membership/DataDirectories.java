@@ -27,6 +27,7 @@ public final class DataDirectories {
     StorageConfig storage = config.storage();
     KafkaDirectory.refuse(host.disk(), List.of(storage.metadataDirectory()));
     KafkaDirectory.refuse(host.disk(), storage.directories());
+    Removal.refuse(host.disk(), storage.metadataDirectory());
     findMetadata(host, config);
     LogDirectoryOptions options =
         LogDirectoryOptions.of(config.node().id(), ClusterIdentity.of(host, config, network))

@@ -4,6 +4,7 @@ import io.millrace.broker.config.BrokerConfig;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.log.Quorum;
@@ -12,6 +13,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataResponse;
 import io.millrace.protocol.message.QuorumMessageRequest;
 import io.millrace.protocol.message.QuorumMessageResponse;
+import io.millrace.quorum.Joining;
 import io.millrace.quorum.QuorumSettings;
 import io.millrace.quorum.QuorumTransport;
 import io.millrace.quorum.RatisMetadataLog;
@@ -48,7 +50,7 @@ public final class QuorumLogs implements MetadataLogFactory {
       case OBSERVER -> new Opened(following(host, config, directory, network), QuorumMessages.NONE);
       case VOTER -> voting(host, config, directory, network, config.quorum().voters());
       case CANDIDATE -> {
-        if (!areIn(host, directory.path())) {
+        if (!areIn(host, directory.path()) && !isAutoJoining(config)) {
           LOG.info(
               "Node {} follows the metadata once it is one of the voters: millrace cluster"
                   + " add-voter makes it one",
@@ -95,16 +97,23 @@ public final class QuorumLogs implements MetadataLogFactory {
       ConnectionPool network,
       List<Quorum.Voter> voters)
       throws IOException {
-    Duration electionTimeout = electionTimeout(config);
-    QuorumSettings settings =
-        new QuorumSettings(
-            config.quorum().self().orElseThrow(),
-            directory.clusterId(),
-            directory.path().resolve(QuorumSettings.DIRECTORY),
-            voters,
-            electionTimeout.dividedBy(2),
-            electionTimeout,
-            QuorumSettings.DEFAULT_ENTRIES_BETWEEN_SNAPSHOTS);
+    Duration timeout = electionTimeout(config);
+    QuorumSettings settings = settings(config, directory, voters, timeout);
+    QuorumSettings asCandidate = settings(config, directory, List.of(), timeout);
+    if (isAutoJoining(config)
+        && !LocalMetadataLog.exists(host, directory.path())
+        && Joining.isUnused(host, settings)) {
+      if (new AutoJoin(host, config, network).tryLeave(directory.clusterId())) {
+        Joining.begin(host, asCandidate);
+      } else if (voters.isEmpty()) {
+        throw new IOException(
+            "no controller of %s is active, so this node cannot join the quorum. Start a majority of the voters first"
+                .formatted(config.quorum().bootstrap()));
+      }
+    }
+    if (Joining.isInProgress(host.disk(), settings.directory())) {
+      settings = asCandidate;
+    }
     if (!RatisMetadataLog.isFormatted(host, settings)) {
       format(host, config, directory, settings);
     }
@@ -124,6 +133,25 @@ public final class QuorumLogs implements MetadataLogFactory {
             log.onDisconnected();
           }
         });
+  }
+
+  private static boolean isAutoJoining(BrokerConfig config) {
+    return config.settings().get(BrokerKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE);
+  }
+
+  private static QuorumSettings settings(
+      BrokerConfig config,
+      LogDirectory directory,
+      List<Quorum.Voter> voters,
+      Duration electionTimeout) {
+    return new QuorumSettings(
+        config.quorum().self().orElseThrow(),
+        directory.clusterId(),
+        directory.path().resolve(QuorumSettings.DIRECTORY),
+        voters,
+        electionTimeout.dividedBy(2),
+        electionTimeout,
+        QuorumSettings.DEFAULT_ENTRIES_BETWEEN_SNAPSHOTS);
   }
 
   /// The configured election timeout, clamped to a range that voters can meet.

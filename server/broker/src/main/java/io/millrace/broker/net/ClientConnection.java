@@ -125,6 +125,11 @@ public final class ClientConnection {
       }
 
       @Override
+      public Optional<String> localAddress() {
+        return socket.localAddress();
+      }
+
+      @Override
       public FlushGroup flushes() {
         return burst.flushes();
       }

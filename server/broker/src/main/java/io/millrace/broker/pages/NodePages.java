@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The HTTP pages of a node: metrics and health. They are served before the node serves clients,
@@ -22,9 +23,10 @@ public final class NodePages implements Pages, MetricSource {
       /metrics   metrics for Prometheus
       /healthz   whether the process runs
       /readyz    whether the node serves
+      /insyncz   whether it serves and has caught up
       """;
 
-  private static final Set<String> PATHS = Set.of("/metrics", "/healthz", "/readyz");
+  private static final Set<String> PATHS = Set.of("/metrics", "/healthz", "/readyz", "/insyncz");
 
   private final MetricSource process;
   private final boolean hasGrafanaNames;
@@ -34,8 +36,12 @@ public final class NodePages implements Pages, MetricSource {
   private volatile Optional<Serving> serving = Optional.empty();
 
   /// @param obstacle the reason why the node is not serving, if any
+  /// @param backlog what a serving node has yet to catch up with, if anything
   private record Serving(
-      List<MetricSource> metrics, PageAccess access, Supplier<Optional<String>> obstacle) {}
+      List<MetricSource> metrics,
+      PageAccess access,
+      Supplier<Optional<String>> obstacle,
+      Supplier<Optional<String>> backlog) {}
 
   /// Pages without a limit on the number of series.
   public NodePages(MetricSource process, boolean hasGrafanaNames) {
@@ -53,8 +59,11 @@ public final class NodePages implements Pages, MetricSource {
 
   /// Shows the metrics and the health of the parts, which have started.
   public void begin(
-      List<MetricSource> metrics, PageAccess access, Supplier<Optional<String>> obstacle) {
-    serving = Optional.of(new Serving(metrics, access, obstacle));
+      List<MetricSource> metrics,
+      PageAccess access,
+      Supplier<Optional<String>> obstacle,
+      Supplier<Optional<String>> backlog) {
+    serving = Optional.of(new Serving(metrics, access, obstacle, backlog));
   }
 
   /// The parts are about to close.
@@ -79,17 +88,20 @@ public final class NodePages implements Pages, MetricSource {
       case "/" -> reply.text(HttpReply.OK, INDEX);
       case "/metrics" -> answerMetrics(request, reply);
       case "/healthz" -> reply.text(HttpReply.OK, "The process runs.\n");
-      case "/readyz" -> {
-        Optional<String> obstacle =
-            serving
-                .map(now -> now.obstacle.get())
-                .orElse(Optional.of("The node is starting or stopping."));
-        reply.text(
-            obstacle.isEmpty() ? HttpReply.OK : HttpReply.UNAVAILABLE,
-            obstacle.orElse("The node serves.") + "\n");
-      }
+      case "/readyz" -> answerCheck(reply, now -> now.obstacle.get(), "The node serves.");
+      case "/insyncz" ->
+          answerCheck(reply, now -> now.obstacle.get().or(now.backlog), "The node is in sync.");
       default -> reply.text(HttpReply.NOT_FOUND, "There is no such page. There are:\n" + INDEX);
     }
+  }
+
+  private void answerCheck(
+      HttpReply reply, Function<Serving, Optional<String>> check, String passed)
+      throws IOException {
+    Optional<String> obstacle =
+        serving.map(check).orElse(Optional.of("The node is starting or stopping."));
+    reply.text(
+        obstacle.isEmpty() ? HttpReply.OK : HttpReply.UNAVAILABLE, obstacle.orElse(passed) + "\n");
   }
 
   private void answerMetrics(HttpRequest request, HttpReply reply)

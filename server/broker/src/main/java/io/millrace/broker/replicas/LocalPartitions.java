@@ -109,6 +109,7 @@ public final class LocalPartitions implements ImageListener {
     if (!isCompacting) {
       isCompacting = true;
       compact(settings.effective(delta.after()));
+      limitRates(settings.effective(delta.after()));
     }
     for (Topic topic : delta.deletedTopics()) {
       topic
@@ -140,9 +141,7 @@ public final class LocalPartitions implements ImageListener {
     }
     if (allTopics) {
       Config own = settings.effective(delta.after());
-      roles.limitRates(
-          own.get(BrokerKeys.LEADER_REPLICATION_THROTTLED_RATE),
-          own.get(BrokerKeys.FOLLOWER_REPLICATION_THROTTLED_RATE));
+      limitRates(own);
       storage
           .moves()
           .throttle()
@@ -153,6 +152,13 @@ public final class LocalPartitions implements ImageListener {
     if (!delta.changedBrokers().isEmpty()) {
       roles.reviewFollowers();
     }
+  }
+
+  private void limitRates(Config own) {
+    roles.limitRates(
+        own.get(BrokerKeys.LEADER_REPLICATION_THROTTLED_RATE),
+        own.get(BrokerKeys.FOLLOWER_REPLICATION_THROTTLED_RATE),
+        own.get(BrokerKeys.BALANCER_THROTTLED_RATE));
   }
 
   private void compact(Config own) {
@@ -261,6 +267,8 @@ public final class LocalPartitions implements ImageListener {
         return;
       }
       Replica replica = host(name, topic.id(), home.get(), config);
+      replica.setBalancing(
+          placement.placement().isThrottled() && placement.adding().contains(brokerId));
       if (isBack) {
         storage.assignments().assign(topic.id(), name, home.get().directoryId());
       }

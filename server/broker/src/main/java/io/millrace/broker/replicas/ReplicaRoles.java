@@ -107,8 +107,9 @@ public final class ReplicaRoles {
   }
 
   /// Limits the bytes per second of throttled replicas, as leaders and as followers.
-  void limitRates(long asLeaders, long asFollowers) {
+  void limitRates(long asLeaders, long asFollowers, long forBalancing) {
+    fetchers.throttles().balancing().limitTo(forBalancing);
     context.throttle().limitTo(asLeaders);
-    fetchers.throttle().limitTo(asFollowers);
+    fetchers.throttles().configured().limitTo(asFollowers);
   }
 }

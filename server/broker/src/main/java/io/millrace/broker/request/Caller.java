@@ -5,6 +5,7 @@ import io.millrace.broker.login.Principal;
 import io.millrace.host.Net;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /// The sender of requests, at the other end of a connection.
 ///
@@ -51,6 +52,11 @@ public record Caller(
     /// the client.
     default FlushGroup flushes() {
       return FlushGroup.NONE;
+    }
+
+    /// The address of this machine that the connection arrived at, if it is known.
+    default Optional<String> localAddress() {
+      return Optional.empty();
     }
 
     /// Delays the next request.

@@ -169,8 +169,12 @@ public final class StateTopics {
   private short replicationFactor(ConfigKey<Integer> setting) {
     int wanted = config.get(setting);
     return (short)
-        (config.isGiven(setting)
-            ? wanted
-            : Math.min(wanted, Math.max(1, metadata.committed().brokers().size())));
+        (config.isGiven(setting) ? wanted : Math.min(wanted, Math.max(1, stayingBrokers())));
+  }
+
+  private long stayingBrokers() {
+    return metadata.committed().brokers().values().stream()
+        .filter(each -> !each.mode().isLeaving())
+        .count();
   }
 }

@@ -11,6 +11,7 @@ import io.millrace.metadata.controller.partition.AlterPartitionReassignments;
 import io.millrace.metadata.controller.partition.AlterPartitionReassignments.ReassignPartition;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.ByTopic;
+import io.millrace.protocol.Placement;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterPartitionReassignmentsResponse;
 import io.millrace.protocol.message.AlterPartitionReassignmentsResponse.ReassignablePartitionResponse;
@@ -57,7 +58,8 @@ public final class AlterPartitionReassignmentsHandler
     }
     boolean mayChangeFactor = request.allowReplicationFactorChange();
     return replies.propose(
-        new AlterPartitionReassignments(wanted, mayChangeFactor),
+        new AlterPartitionReassignments(
+            wanted, mayChangeFactor, Placement.in(request.unknownTaggedFields(), Placement.PINNED)),
         request.timeoutMs(),
         outcomes -> response(outcomes, mayChangeFactor),
         failure -> ClusterRefusals.of(request, failure.error(), failure.message()));

@@ -12,6 +12,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Disk;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.balance.Balancer;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.AddRaftVoterRequest;
@@ -41,7 +42,8 @@ public final class ClusterRoutes {
   public ClusterRoutes(
       LocalController local,
       SortedMap<String, FeatureRange> features,
-      Supplier<Quorum.Description> quorum) {
+      Supplier<Quorum.Description> quorum,
+      Balancer balancer) {
     this.local = local;
     ControllerRuntime runtime = local.runtime();
     Clock clock = local.clock();
@@ -57,6 +59,10 @@ public final class ClusterRoutes {
     addVoter = altering(new AddRaftVoterHandler(local.clusterId(), runtime.quorum(), clock));
     withoutTimeout =
         List.of(
+            altering(new AlterBalanceHandler(runtime, balancer, clock)),
+            new Route<>(
+                new DescribeBalanceHandler(balancer, clock), Guard.cluster(Operation.DESCRIBE)),
+            new Route<>(new CheckStopHandler(runtime, clock), Guard.cluster(Operation.DESCRIBE)),
             altering(new UnregisterBrokerHandler(runtime, clock)),
             altering(new UnregisterControllerHandler(runtime, clock)),
             altering(new RemoveRaftVoterHandler(local.clusterId(), runtime.quorum(), clock)),

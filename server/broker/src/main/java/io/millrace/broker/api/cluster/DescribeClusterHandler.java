@@ -9,6 +9,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeClusterResponse;
@@ -88,6 +89,8 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
         .brokerId(broker.id())
         .host(endpoint.host())
         .port(endpoint.port())
+        .unknownTaggedFields(
+            broker.mode() == BrokerMode.NORMAL ? List.of() : broker.mode().toFields())
         .rack(broker.rack().orElse(null))
         .isFenced(broker.fenced())
         .build();

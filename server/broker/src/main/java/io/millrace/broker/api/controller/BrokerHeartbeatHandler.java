@@ -6,8 +6,10 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.DiskUse;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.balance.Balancer;
 import io.millrace.metadata.controller.node.FailDirectories;
 import io.millrace.metadata.controller.node.IsBeyondLog;
 import io.millrace.metadata.controller.node.ReportDirectories;
@@ -24,17 +26,19 @@ import java.util.Optional;
 /// fenced or to shut down (KIP-631). A closed connection suggests that the broker is gone.
 ///
 /// Versions: 1 names failed log directories (KIP-858), 2 cordoned ones (KIP-1066), which Millrace
-/// brokers never have. A Millrace-specific field carries the stamps and impairments of the
-/// directories.
+/// brokers never have. Millrace-specific fields carry the stamps and impairments of the
+/// directories, and the disk use.
 public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatRequest> {
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
   private final BrokerSessions sessions;
   private final ControllerRuntime controller;
+  private final Balancer balancer;
   private final Clock clock;
 
   public BrokerHeartbeatHandler(
-      BrokerSessions sessions, ControllerRuntime controller, Clock clock) {
+      BrokerSessions sessions, Balancer balancer, ControllerRuntime controller, Clock clock) {
+    this.balancer = balancer;
     this.sessions = sessions;
     this.controller = controller;
     this.clock = clock;
@@ -72,6 +76,10 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
             request.currentMetadataOffset(),
             request.wantFence(),
             request.wantShutDown());
+    if (answer.error() == ErrorCode.NONE) {
+      DiskUse.in(request.unknownTaggedFields())
+          .ifPresent(use -> balancer.report(request.brokerId(), use));
+    }
     return BrokerHeartbeatResponse.builder()
         .errorCode(answer.error().code())
         .isCaughtUp(answer.caughtUp())

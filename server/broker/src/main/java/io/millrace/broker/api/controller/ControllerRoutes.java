@@ -19,6 +19,7 @@ import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.host.Clock;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.balance.Balancer;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
 import java.util.ArrayList;
@@ -40,23 +41,24 @@ public record ControllerRoutes(
       LocalController local,
       BrokerSettings settings,
       BrokerConfig config,
-      Supplier<Quorum.Description> quorum) {
+      Supplier<Quorum.Description> quorum,
+      Balancer balancer) {
     ConfigDescriber describer = new ConfigDescriber(settings);
     return new ControllerRoutes(
         local,
         new TopicRoutes(local, describer, config.topics().autoCreate()),
         new SettingRoutes(local, describer),
-        new ClusterRoutes(local, SupportedFeatures.ranges(), quorum),
+        new ClusterRoutes(local, SupportedFeatures.ranges(), quorum, balancer),
         new AccessRoutes(local, Authorizer.isConfigured(config.settings())));
   }
 
   /// The routes of the controller listener, except [#ofMetadataLog].
-  public List<Route<?>> atController(BrokerSessions sessions) {
+  public List<Route<?>> atController(BrokerSessions sessions, Balancer balancer) {
     ControllerRuntime runtime = local.runtime();
     Clock clock = local.clock();
     List<Route<?>> all = new ArrayList<>();
     all.add(forNodes(new BrokerRegistrationHandler(local.clusterId(), sessions, clock)));
-    all.add(forNodes(new BrokerHeartbeatHandler(sessions, runtime, clock)));
+    all.add(forNodes(new BrokerHeartbeatHandler(sessions, balancer, runtime, clock)));
     all.add(forNodes(new ControllerRegistrationHandler(runtime, clock)));
     all.add(forNodes(new AlterPartitionHandler(runtime, clock)));
     all.add(forNodes(new AssignReplicasToDirsHandler(runtime, clock)));

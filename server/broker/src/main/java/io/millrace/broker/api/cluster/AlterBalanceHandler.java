@@ -1,0 +1,84 @@
+package io.millrace.broker.api.cluster;
+
+import io.millrace.broker.api.ControllerReply;
+import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.Reply;
+import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.balance.Balancer;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.partition.CancelMoves;
+import io.millrace.metadata.controller.partition.SetBrokerMode;
+import io.millrace.metadata.controller.partition.Unpin;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.message.AlterBalanceRequest;
+import io.millrace.protocol.message.AlterBalanceResponse;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Takes an operator's orders for the balancer. An API of Millrace's own.
+public final class AlterBalanceHandler implements ApiHandler<AlterBalanceRequest> {
+  private static final byte SET_MODE = 0;
+  private static final byte CANCEL = 1;
+  private static final byte UNPIN = 2;
+
+  private final ControllerReply replies;
+  private final Balancer balancer;
+
+  AlterBalanceHandler(ControllerRuntime controller, Balancer balancer, Clock clock) {
+    this.replies = new ControllerReply(controller, clock);
+    this.balancer = balancer;
+  }
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.ALTER_BALANCE;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(response(new Outcome(error, error.message())));
+  }
+
+  @Override
+  public Reply handle(AlterBalanceRequest request, RequestContext context) {
+    Optional<BrokerMode> mode = BrokerMode.forId(request.mode());
+    if (request.action() == SET_MODE && mode.isPresent()) {
+      return propose(new SetBrokerMode(request.brokerId(), mode.get()), outcome -> outcome);
+    }
+    return switch (request.action()) {
+      case CANCEL -> propose(new CancelMoves(_ -> true), _ -> Outcome.DONE);
+      case UNPIN -> propose(new Unpin(request.topic()), outcome -> outcome);
+      default ->
+          new Reply.Now(
+              response(
+                  Outcome.failed(
+                      ErrorCode.INVALID_REQUEST,
+                      "Action %d with mode %d is unknown"
+                          .formatted(request.action(), request.mode()))));
+    };
+  }
+
+  private <A> Reply propose(Command<A> command, Function<A, Outcome> outcome) {
+    return replies.propose(
+        command,
+        ControllerReply.DEFAULT_TIMEOUT_MS,
+        answer -> {
+          balancer.hurry();
+          return response(outcome.apply(answer));
+        },
+        AlterBalanceHandler::response);
+  }
+
+  private static ApiMessage response(Outcome outcome) {
+    return AlterBalanceResponse.builder()
+        .errorCode(outcome.error().code())
+        .errorMessage(outcome.isDone() ? null : outcome.message())
+        .build();
+  }
+}
