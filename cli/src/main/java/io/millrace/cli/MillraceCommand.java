@@ -38,12 +38,16 @@ final class MillraceCommand implements Callable<Integer> {
     "Environment:",
     "  MILLRACE_HEAP       maximum heap of the server, as --heap (default: 1/4 of memory)",
     "  MILLRACE_DATA       data directory when neither --data nor log.dirs names one",
+    "  MILLRACE_<SETTING>  any setting of the server, such as MILLRACE_NUM_PARTITIONS",
     "  MILLRACE_JAVA_OPTS  more JVM flags; they come last and win",
     "  MILLRACE_BOOTSTRAP  the cluster that commands work with (default 127.0.0.1:9092)",
     "  MILLRACE_CONFIG     their TLS and authentication settings, as --config",
     "  MILLRACE_LOG_LEVEL  error, warn, info (default), debug or trace",
     "  JAVA_HOME           the JDK to try first; 25 or newer is needed"
   };
+
+  /// Set by `bin/millrace` outside a checkout, where the tools of `lab/` are missing.
+  private static final boolean IS_INSTALLED = System.getenv("MILLRACE_INSTALLED") != null;
 
   /// A command as the help lists it.
   record Listed(String name, String summary, Class<?> command) {}
@@ -99,6 +103,9 @@ final class MillraceCommand implements Callable<Integer> {
   static CommandLine commandLine(@Nullable String used) {
     CommandLine all = new CommandLine(new MillraceCommand().spec);
     for (Listed each : COMMANDS) {
+      if (IS_INSTALLED && (each.command() == Bench.class || each.command() == Chaos.class)) {
+        continue;
+      }
       if (used == null || used.equals(each.name())) {
         CommandLine command = new CommandLine(each.command());
         addSubcommands(command);

@@ -4,16 +4,19 @@ import io.millrace.broker.BrokerServer;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
 import io.millrace.cli.console.OwnCluster;
+import io.millrace.cli.environment.ImageVariables;
 import io.millrace.console.Console;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.host.Tasks;
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.metadata.LaterRecordException;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.record.NativeCodecs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -67,6 +70,10 @@ final class ServerProcess {
 
   /// Runs a server until a signal ends the process. Returns only if it could not be started.
   static int run(ServerOptions options) {
+    // A restarted pod has a new address, and the JVM would keep the old one for 30 s.
+    Security.setProperty(
+        "networkaddress.cache.ttl", System.getProperty("sun.net.inetaddr.ttl", "2"));
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
     try {
       return new ServerProcess(ServerSettings.read(options)).run();
     } catch (Exception | Error e) {
@@ -94,6 +101,8 @@ final class ServerProcess {
 
   private int run() throws InterruptedException {
     NativeCodecs.alsoTry(config.storage().directories());
+    // The shutdown hook does the work.
+    broker.onRemoved(() -> host.tasks().startDedicated("removal", () -> System.exit(Millrace.OK)));
     Thread.setDefaultUncaughtExceptionHandler(ServerProcess::threadFailed);
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     // Only a task can be cancelled without harm to the files that it uses.
@@ -133,6 +142,12 @@ final class ServerProcess {
             + ", "
             + ProcessAge.millis()
             + " ms since process start");
+    if (ImageVariables.isInImage(System.getenv())) {
+      // Testcontainers' modules wait for one of these phrases of Kafka's log.
+      System.out.printf(
+          "In Kafka's words: Transitioning from RECOVERY to RUNNING, [KafkaServer id=%d] started, Kafka Server started%n",
+          config.node().id());
+    }
     System.out.flush();
     boolean hasRules = !config.settings().get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
     for (Listener listener : config.network().listeners()) {
@@ -216,7 +231,7 @@ final class ServerProcess {
     try {
       if (isOutOfHeap(failure)) {
         reportOutOfHeap();
-      } else if (failure instanceof IOException) {
+      } else if (failure instanceof IOException || failure instanceof LaterRecordException) {
         LOG.error("Task {} cannot continue, and the process ends: {}", task, failure.getMessage());
         LOG.debug("The failure of task {}", task, failure);
       } else {

@@ -3,6 +3,9 @@ package io.millrace.cli;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Machine;
 import io.millrace.broker.config.ServerProperties;
+import io.millrace.cli.environment.ImageFiles;
+import io.millrace.cli.environment.ImageVariables;
+import io.millrace.cli.environment.OwnVariables;
 import io.millrace.cli.text.UserFiles;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
@@ -16,10 +19,12 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Assembles a server's settings from the file, the command line and the environment.
+/// Assembles a server's settings from the file, the environment and the command line. Later ones
+/// win.
 ///
 /// The data directory is the first given of `--data`, `log.dirs` and `log.dir` (by `--set` or in
 /// the file), the environment variable `MILLRACE_DATA`, and `millrace-data` in the current
@@ -41,7 +46,21 @@ final class ServerSettings {
     if (options.config() != null) {
       builder.addFile(options.config(), text(options.config()));
     }
+    Map<String, String> environment = System.getenv();
+    ImageVariables image = new ImageVariables(environment, new ImageFiles(Path.of("/")), builder);
+    boolean isInImage = ImageVariables.isInImage(environment);
+    // Before the variables too, so that those which its placeholders name are no settings.
+    options.settings().forEach(builder::set);
+    if (isInImage) {
+      image.apply();
+    } else {
+      OwnVariables.warnOfKafkaVariables(environment, builder);
+    }
+    OwnVariables.apply(environment, builder);
     options.settings().forEach(assignment -> builder.set(withoutUnit(assignment)));
+    if (isInImage) {
+      image.addDefaults();
+    }
     if (options.data() != null) {
       builder
           .remove(BrokerKeys.LOG_DIR)

@@ -1,6 +1,9 @@
 package io.millrace.cli;
 
+import io.millrace.host.LaterFormatException;
+import io.millrace.metadata.LaterRecordException;
 import io.millrace.metadata.config.InvalidConfigException;
+import io.millrace.metadata.log.MetadataLogException;
 import io.millrace.storage.health.LogDirectoryException;
 import java.io.IOException;
 import java.net.BindException;
@@ -31,6 +34,9 @@ final class StartFailure {
 
   private static Optional<String> explainOne(Throwable cause) {
     return switch (cause) {
+      case LaterFormatException e -> Optional.of(String.valueOf(e.getMessage()));
+      case LaterRecordException e -> Optional.of(String.valueOf(e.getMessage()));
+      case MetadataLogException e -> Optional.of("cannot start: " + e.getMessage());
       case InvalidConfigException e -> Optional.of(String.valueOf(e.getMessage()));
       case LogDirectoryException e when e.getCause() instanceof AccessDeniedException denied ->
           Optional.of(e.getMessage() + " (" + reason(denied) + ")");

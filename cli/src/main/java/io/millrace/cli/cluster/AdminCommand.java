@@ -37,7 +37,7 @@ abstract class AdminCommand implements Callable<Integer> {
       PrintWriter out = spec.commandLine().getOut();
       run(new ClusterOperations(connection), out);
       out.flush();
-      return 0;
+      return exitCode();
     } catch (IOException | ClientException e) {
       spec.commandLine()
           .getErr()
@@ -62,6 +62,15 @@ abstract class AdminCommand implements Callable<Integer> {
   /// Throws `IOException` with a message for the user if the cluster does not answer, or refuses.
   abstract void run(ClusterOperations client, PrintWriter out)
       throws IOException, InterruptedException;
+
+  /// The exit code after [#run] has returned.
+  int exitCode() {
+    return 0;
+  }
+
+  final Retries retries() {
+    return new Retries(spec.commandLine().getErr());
+  }
 
   /// Reads the `host:port` that an option has.
   final Net.Endpoint address(String option, String text) {

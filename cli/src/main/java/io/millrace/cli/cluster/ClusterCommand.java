@@ -22,14 +22,20 @@ public final class ClusterCommand implements Callable<Integer> {
     cluster
         .addSubcommand(new ClusterUp())
         .addSubcommand(new ClusterStatus())
-        .addSubcommand(new AddVoter())
+        .addSubcommand(new Balance())
+        .addSubcommand(new MovePartition())
         .addSubcommand(new Replicate())
-        .addSubcommand(new Drain());
+        .addSubcommand(new CanStop())
+        .addSubcommand(new Maintenance())
+        .addSubcommand(new Drain())
+        .addSubcommand(new Remove())
+        .addSubcommand(new AddVoter())
+        .addSubcommand(new RemoveVoter());
   }
 
   @Override
   public Integer call() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "Name a subcommand: up, status, add-voter, replicate or drain");
+        spec.commandLine(), "Name a subcommand: " + String.join(", ", spec.subcommands().keySet()));
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.Net;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
@@ -101,10 +102,15 @@ final class ClusterStatus extends AdminCommand {
       brokers.add(id);
       PartitionReport.Load load = report.load(id);
       String rack = broker.rack();
+      BrokerMode mode = BrokerMode.in(broker.unknownTaggedFields(), BrokerMode.NORMAL);
       out.printf(
           row,
           id,
-          broker.isFenced() ? "FENCED" : directories.isImpaired(id) ? "BAD DISK" : "serving",
+          broker.isFenced()
+              ? "FENCED"
+              : directories.isImpaired(id)
+                  ? "BAD DISK"
+                  : mode == BrokerMode.NORMAL ? "serving" : mode.text(),
           broker.host() + ":" + broker.port(),
           rack == null ? "-" : rack,
           load.leads,

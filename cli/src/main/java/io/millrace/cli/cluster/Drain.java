@@ -1,60 +1,91 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.client.internal.admin.ClusterOperations;
-import io.millrace.protocol.TopicPartition;
-import io.millrace.protocol.message.DescribeClusterResponse;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.message.DescribeBalanceResponse;
+import io.millrace.protocol.message.DescribeBalanceResponse.BalancedBroker;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Set;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/// `millrace cluster drain`: moves all replicas off a broker, before it is removed from the
-/// cluster.
+/// `millrace cluster drain`: moves all replicas off a broker. The controller does the work, so it
+/// continues if the command ends.
 @Command(
     name = "drain",
-    description = "Moves all replicas of a broker to others, so that it can be removed.",
+    description = "Moves all replicas of a broker to others, and gives it no new ones.",
     mixinStandardHelpOptions = true)
 final class Drain extends AdminCommand {
-  @Option(
-      names = "--broker",
-      required = true,
-      paramLabel = "ID",
-      description = "The broker to drain.")
-  private int broker;
+  /// For how many polls replicas may be stuck, while a broker restarts or a leader is elected.
+  private static final int MAX_STUCK_POLLS = 60;
 
-  /// Repeats until nothing is left, because new topics may be placed on the broker meanwhile.
+  @Parameters(arity = "0..1", paramLabel = "ID", description = "The broker to drain.")
+  private @Nullable Integer named;
+
+  @Option(names = "--broker", paramLabel = "ID", description = "The same as ID.")
+  private @Nullable Integer option;
+
+  @Option(names = "--cancel", description = "Ends the drain: the broker takes replicas again.")
+  private boolean isCancel;
+
   @Override
   void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
-    Reassignments reassignments = new Reassignments(client, false);
-    reassignments.cancelTo(broker);
+    Integer broker = named == null ? option : named;
+    if (broker == null || (named != null && option != null)) {
+      throw usageError("--broker", "name one broker, as in 'millrace cluster drain 3'");
+    }
+    if (isCancel) {
+      client.setMode(broker, BrokerMode.NORMAL);
+      out.printf("broker %d takes replicas again%n", broker);
+      return;
+    }
+    client.discoverBrokers();
+    drain(client, retries(), broker, out);
+    out.printf(
+        "broker %d holds nothing, and gets no new replicas: 'millrace cluster remove %d' takes it out of the cluster%n",
+        broker, broker);
+  }
+
+  /// Returns when the broker holds nothing.
+  static void drain(ClusterOperations client, Retries retries, int broker, PrintWriter out)
+      throws IOException, InterruptedException {
+    retries.run(() -> client.setMode(broker, BrokerMode.DRAINING));
     int before = -1;
-    while (true) {
-      DescribeClusterResponse cluster = client.cluster();
-      if (cluster.brokers().stream().noneMatch(each -> each.brokerId() == broker)) {
-        throw new IOException("there is no broker " + broker);
-      }
-      Set<TopicPartition> inProgress = reassignments.inProgress();
-      DrainPlan plan = new DrainPlan(broker, cluster.brokers(), client.topics(), inProgress);
-      if (!plan.stuck().isEmpty()) {
-        throw new IOException(
-            "%d partitions are on every other broker that runs, such as %s: add a broker, or give them fewer replicas"
-                .formatted(plan.stuck().size(), plan.stuck().getFirst()));
-      }
-      int left = plan.held();
-      if (left == 0) {
-        out.printf(
-            "broker %d holds nothing: stop it, remove it from the voters if it is one (kafka-metadata-quorum remove-controller), and have the cluster forget it (kafka-cluster unregister --id %d)%n",
-            broker, broker);
+    for (int stuckPolls = 0; ; Retries.pause()) {
+      DescribeBalanceResponse balance = retries.get(() -> client.balance(0));
+      BalancedBroker state =
+          find(balance, broker).orElseThrow(() -> new IOException("there is no broker " + broker));
+      if (state.replicas() == 0) {
         return;
       }
-      if (left != before) {
-        out.printf("%d partitions are still on broker %d%n", left, broker);
-        out.flush();
-        before = left;
+      if (!BrokerMode.forId(state.mode()).filter(BrokerMode::isLeaving).isPresent()) {
+        throw new IOException("the drain of broker " + broker + " was cancelled");
       }
-      reassignments.order(plan.targets());
-      reassignments.pause();
+      if (balance.isPaused()) {
+        throw new IOException(
+            "broker %d is draining, but the balancer is paused: run 'millrace cluster balance resume'"
+                .formatted(broker));
+      }
+      stuckPolls =
+          state.replicas() == before && !state.problems().isEmpty() && balance.runningMoves() == 0
+              ? stuckPolls + 1
+              : 0;
+      if (stuckPolls == MAX_STUCK_POLLS) {
+        throw new IOException(
+            "broker %d is draining, but %s".formatted(broker, String.join("; ", state.problems())));
+      }
+      if (state.replicas() != before) {
+        out.printf("%d partitions are still on broker %d%n", state.replicas(), broker);
+        out.flush();
+        before = state.replicas();
+      }
     }
+  }
+
+  static Optional<BalancedBroker> find(DescribeBalanceResponse balance, int broker) {
+    return balance.brokers().stream().filter(each -> each.brokerId() == broker).findFirst();
   }
 }

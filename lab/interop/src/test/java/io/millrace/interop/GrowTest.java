@@ -148,9 +148,16 @@ final class GrowTest {
         assertThat(drainThird().output()).contains("broker 3 holds nothing");
         assertThat(replicas(admin)).containsExactly(2, 1);
       }
-      removeVoter(3).orFail();
-      awaitStatus("3 +serving .*follows, 0 records of lag");
-      assertThat(third.stop()).isZero();
+      cluster("remove-voter", "3").orFail();
+      awaitStatus("3 +draining .*follows, 0 records of lag");
+      assertThat(cluster("can-stop", "2").exitCode()).isOne();
+      cluster("move", "kept", "0", "--to", "1,2").orFail();
+      assertThat(cluster("remove", "3").orFail().output()).contains("node 3 is removed");
+      assertThat(third.awaitStop()).isZero();
+      assertThat(cluster("status").output()).contains("2 voters, 2 brokers");
+      assertThat(cluster("balance").output()).contains("the balancer is on", "placed by hand");
+      third.launch();
+      assertThatThrownBy(third::awaitReady).hasMessageContaining("was removed from its cluster");
       assertThat(others.readAll("kept")).hasSize(2);
       assertThat(first.stop()).isZero();
       assertThat(second.stop()).isZero();

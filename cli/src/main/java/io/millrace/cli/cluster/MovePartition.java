@@ -1,0 +1,81 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.protocol.Placement;
+import io.millrace.protocol.TopicPartition;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `millrace cluster move`: puts a partition on brokers of the operator's choice, which pins it.
+@Command(
+    name = "move",
+    description =
+        "Moves a partition to other brokers, and waits until it is there. The balancer then leaves it alone.",
+    mixinStandardHelpOptions = true)
+final class MovePartition extends AdminCommand {
+  private static final Placement PINNED_AND_THROTTLED = new Placement(true, false, true);
+
+  @SuppressWarnings("NullAway.Init") // required
+  @Parameters(index = "0", paramLabel = "TOPIC")
+  private String topic;
+
+  @Parameters(index = "1", paramLabel = "PARTITION")
+  private int index;
+
+  @Option(
+      names = "--to",
+      split = ",",
+      paramLabel = "ID",
+      description = "The brokers, the preferred leader first.")
+  private List<Integer> brokers = new ArrayList<>();
+
+  @Option(names = "--cancel", description = "Cancels the partition's move.")
+  private boolean isCancel;
+
+  @Override
+  void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+    if (isCancel != brokers.isEmpty()) {
+      throw usageError("--to", "name the brokers, as in --to 1,2,3, or give --cancel");
+    }
+    TopicPartition partition = new TopicPartition(topic, index);
+    client.discoverBrokers();
+    if (isCancel && !client.reassignments().containsKey(partition)) {
+      throw new IOException(partition + " is not being moved");
+    }
+    client.reassign(Map.of(partition, brokers), true, PINNED_AND_THROTTLED);
+    if (isCancel) {
+      out.printf("the move of %s is cancelled%n", partition);
+      return;
+    }
+    out.printf(
+        "moving %s to brokers %s; it continues if you end this command%n", partition, brokers);
+    out.flush();
+    while (retries().get(client::reassignments).containsKey(partition)) {
+      Retries.pause();
+    }
+    awaitReplicas(client, partition);
+    client.electPreferred(partition);
+    out.printf("%s is on brokers %s%n", partition, brokers);
+  }
+
+  /// The broker that is asked may not have seen the end of the move yet.
+  private void awaitReplicas(ClusterOperations client, TopicPartition partition)
+      throws IOException, InterruptedException {
+    List<Integer> now = List.of();
+    for (int attempt = 0; attempt < 10; attempt++) {
+      now = retries().get(() -> client.replicas(partition));
+      if (now.equals(brokers)) {
+        return;
+      }
+      Retries.pause();
+    }
+    throw new IOException(
+        "the move was cancelled or replaced: %s is on brokers %s".formatted(partition, now));
+  }
+}

@@ -1,0 +1,112 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.message.DescribeClusterResponse;
+import io.millrace.protocol.message.DescribeQuorumResponse;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// `millrace cluster remove`: takes a node out of the cluster. Every step can be repeated, so
+/// running the command again finishes an interrupted removal.
+@Command(
+    name = "remove",
+    description = "Drains a node, takes its vote, stops it, and unregisters it.",
+    mixinStandardHelpOptions = true)
+final class Remove extends AdminCommand {
+  private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
+
+  /// A controller that has not responded for this long has stopped.
+  private static final long SILENCE_MS = 3_000;
+
+  private static final int POLLS_UNTIL_HINT = 60;
+
+  @Parameters(paramLabel = "ID", description = "The node to remove.")
+  private int node;
+
+  @Override
+  void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+    Retries retries = retries();
+    client.discoverBrokers();
+    Optional<DescribeClusterResponse.DescribeClusterBroker> broker = broker(client.cluster());
+    DescribeQuorumResponse.PartitionData quorum = retries.get(() -> quorum(client));
+    boolean isVoter = replica(quorum.currentVoters()).isPresent();
+    if (broker.isEmpty() && !isVoter && replica(quorum.observers()).isEmpty()) {
+      throw new IOException("there is no node " + node);
+    }
+    if (isVoter && quorum.currentVoters().size() == 1) {
+      throw new IOException(
+          "node %d is the only voter: add another with 'millrace cluster add-voter' first"
+              .formatted(node));
+    }
+    boolean isRemoved =
+        broker
+            .filter(
+                each ->
+                    BrokerMode.in(each.unknownTaggedFields(), BrokerMode.NORMAL)
+                        == BrokerMode.REMOVED)
+            .isPresent();
+    if (broker.isPresent() && !isRemoved) {
+      Drain.drain(client, retries, node, out);
+    }
+    if (isVoter) {
+      retries.run(() -> client.removeVoter(node));
+      out.println(RemoveVoter.outcome(node, quorum.currentVoters().size() - 1));
+      out.flush();
+    }
+    if (broker.isPresent()) {
+      retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
+    }
+    awaitStop(client, retries, broker.isPresent(), out);
+    retries.run(() -> client.removeVoter(node));
+    retries.run(() -> client.unregister(node));
+    out.printf("node %d is removed%n", node);
+  }
+
+  /// A broker stops by itself. A node that is only a controller has to be stopped by the operator.
+  private void awaitStop(
+      ClusterOperations client, Retries retries, boolean isBroker, PrintWriter out)
+      throws IOException, InterruptedException {
+    for (int polls = 0; retries.get(() -> isRunning(client)); polls++) {
+      if (polls == (isBroker ? POLLS_UNTIL_HINT : 0)) {
+        out.printf("stop node %d now; waiting until it has stopped%n", node);
+        out.flush();
+      }
+      Retries.pause();
+    }
+  }
+
+  private boolean isRunning(ClusterOperations client) throws IOException {
+    if (Drain.find(client.balance(0), node).filter(each -> !each.isFenced()).isPresent()) {
+      return true;
+    }
+    DescribeQuorumResponse.PartitionData quorum = quorum(client);
+    long leaderNow =
+        quorum.currentVoters().stream()
+            .mapToLong(each -> each.lastFetchTimestamp())
+            .max()
+            .orElse(0);
+    return replica(quorum.observers())
+        .filter(each -> leaderNow - each.lastFetchTimestamp() < SILENCE_MS)
+        .isPresent();
+  }
+
+  private Optional<DescribeClusterResponse.DescribeClusterBroker> broker(
+      DescribeClusterResponse cluster) {
+    return cluster.brokers().stream().filter(each -> each.brokerId() == node).findFirst();
+  }
+
+  private Optional<DescribeQuorumResponse.ReplicaState> replica(
+      List<DescribeQuorumResponse.ReplicaState> replicas) {
+    return replicas.stream().filter(each -> each.replicaId() == node).findFirst();
+  }
+
+  static DescribeQuorumResponse.PartitionData quorum(ClusterOperations client) throws IOException {
+    return client.quorum(QUORUM_TIMEOUT).topics().getFirst().partitions().getFirst();
+  }
+}

@@ -1,0 +1,39 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.client.internal.admin.ClusterOperations;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// `millrace cluster remove-voter`: takes a voter out of the metadata quorum, like Kafka's
+/// `kafka-metadata-quorum remove-controller`.
+@Command(
+    name = "remove-voter",
+    description = "Takes a node out of the voters of the metadata quorum. It keeps running.",
+    mixinStandardHelpOptions = true)
+final class RemoveVoter extends AdminCommand {
+  @Parameters(paramLabel = "ID", description = "The voter.")
+  private int node;
+
+  @Override
+  void run(ClusterOperations client, PrintWriter out) throws IOException {
+    List<Integer> voters =
+        Remove.quorum(client).currentVoters().stream().map(each -> each.replicaId()).toList();
+    if (!voters.contains(node) || !client.removeVoter(node)) {
+      throw new IOException("node %d is not a voter; the voters are %s".formatted(node, voters));
+    }
+    out.println(outcome(node, voters.size() - 1));
+  }
+
+  static String outcome(int node, int votersLeft) {
+    return "node %d does not vote any more; voters left: %d%s"
+        .formatted(
+            node,
+            votersLeft,
+            votersLeft < 3
+                ? ", and the quorum needs them all ('millrace cluster add-voter' adds one)"
+                : "");
+  }
+}

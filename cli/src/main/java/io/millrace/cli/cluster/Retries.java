@@ -1,0 +1,61 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.schema.text.Printable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+
+/// Repeats the requests of a long operation while nodes restart or a controller is elected.
+final class Retries {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private final PrintWriter err;
+
+  interface Request<T> {
+    T send() throws IOException;
+  }
+
+  interface Order {
+    void send() throws IOException;
+  }
+
+  Retries(PrintWriter err) {
+    this.err = err;
+  }
+
+  <T> T get(Request<T> request) throws IOException, InterruptedException {
+    long begin = System.nanoTime();
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return request.send();
+      } catch (IOException e) {
+        boolean isFinal =
+            e instanceof ClusterOperations.RefusedException refused && !refused.isTemporary();
+        if (isFinal || System.nanoTime() - begin > LIMIT.toNanos()) {
+          throw e;
+        }
+        if (isFirst) {
+          err.println("millrace: " + Printable.message(e.getMessage()) + "; trying again");
+          err.flush();
+        }
+        pause();
+      }
+    }
+  }
+
+  void run(Order order) throws IOException, InterruptedException {
+    var _ =
+        get(
+            () -> {
+              order.send();
+              return true;
+            });
+  }
+
+  /// Waits until it is time to look again.
+  static void pause() throws InterruptedException {
+    Thread.sleep(PAUSE);
+  }
+}
