@@ -1,0 +1,31 @@
+package io.millrace.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Runs the tests in `deploy/test`, which need root for their namespaces.
+@Timeout(600)
+final class DeployTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"test_image", "test_chart", "test_package"})
+  void passes(String tests) throws Exception {
+    assumeThat(System.getProperty("user.name")).isEqualTo("root");
+    assumeThat(System.getProperty("os.name")).isEqualTo("Linux");
+
+    Process run =
+        new ProcessBuilder("../../deploy/test/run", tests).redirectErrorStream(true).start();
+
+    try {
+      String output = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      System.out.println(output);
+      assertThat(run.waitFor()).as(output).isZero();
+    } finally {
+      run.destroy();
+    }
+  }
+}
