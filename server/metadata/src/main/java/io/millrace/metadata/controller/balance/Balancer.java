@@ -1,6 +1,5 @@
 package io.millrace.metadata.controller.balance;
 
-import org.apache.kafka.connect.connector.Task;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
