@@ -25,6 +25,14 @@ class ImageTest(ContainerTest):
         self.assertNotIn("chaos", other.exec("millrace", "--help"))
         self.assertEqual(broker.stop(), 0)
 
+    def test_the_codecs_load_without_a_writable_tmp(self):
+        read_only = self.volume()
+        read_only.chmod(0o555)
+        broker = self.start({}, {"/tmp": read_only})
+        for codec in "zstd", "snappy", "lz4":
+            broker.exec("kcat", "-b", "localhost:9092", "-P", "-t", "t", "-z", codec, input=codec * 100 + "\n")
+        self.assertEqual(len(broker.exec("kcat", "-b", "localhost:9092", "-C", "-t", "t", "-eq").split()), 3)
+
     def test_the_aot_cache_is_in_effect(self):
         # With this flag, a cache that cannot be used ends the JVM.
         log = self.start({"MILLRACE_JAVA_OPTS": "-XX:AOTMode=on -Xlog:class+load"}).log.read_text()

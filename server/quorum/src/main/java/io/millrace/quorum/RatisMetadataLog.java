@@ -1,6 +1,5 @@
 package io.millrace.quorum;
 
-import org.apache.kafka.connect.connector.Task;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.DiskFullException;

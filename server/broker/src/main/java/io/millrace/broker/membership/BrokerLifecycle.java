@@ -1,6 +1,5 @@
 package io.millrace.broker.membership;
 
-import org.apache.kafka.connect.connector.Task;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.peer.ControllerChannel;

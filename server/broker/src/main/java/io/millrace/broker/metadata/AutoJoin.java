@@ -1,6 +1,5 @@
 package io.millrace.broker.metadata;
 
-import org.apache.kafka.connect.connector.Task;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
