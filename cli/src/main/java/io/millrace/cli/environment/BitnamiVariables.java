@@ -30,7 +30,7 @@ final class BitnamiVariables {
 
   /// Takes its variables out of `variables`, whose names lack the `KAFKA_`.
   BitnamiVariables(
-      TreeMap<String, String> variables, ImageFiles files, ServerProperties.Builder settings) {
+      Map<String, String> variables, ImageFiles files, ServerProperties.Builder settings) {
     this.files = files;
     this.settings = settings;
     for (String name : List.copyOf(variables.keySet())) {
@@ -53,7 +53,7 @@ final class BitnamiVariables {
       return;
     }
     VariableNames.putAll(PREFIX, configured, settings);
-    TreeMap<String, String> protocols = ListenerProtocols.of(settings);
+    Map<String, String> protocols = ListenerProtocols.of(settings);
     if (protocols.values().stream().anyMatch(protocol -> protocol.endsWith("SSL"))) {
       addCertificates(protocols.keySet());
     }

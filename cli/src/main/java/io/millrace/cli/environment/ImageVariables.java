@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +49,7 @@ public final class ImageVariables {
   /// Adds the mounted file and the `KAFKA_*` variables.
   public void apply() {
     files.find("/mnt/shared/config/server.properties").ifPresent(this::addFile);
-    TreeMap<String, String> variables = VariableNames.withPrefix(PREFIX, environment);
+    SortedMap<String, String> variables = VariableNames.withPrefix(PREFIX, environment);
     variables
         .keySet()
         .removeIf(name -> NOT_SETTINGS.matcher(name).matches() || settings.mentions(PREFIX + name));
@@ -87,7 +87,7 @@ public final class ImageVariables {
   }
 
   /// Apache's and Confluent's variables that name files in the secrets folder.
-  private void takeSecrets(TreeMap<String, String> variables) {
+  private void takeSecrets(Map<String, String> variables) {
     for (String store : List.of("keystore", "truststore")) {
       String name = "SSL_" + store.toUpperCase(Locale.ROOT) + "_FILENAME";
       String file = variables.remove(name);

@@ -3,6 +3,7 @@ package io.millrace.cli.environment;
 import io.millrace.broker.config.ServerProperties;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -12,7 +13,7 @@ final class ListenerProtocols {
   private ListenerProtocols() {}
 
   /// The security protocol of each listener that the node has or connects to, by name.
-  static TreeMap<String, String> of(ServerProperties.Builder settings) {
+  static NavigableMap<String, String> of(ServerProperties.Builder settings) {
     TreeMap<String, String> protocols = new TreeMap<>();
     for (String setting :
         List.of("listeners", "advertised.listeners", "controller.listener.names")) {

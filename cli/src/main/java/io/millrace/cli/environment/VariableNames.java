@@ -39,7 +39,7 @@ final class VariableNames {
   }
 
   /// The variables that begin with `prefix`, by the rest of their names.
-  static TreeMap<String, String> withPrefix(String prefix, Map<String, String> environment) {
+  static SortedMap<String, String> withPrefix(String prefix, Map<String, String> environment) {
     TreeMap<String, String> found = new TreeMap<>();
     environment.forEach(
         (name, value) -> {

@@ -132,7 +132,8 @@ final class BalancerTest {
     try (GrowingCluster test = with("balancer.restore.after.ms", "5000")) {
       test.order(operations -> operations.setMode(3, BrokerMode.MAINTENANCE));
       assertThat(test.leadersOn(3)).isZero();
-      assertThat(test.ask(operations -> operations.stopObstacles(3)).toString()).doesNotContain("partitions");
+      assertThat(test.ask(operations -> operations.stopObstacles(3)).toString())
+          .doesNotContain("partitions");
       test.start(4);
       test.cluster.node(3).kill();
       test.simulation.runFor(A_WHILE);

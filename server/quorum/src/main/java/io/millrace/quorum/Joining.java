@@ -1,11 +1,12 @@
 package io.millrace.quorum;
 
 import io.millrace.host.Disk;
-/// The state of a directory whose node makes itself a voter of a running quorum. Until it is one,
-// the directory has a mark, and the node must not take the configured voters for the quorum's.
 import io.millrace.host.Host;
 import java.io.IOException;
 import java.nio.file.Path;
+
+/// The state of a directory whose node makes itself a voter of a running quorum. Until it is one,
+// the directory has a mark, and the node must not take the configured voters for the quorum's.
 
 public final class Joining {
   static final String MARK = "joining";

@@ -147,7 +147,7 @@ final class ReplicationThrottleTest {
     long began = logs.host.clock().nanos();
     logs.simulation.runUntil(() -> followed.get(0).highWatermark() == BATCHES, MOST);
     assertThat(Duration.ofNanos(logs.host.clock().nanos() - began)).isGreaterThan(LEAST);
-    assertThat(followed.get(0).isThrottled()).as("once it is level").isFalse();
+    assertThat(fetchers.throttles().of(followed.get(0))).as("once it is level").isNull();
     logs.run(fetchers::close);
   }
 

@@ -3,11 +3,6 @@ package io.millrace.broker.api;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Caller;
-/// Tells each client of a single node an address that works for it (`advertised.per.connection`).
-///
-/// In a container no one address serves all: `localhost` fails from other containers, and the
-// container's address fails from the host on most systems. Published ports arrive from a gateway,
-// so those clients are told `localhost`. The others are told the address that they have reached.
 import io.millrace.broker.request.HandlerDecorator;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
@@ -23,6 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+/// Tells each client of a single node an address that works for it (`advertised.per.connection`).
+///
+/// In a container no one address serves all: `localhost` fails from other containers, and the
+// container's address fails from the host on most systems. Published ports arrive from a gateway,
+// so those clients are told `localhost`. The others are told the address that they have reached.
 
 public final class ConnectionAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionAddresses.class);

@@ -2,8 +2,6 @@ package io.millrace.broker.membership;
 
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.host.Disk;
-/// Stops a broker that an operator has removed, and keeps it from starting again. Otherwise a
-// supervisor would restart it, and it would join as a new broker and get replicas.
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.protocol.BrokerMode;
@@ -14,6 +12,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+/// Stops a broker that an operator has removed, and keeps it from starting again. Otherwise a
+// supervisor would restart it, and it would join as a new broker and get replicas.
 
 public final class Removal implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(Removal.class);

@@ -14,15 +14,6 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.RemoveRaftVoterRequest;
 import io.millrace.protocol.message.RemoveRaftVoterResponse;
 import io.millrace.quorum.Joining;
-/// Makes a controller with an empty directory a voter of the running quorum
-// (`controller.quorum.auto.join.enable`).
-///
-/// A voter that has lost its directory first has the leader remove its former self. The leader does
-// that only while the other voters have a majority, and they then have every committed record.
-// Without such a leader nothing happens here, and the node starts as an initial voter, which the
-// others refuse if they have known it.
-///
-/// A node joins once. If an operator removes it later, it stays out.
 import io.millrace.quorum.QuorumSettings;
 import java.io.Closeable;
 import java.io.IOException;
@@ -34,6 +25,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Makes a controller with an empty directory a voter of the running quorum
+// (`controller.quorum.auto.join.enable`).
+///
+/// A voter that has lost its directory first has the leader remove its former self. The leader does
+// that only while the other voters have a majority, and they then have every committed record.
+// Without such a leader nothing happens here, and the node starts as an initial voter, which the
+// others refuse if they have known it.
+/// A node joins once. If an operator removes it later, it stays out.
 public final class AutoJoin implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(AutoJoin.class);
   private static final Duration ATTEMPT = Duration.ofSeconds(10);

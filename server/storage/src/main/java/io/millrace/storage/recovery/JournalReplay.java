@@ -1,6 +1,5 @@
 package io.millrace.storage.recovery;
 
-import java.io.File;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;

@@ -42,6 +42,8 @@ public final class Planner {
     this.layout = layout;
   }
 
+  /// Plans the moves.
+  ///
   /// @param brokers must include every broker that holds a replica
   public static Plan plan(Collection<Topic> topics, List<BrokerView> brokers, Options options) {
     Planner planner = new Planner(new Layout(topics, brokers, options.diskPercent()));

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -61,7 +62,7 @@ final class PlannedCluster {
             0,
             -1,
             placement);
-    topics.put(name.topic(), topics.get(name.topic()).with(name.partition(), partition));
+    topics.put(name.topic(), topic(name.topic()).with(name.partition(), partition));
   }
 
   Stream<Partition> partitions() {
@@ -69,7 +70,11 @@ final class PlannedCluster {
   }
 
   Partition partition(TopicPartition name) {
-    return topics.get(name.topic()).partition(name.partition());
+    return Objects.requireNonNull(topic(name.topic()).partition(name.partition()));
+  }
+
+  Topic topic(String name) {
+    return Objects.requireNonNull(topics.get(name));
   }
 
   Plan plan() {
@@ -79,7 +84,7 @@ final class PlannedCluster {
                 id ->
                     new BrokerView(
                         id,
-                        racks.get(id),
+                        racks.getOrDefault(id, ""),
                         roles.getOrDefault(id, Role.AVAILABLE),
                         Integer.MAX_VALUE,
                         disk(id)))
@@ -93,7 +98,7 @@ final class PlannedCluster {
     sizes.forEach(
         (name, size) -> {
           if (partition(name).isOn(broker)) {
-            held.put(new DiskUse.Replica(topics.get(name.topic()).id(), name.partition()), size);
+            held.put(new DiskUse.Replica(topic(name.topic()).id(), name.partition()), size);
           }
         });
     return new DiskUse(DISK_BYTES, held.values().stream().mapToLong(size -> size).sum(), held);

@@ -45,8 +45,7 @@ final class PlannerTest {
     assertThat(cluster.copies).isLessThanOrEqualTo(120);
     for (int broker = 0; broker < 5; broker++) {
       int id = broker;
-      assertThat(
-              cluster.topics.get("a").partitions().values().stream().filter(each -> each.isOn(id)))
+      assertThat(cluster.topic("a").partitions().values().stream().filter(each -> each.isOn(id)))
           .hasSizeBetween(2, 4);
     }
   }
@@ -161,10 +160,10 @@ final class PlannerTest {
           _ -> random.ints(0, used).distinct().limit(factor).boxed().toList());
     }
     boolean hasSizes = random.nextBoolean();
-    for (int index = 0; hasSizes && index < any.topics.get("t1").partitionCount(); index++) {
+    for (int index = 0; hasSizes && index < any.topic("t1").partitionCount(); index++) {
       any.sizes.put(new TopicPartition("t1", index), random.nextLong(1, 200_000));
     }
-    any.roles.put(0, Role.values()[random.nextInt(1, Role.values().length)]);
+    any.roles.put(0, List.of(Role.RESTING, Role.DRAINING, Role.LOST).get(random.nextInt(3)));
     long restingBefore = any.partitions().filter(each -> each.isOn(0)).count();
 
     any.settle(random.nextInt(1, 20));
