@@ -4,6 +4,7 @@ import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.DescribeBalanceResponse;
 import io.millrace.protocol.message.DescribeBalanceResponse.BalancedBroker;
+import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import picocli.CommandLine.Parameters;
 final class Drain extends AdminCommand {
   /// For how many polls replicas may be stuck, while a broker restarts or a leader is elected.
   private static final int MAX_STUCK_POLLS = 60;
+
+  private static final int POLLS_UNTIL_HINT = 6;
 
   @Parameters(arity = "0..1", paramLabel = "ID", description = "The broker to drain.")
   private @Nullable Integer named;
@@ -73,6 +76,10 @@ final class Drain extends AdminCommand {
           state.replicas() == before && !state.problems().isEmpty() && balance.runningMoves() == 0
               ? stuckPolls + 1
               : 0;
+      if (stuckPolls == POLLS_UNTIL_HINT) {
+        out.printf("waiting: %s%n", Printable.message(String.join("; ", state.problems())));
+        out.flush();
+      }
       if (stuckPolls == MAX_STUCK_POLLS) {
         throw new IOException(
             "broker %d is draining, but %s".formatted(broker, String.join("; ", state.problems())));

@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.Placement;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
@@ -48,6 +49,7 @@ final class MovePartition extends AdminCommand {
     if (isCancel && !client.reassignments().containsKey(partition)) {
       throw new IOException(partition + " is not being moved");
     }
+    refuseDrainingTargets(client, partition);
     client.reassign(Map.of(partition, brokers), true, PINNED_AND_THROTTLED);
     if (isCancel) {
       out.printf("the move of %s is cancelled%n", partition);
@@ -62,6 +64,20 @@ final class MovePartition extends AdminCommand {
     awaitReplicas(client, partition);
     client.electPreferred(partition);
     out.printf("%s is on brokers %s%n", partition, brokers);
+  }
+
+  private void refuseDrainingTargets(ClusterOperations client, TopicPartition partition)
+      throws IOException {
+    for (var broker : client.cluster().brokers()) {
+      int id = broker.brokerId();
+      if (BrokerMode.in(broker.unknownTaggedFields(), BrokerMode.NORMAL) == BrokerMode.DRAINING
+          && brokers.contains(id)
+          && !client.replicas(partition).contains(id)) {
+        throw new IOException(
+            "broker %d is draining: end that with 'millrace cluster drain %d --cancel'"
+                .formatted(id, id));
+      }
+    }
   }
 
   /// The broker that is asked may not have seen the end of the move yet.

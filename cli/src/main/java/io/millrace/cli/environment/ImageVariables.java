@@ -28,6 +28,9 @@ public final class ImageVariables {
       Pattern.compile(
           "VERSION|HOME|OPTS|HEAP_OPTS|LOG4J_ROOT_LOGLEVEL|TOOLS_LOG4J_LOGLEVEL|ENABLE_KRAFT|NODE_ID_COMMAND|BROKER_RACK_COMMAND");
 
+  /// Not a setting of Kafka's, but copied from one compose file to the next.
+  private static final String NO_SETTING = "SSL_ENABLED_MECHANISMS";
+
   private static final Pattern OF_THE_JVM =
       Pattern.compile("JMX_.*|JVM_PERFORMANCE_OPTS|GC_LOG_OPTS|LOG4J_.*");
 
@@ -60,6 +63,9 @@ public final class ImageVariables {
           "Without effect, since there is no JMX or Log4j here (metrics are on port 9404): {}",
           OwnVariables.names(PREFIX, unused));
       unused.forEach(variables::remove);
+    }
+    if (variables.remove(NO_SETTING) != null) {
+      LOG.warn("{}{} has no effect, here and in Kafka", PREFIX, NO_SETTING);
     }
     BitnamiVariables bitnami = new BitnamiVariables(variables, files, settings);
     Optional<Path> replacement =
@@ -110,6 +116,7 @@ public final class ImageVariables {
 
   /// Fills in what is still unset after all other sources.
   public void addDefaults() {
+    dropUnusedQuorum();
     refuseZooKeeperCluster();
     if (settings.value("http.listeners").isEmpty()) {
       settings.put("http.listeners", "http://0.0.0.0:9404", DEFAULT);
@@ -139,6 +146,26 @@ public final class ImageVariables {
               BrokerKeys.ADVERTISED_PER_CONNECTION_GATEWAYS,
               String.join(",", files.gateways()),
               DEFAULT);
+    }
+  }
+
+  /// With a ZooKeeper and without roles, Kafka ignores a quorum that is left in the file. A quorum
+  /// of one adds nothing here either, and its open listener would lock the node out under an
+  /// authorizer.
+  private void dropUnusedQuorum() {
+    if (settings.value("zookeeper.connect").isPresent()
+        && settings.value("process.roles").isEmpty()
+        && settings.value("controller.listener.names").isEmpty()
+        && ListenerProtocols.list(settings, "controller.quorum.voters").size() == 1) {
+      List<String> listeners =
+          ListenerProtocols.list(settings, LISTENERS).stream()
+              .filter(each -> !each.startsWith("CONTROLLER:"))
+              .toList();
+      settings.remove(BrokerKeys.CONTROLLER_QUORUM_VOTERS);
+      if (!listeners.isEmpty()) {
+        settings.put(LISTENERS, String.join(",", listeners), PREFIX + "LISTENERS");
+      }
+      LOG.warn("Without KAFKA_PROCESS_ROLES, the voter and the CONTROLLER listener are not used");
     }
   }
 

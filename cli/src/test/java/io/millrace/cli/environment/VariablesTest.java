@@ -108,6 +108,20 @@ final class VariablesTest {
   }
 
   @Test
+  void whatKafkaIgnoresInOldComposeFilesIsLeftOut() {
+    inImage(
+        Map.of(
+            "KAFKA_ZOOKEEPER_CONNECT", "zookeeper:2181",
+            "KAFKA_CONTROLLER_QUORUM_VOTERS", "1@kafka:9093",
+            "KAFKA_LISTENERS", "PLAINTEXT://:9092,CONTROLLER://:9093",
+            "KAFKA_SSL_ENABLED_MECHANISMS", "PLAIN,SSL"));
+
+    assertThat(settings.value("controller.quorum.voters")).isEmpty();
+    assertThat(settings.value("listeners")).hasValue("PLAINTEXT://:9092");
+    assertThat(settings.value("ssl.enabled.mechanisms")).isEmpty();
+  }
+
+  @Test
   void bitnamisCertificatesRequireClientCertificatesByDefault() throws IOException {
     write("opt/bitnami/kafka/config/certs/kafka.keystore.jks", "");
 

@@ -112,6 +112,28 @@ final class BalancerTest {
   }
 
   @Test
+  void aBrokerThatWasRemovedWhileItWasDownStaysOut() {
+    try (GrowingCluster test = with()) {
+      test.start(4);
+      test.cluster.node(3).kill();
+      test.order(operations -> operations.setMode(3, BrokerMode.DRAINING));
+      test.await(
+          () -> test.replicasOn(3) == 0 && test.cluster.image().broker(3).orElseThrow().fenced());
+      test.order(operations -> operations.setMode(3, BrokerMode.REMOVED));
+      test.order(operations -> operations.unregister(3));
+
+      test.cluster.node(3).restart();
+      test.simulation.runFor(Duration.ofSeconds(5));
+
+      ClusterImage image = test.cluster.image();
+      assertThat(image.broker(3)).isEmpty();
+      assertThat(
+              ClusterImage.of(image.offset(), image.epoch(), image.toRecords()).nodes().removed())
+          .containsOnlyKeys(3);
+    }
+  }
+
+  @Test
   void itRestsWhileABrokerIsDownAndThenRebuildsItsReplicas() {
     try (GrowingCluster test = with("balancer.restore.after.ms", "30000")) {
       List<List<Integer>> before = test.placement();
@@ -188,6 +210,7 @@ final class BalancerTest {
       test.order(operations -> operations.configure("balancer.paused", "true"));
       test.order(ClusterOperations::cancelMoves);
       assertThat(test.partitions()).noneMatch(Partition::isReassigning);
+      assertThat(test.partitions()).allMatch(each -> each.replicas().getFirst() == each.leader());
       List<List<Integer>> cancelled = test.placement();
       test.simulation.runFor(Duration.ofSeconds(5));
       assertThat(test.placement()).isEqualTo(cancelled);

@@ -20,6 +20,7 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.balance.Balancer;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageReader;
@@ -91,6 +92,7 @@ final class ControllerHandlersTest {
             _ -> false);
     controller.addLeadershipListener(sessions);
     controller.start();
+    Balancer balancer = new Balancer(host, controller, config.settings());
     handlers =
         Route.unguarded(
             ControllerRoutes.of(
@@ -102,8 +104,9 @@ final class ControllerHandlersTest {
                         clock),
                     new BrokerSettings(1, config.settings()),
                     config,
-                    controller.quorum()::describe)
-                .atController(sessions));
+                    controller.quorum()::describe,
+                    balancer)
+                .atController(sessions, balancer));
     apis = new ApiRegistry(handlers);
   }
 

@@ -31,6 +31,7 @@ import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.controller.ControllerRuntime;
+import io.millrace.metadata.controller.balance.Balancer;
 import io.millrace.metadata.controller.node.RegisterBroker;
 import io.millrace.metadata.controller.node.UnfenceBroker;
 import io.millrace.metadata.controller.topic.CreateTopics;
@@ -206,7 +207,12 @@ final class FollowingNodeTest {
 
     BrokerSettings settings = new BrokerSettings(local.nodeId(), config.settings());
     ControllerRoutes usual =
-        ControllerRoutes.of(local, settings, config, local.runtime().quorum()::describe);
+        ControllerRoutes.of(
+            local,
+            settings,
+            config,
+            local.runtime().quorum()::describe,
+            new Balancer(host, local.runtime(), config.settings()));
     ControllerRoutes withAcls =
         new ControllerRoutes(
             local,

@@ -8,6 +8,7 @@ import io.millrace.metadata.record.RegisterControllerRecord;
 import io.millrace.metadata.record.UnfenceBrokerRecord;
 import io.millrace.metadata.record.UnregisterBrokerRecord;
 import io.millrace.metadata.record.UnregisterControllerRecord;
+import io.millrace.protocol.BrokerMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,11 +18,16 @@ import org.pcollections.TreePMap;
 
 /// The registered brokers and controllers, by id: a part of the [ClusterImage]. Each `apply`
 /// returns the nodes after one record, and adds the ids of changed brokers to `changed`.
+///
+/// @param removed the last registration of brokers that an operator has removed, until their id is
+///   used again
 public record Nodes(
     PSortedMap<Integer, Broker> brokers,
     PSortedMap<Integer, RegisteredController> controllers,
-    PSortedMap<Integer, BrokerStorage> storage) {
-  static final Nodes NONE = new Nodes(TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+    PSortedMap<Integer, BrokerStorage> storage,
+    PSortedMap<Integer, Broker> removed) {
+  static final Nodes NONE =
+      new Nodes(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
   /// The storage of a broker.
   public BrokerStorage storageOf(int broker) {
@@ -54,17 +60,25 @@ public record Nodes(
 
   Nodes apply(UnregisterBrokerRecord record, Set<Integer> changed) {
     changed.add(record.brokerId());
+    int id = record.brokerId();
+    @Nullable Broker last = brokers.get(id);
     return new Nodes(
-        brokers.minus(record.brokerId()), controllers, storage.minus(record.brokerId()));
+        brokers.minus(id),
+        controllers,
+        storage.minus(id),
+        last != null && last.mode() == BrokerMode.REMOVED ? removed.plus(id, last) : removed);
   }
 
   Nodes apply(RegisterControllerRecord record) {
     return new Nodes(
-        brokers, controllers.plus(record.controllerId(), RegisteredController.of(record)), storage);
+        brokers,
+        controllers.plus(record.controllerId(), RegisteredController.of(record)),
+        storage,
+        removed);
   }
 
   Nodes apply(UnregisterControllerRecord record) {
-    return new Nodes(brokers, controllers.minus(record.controllerId()), storage);
+    return new Nodes(brokers, controllers.minus(record.controllerId()), storage, removed);
   }
 
   private Broker existing(int id, MetadataRecord record) {
@@ -77,17 +91,26 @@ public record Nodes(
 
   private Nodes with(Broker broker, Set<Integer> changed) {
     changed.add(broker.id());
-    return new Nodes(brokers.plus(broker.id(), broker), controllers, storage);
+    return new Nodes(
+        brokers.plus(broker.id(), broker), controllers, storage, removed.minus(broker.id()));
   }
 
   private Nodes with(int broker, BrokerStorage its) {
-    return new Nodes(brokers, controllers, storage.plus(broker, its));
+    return new Nodes(brokers, controllers, storage.plus(broker, its), removed);
   }
 
   /// The records that rebuild these nodes from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     brokers.values().forEach(broker -> records.add(broker.toRecord(storageOf(broker.id()))));
+    for (Broker broker : removed.values()) {
+      records.add(broker.toRecord(BrokerStorage.UNKNOWN));
+      records.add(
+          UnregisterBrokerRecord.builder()
+              .brokerId(broker.id())
+              .brokerEpoch(broker.epoch())
+              .build());
+    }
     controllers.values().forEach(controller -> records.add(controller.toRecord()));
     return records;
   }

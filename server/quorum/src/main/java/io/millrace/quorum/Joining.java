@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// The state of a directory whose node makes itself a voter of a running quorum. Until it is one,
-// the directory has a mark, and the node must not take the configured voters for the quorum's.
+/// the directory has a mark, and the node must not take the configured voters for the quorum's.
 
 public final class Joining {
   static final String MARK = "joining";

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /// Tells each client of a single node an address that works for it (`advertised.per.connection`).
 ///
 /// In a container no one address serves all: `localhost` fails from other containers, and the
-// container's address fails from the host on most systems. Published ports arrive from a gateway,
-// so those clients are told `localhost`. The others are told the address that they have reached.
+/// container's address fails from the host on most systems. Published ports arrive from a gateway,
+/// so those clients are told `localhost`. The others are told the address that they have reached.
 
 public final class ConnectionAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionAddresses.class);

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Stops a broker that an operator has removed, and keeps it from starting again. Otherwise a
-// supervisor would restart it, and it would join as a new broker and get replicas.
+/// supervisor would restart it, and it would join as a new broker and get replicas.
 
 public final class Removal implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(Removal.class);

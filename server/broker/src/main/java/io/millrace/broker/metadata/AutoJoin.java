@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes a controller with an empty directory a voter of the running quorum
-// (`controller.quorum.auto.join.enable`).
+/// (`controller.quorum.auto.join.enable`).
 ///
 /// A voter that has lost its directory first has the leader remove its former self. The leader does
-// that only while the other voters have a majority, and they then have every committed record.
-// Without such a leader nothing happens here, and the node starts as an initial voter, which the
-// others refuse if they have known it.
-/// A node joins once. If an operator removes it later, it stays out.
+/// that only while the other voters have a majority, and they then have every committed record.
+/// Without such a leader nothing happens here, and the node starts as an initial voter, which the
+/// others refuse if they have known it. A node joins once. If an operator removes it later, it
+/// stays out.
 public final class AutoJoin implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(AutoJoin.class);
   private static final Duration ATTEMPT = Duration.ofSeconds(10);

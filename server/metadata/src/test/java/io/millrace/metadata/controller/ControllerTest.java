@@ -428,11 +428,11 @@ class ControllerTest {
         new TreeMap<>(Map.of("metadata.version", (short) 30, "transaction.version", (short) 2));
     FinalizeFeatures features = new FinalizeFeatures(first);
     ClusterImage image = Clusters.after(single, entropy, features);
-    assertThat(image.features().levels()).isEqualTo(first);
+    assertThat(image.features().levels()).containsAllEntriesOf(first).hasSize(3);
     assertThat(controller.decide(image, features, entropy).records()).isEmpty();
     ClusterImage ended =
         Clusters.apply(image, List.of(Features.toRecord("transaction.version", (short) 0)));
     assertThat(Clusters.after(ended, entropy, features).features().levels())
-        .containsOnlyKeys("metadata.version");
+        .containsOnlyKeys("metadata.version", Features.BALANCER);
   }
 }

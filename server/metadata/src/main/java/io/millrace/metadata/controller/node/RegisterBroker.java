@@ -108,6 +108,7 @@ public record RegisterBroker(
                     true, false, before.map(Broker::mode).orElse(BrokerMode.NORMAL)));
     Optional<Outcome> refusal =
         unsupportedFeature(image, broker)
+            .or(() -> removal(image))
             .or(
                 () ->
                     proof
@@ -130,6 +131,17 @@ public record RegisterBroker(
       records.addAll(restarted(situation.after(records), broker, before, wentBack));
     }
     return new Decision<>(records, new Registration(Outcome.DONE, broker.epoch(), wentBack));
+  }
+
+  /// A broker that was down during its removal has not heard of it. With new directories, its id is
+  /// free again.
+  private Optional<Outcome> removal(ClusterImage image) {
+    return Optional.ofNullable(image.nodes().removed().get(brokerId))
+        .filter(last -> !Collections.disjoint(last.logDirs(), logDirs))
+        .map(
+            _ ->
+                Outcome.failed(
+                    ErrorCode.BROKER_ID_NOT_REGISTERED, "it was removed from the cluster"));
   }
 
   private boolean holdsReplicas(ClusterImage image, Uuid directory) {

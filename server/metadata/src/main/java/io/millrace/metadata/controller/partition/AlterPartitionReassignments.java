@@ -136,7 +136,13 @@ public record AlterPartitionReassignments(
     if (original.isEmpty() || loses(change, original)) {
       return false;
     }
-    change.replicas(original, Partition.Reassignment.NONE, changes.directories());
+    // The original order is lost. With the leader first, no election follows the balancer's move.
+    List<Integer> replicas = new ArrayList<>(original);
+    Integer leader = change.before().leader();
+    if (change.before().placement().isBalancing() && replicas.remove(leader)) {
+      replicas.addFirst(leader);
+    }
+    change.replicas(replicas, Partition.Reassignment.NONE, changes.directories());
     return true;
   }
 
