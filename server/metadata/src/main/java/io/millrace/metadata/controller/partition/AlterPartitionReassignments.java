@@ -138,8 +138,8 @@ public record AlterPartitionReassignments(
     }
     // The original order is lost. With the leader first, no election follows the balancer's move.
     List<Integer> replicas = new ArrayList<>(original);
-    Integer leader = change.before().leader();
-    if (change.before().placement().isBalancing() && replicas.remove(leader)) {
+    int leader = change.before().leader();
+    if (change.before().placement().isBalancing() && replicas.remove(Integer.valueOf(leader))) {
       replicas.addFirst(leader);
     }
     change.replicas(replicas, Partition.Reassignment.NONE, changes.directories());
