@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,7 @@ public final class ImageVariables {
   /// Adds the mounted file and the `KAFKA_*` variables.
   public void apply() {
     files.find("/mnt/shared/config/server.properties").ifPresent(this::addFile);
-    SortedMap<String, String> variables = VariableNames.withPrefix(PREFIX, environment);
+    NavigableMap<String, String> variables = VariableNames.withPrefix(PREFIX, environment);
     variables
         .keySet()
         .removeIf(name -> NOT_SETTINGS.matcher(name).matches() || settings.mentions(PREFIX + name));

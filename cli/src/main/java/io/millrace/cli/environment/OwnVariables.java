@@ -5,7 +5,7 @@ import io.millrace.metadata.config.BrokerConfigs;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,7 @@ public final class OwnVariables {
   /// Sets the settings that variables name. Other variables with the prefix may be the user's own,
   /// such as those of `${env:...}` placeholders, so they get a warning at most.
   public static void apply(Map<String, String> environment, ServerProperties.Builder settings) {
-    SortedMap<String, String> variables = VariableNames.withPrefix(PREFIX, environment);
+    NavigableMap<String, String> variables = VariableNames.withPrefix(PREFIX, environment);
     variables.keySet().removeIf(name -> OTHERS.contains(name) || settings.mentions(PREFIX + name));
     List<String> unknown =
         variables.keySet().stream().filter(name -> !isSetting(VariableNames.plain(name))).toList();

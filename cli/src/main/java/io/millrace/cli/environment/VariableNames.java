@@ -3,7 +3,7 @@ package io.millrace.cli.environment;
 import io.millrace.broker.config.ServerProperties;
 import java.util.Locale;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -21,7 +21,7 @@ final class VariableNames {
 
   /// Sets a setting for each variable, given by its name without `prefix`.
   static void putAll(
-      String prefix, SortedMap<String, String> variables, ServerProperties.Builder settings) {
+      String prefix, NavigableMap<String, String> variables, ServerProperties.Builder settings) {
     // The names of the listeners are needed to read the others.
     variables.forEach(
         (name, value) -> {
@@ -39,7 +39,7 @@ final class VariableNames {
   }
 
   /// The variables that begin with `prefix`, by the rest of their names.
-  static SortedMap<String, String> withPrefix(String prefix, Map<String, String> environment) {
+  static NavigableMap<String, String> withPrefix(String prefix, Map<String, String> environment) {
     TreeMap<String, String> found = new TreeMap<>();
     environment.forEach(
         (name, value) -> {
