@@ -54,7 +54,13 @@ final class Examples {
       millrace cluster status -b host1:9092
       millrace cluster add-voter --voter 4@host4:9093
       millrace cluster replicate --factor 3
-      millrace cluster drain --broker 4
+      millrace cluster balance --wait
+      millrace cluster move orders 0 --to 4,2,3
+      millrace cluster can-stop 3 --wait
+      millrace cluster maintenance 3
+      millrace cluster drain 4
+      millrace cluster remove-voter 3
+      millrace cluster remove 4
       millrace log dump ./data -p orders-0 --records
       millrace log verify ./data
       millrace import --from /var/lib/kafka --to ./data

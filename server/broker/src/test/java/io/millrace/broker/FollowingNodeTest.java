@@ -40,9 +40,11 @@ import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AddRaftVoterRequest;
+import io.millrace.protocol.message.AlterBalanceRequest;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
 import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.CheckStopRequest;
 import io.millrace.protocol.message.CreatePartitionsRequest;
 import io.millrace.protocol.message.CreatePartitionsRequest.CreatePartitionsTopic;
 import io.millrace.protocol.message.CreateTopicsRequest;
@@ -50,6 +52,7 @@ import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.millrace.protocol.message.CreateTopicsResponse;
 import io.millrace.protocol.message.DeleteTopicsRequest;
 import io.millrace.protocol.message.DeleteTopicsResponse;
+import io.millrace.protocol.message.DescribeBalanceRequest;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
@@ -562,6 +565,9 @@ final class FollowingNodeTest {
                           .build()))
               .build();
       case WRITE_DELEGATION_TOKEN -> WriteDelegationTokenRequest.builder().build();
+      case DESCRIBE_BALANCE -> DescribeBalanceRequest.builder().build();
+      case ALTER_BALANCE -> AlterBalanceRequest.builder().action((byte) 2).topic("t").build();
+      case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
       default -> {
         ApiMessage sample = ControllerSamples.request(api, api.highestStableVersion(), "t");
         yield Objects.requireNonNull(sample == null ? AdminSamples.request(api, "t") : sample);

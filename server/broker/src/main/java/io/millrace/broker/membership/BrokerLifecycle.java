@@ -297,7 +297,8 @@ public final class BrokerLifecycle implements ImageListener {
         // These errors persist until an operator intervenes.
         case BROKER_ID_NOT_REGISTERED ->
             refuse(
-                "this node was removed from its cluster. Do not start it again, or empty its data directories to add it as a new node");
+                error
+                    + ": this node was removed from its cluster. Do not start it again, or empty its data directories to add it as a new node");
         case INCONSISTENT_CLUSTER_ID, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED ->
             refuse("the controller does not register broker " + brokerId + ": " + error);
         default -> {

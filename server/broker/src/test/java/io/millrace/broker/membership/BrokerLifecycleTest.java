@@ -44,6 +44,7 @@ final class BrokerLifecycleTest {
       EnumSet.of(
           ErrorCode.INCONSISTENT_CLUSTER_ID,
           ErrorCode.INVALID_REGISTRATION,
+          ErrorCode.BROKER_ID_NOT_REGISTERED,
           ErrorCode.UNSUPPORTED_VERSION,
           ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
 
