@@ -45,6 +45,10 @@ final class Drain extends AdminCommand {
       out.printf("broker %d takes replicas again%n", broker);
       return;
     }
+    if (!client.hasBalancer()) {
+      DrainByReassignments.run(client, broker, out);
+      return;
+    }
     client.discoverBrokers();
     drain(client, retries(), broker, out);
     out.printf(

@@ -22,16 +22,19 @@ final class Reassignments {
   private static final int POLLS = 20;
 
   private final ClusterOperations client;
+  private final boolean changesFactor;
 
   /// The remaining polls of each requested reassignment. A broker's topic metadata may not yet show
   /// that a reassignment has completed, and it must not be requested again.
   private final Map<TopicPartition, Integer> ordered = new HashMap<>();
 
-  /// The new replicas of a partition.
+  /// The new replicas of a partition; empty to cancel the reassignment.
   record Target(TopicPartition partition, List<Integer> replicas) {}
 
-  Reassignments(ClusterOperations client) {
+  /// @param changesFactor whether the replication factor may change
+  Reassignments(ClusterOperations client, boolean changesFactor) {
     this.client = client;
+    this.changesFactor = changesFactor;
   }
 
   /// Returns the partitions that are being reassigned. Call it once per poll, before describing the
@@ -44,13 +47,27 @@ final class Reassignments {
     return moving;
   }
 
+  /// Cancels the reassignments that would add replicas to a broker.
+  void cancelTo(int broker) throws IOException {
+    Map<TopicPartition, List<Integer>> cancelled = new TreeMap<>();
+    client
+        .reassignments()
+        .forEach(
+            (partition, adding) -> {
+              if (adding.contains(broker)) {
+                cancelled.put(partition, List.of());
+              }
+            });
+    client.reassign(cancelled, changesFactor, Placement.FREE);
+  }
+
   void order(List<Target> targets) throws IOException {
     Map<TopicPartition, List<Integer>> replicas = new TreeMap<>();
     for (Target target : targets) {
       ordered.put(target.partition(), POLLS);
       replicas.put(target.partition(), target.replicas());
     }
-    client.reassign(replicas, true, Placement.FREE);
+    client.reassign(replicas, changesFactor, Placement.FREE);
   }
 
   /// Waits until it is time for the next look.

@@ -29,7 +29,7 @@ final class Replicate extends AdminCommand {
     if (factor < 1) {
       throw usageError("--factor", "a partition has at least one replica, not " + factor);
     }
-    Reassignments reassignments = new Reassignments(client);
+    Reassignments reassignments = new Reassignments(client, true);
     int before = -1;
     while (true) {
       DescribeClusterResponse cluster = client.cluster();

@@ -38,6 +38,60 @@ final class PlacementPlansTest {
         .build();
   }
 
+  @SafeVarargs
+  private DrainPlan drain(int broker, Set<TopicPartition> moving, List<Integer>... replicas) {
+    return new DrainPlan(broker, brokers, List.of(topic(replicas)), moving);
+  }
+
+  @Test
+  void aReplicaGoesToARackOfItsOwnAndKeepsItsPlace() {
+    brokers.add(broker(1, "a").build());
+    brokers.add(broker(2, "b").build());
+    brokers.add(broker(3, "b").build());
+    brokers.add(broker(4, "c").build());
+    brokers.add(broker(5, "c").isFenced(true).build());
+
+    DrainPlan plan = drain(3, Set.of(), List.of(3, 1), List.of(1, 2), List.of(2, 3), List.of(4, 3));
+
+    assertThat(plan.held()).isEqualTo(3);
+    assertThat(plan.targets())
+        .extracting(Reassignments.Target::replicas)
+        .containsExactly(List.of(4, 1), List.of(2, 1), List.of(4, 2));
+  }
+
+  @Test
+  void theReplicasSpreadOverAllThatRemain() {
+    for (int id = 1; id <= 4; id++) {
+      brokers.add(broker(id, null).build());
+    }
+
+    DrainPlan plan = drain(1, Set.of(), List.of(1), List.of(1), List.of(1), List.of(1), List.of(1));
+
+    assertThat(plan.targets())
+        .extracting(target -> target.replicas().getFirst())
+        .containsExactly(2, 3, 4, 2, 3);
+  }
+
+  @Test
+  void whatIsOnItsWayIsLeftAlone() {
+    brokers.add(broker(1, null).build());
+    brokers.add(broker(2, null).build());
+
+    DrainPlan plan = drain(1, Set.of(FIRST), List.of(2, 1));
+
+    assertThat(plan.held()).isEqualTo(1);
+    assertThat(plan.targets()).isEmpty();
+    assertThat(plan.stuck()).isEmpty();
+  }
+
+  @Test
+  void whatIsOnAllOthersAlreadyIsNamed() {
+    brokers.add(broker(1, null).build());
+    brokers.add(broker(2, null).build());
+
+    assertThat(drain(1, Set.of(), List.of(2, 1)).stuck()).containsExactly(FIRST);
+  }
+
   @Test
   void whatHasTooFewReplicasGetsMoreAndKeepsItsLeader() {
     brokers.add(broker(1, null).build());

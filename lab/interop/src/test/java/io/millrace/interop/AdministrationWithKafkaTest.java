@@ -252,6 +252,12 @@ final class AdministrationWithKafkaTest {
     assertThat(refusal("cluster drain --broker " + node)).contains("add a broker");
     assertThat(refusal("cluster add-voter --voter 9@" + BROKER.bootstrap()))
         .contains("node 9 does not follow the metadata");
+    for (String line : List.of("balance", "can-stop " + node, "maintenance " + node)) {
+      assertThat(refusal("cluster " + line)).contains("this cluster has no balancer");
+    }
+    assertThat(refusal("cluster move held 0 --to 9")).contains("INVALID_REPLICA_ASSIGNMENT");
+    assertThat(refusal("cluster remove " + node)).contains("is the only voter");
+    assertThat(refusal("cluster remove-voter 9")).contains("9");
   }
 
   @Test

@@ -386,6 +386,14 @@ public final class ClusterOperations {
         .forEach(broker -> known.add(new Net.Endpoint(broker.host(), broker.port())));
   }
 
+  /// Returns false for Kafka and for earlier versions.
+  public boolean hasBalancer() throws IOException {
+    return cluster
+        .pool()
+        .versions(anyBroker(), cluster.requestDeadline())
+        .has(ApiKey.ALTER_BALANCE);
+  }
+
   private ApiMessage sendOwn(ApiKey api, ApiMessage request) throws IOException {
     chosen = null; // it may have stopped since
     if (!cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api)) {
