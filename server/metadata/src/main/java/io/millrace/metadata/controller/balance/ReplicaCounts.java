@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// It prefers topics that the source has more of than the target. Partitions of one topic are
 /// usually alike, so that evens out bytes and traffic too.
 final class ReplicaCounts {
-  /// How many replicas are compared for one move.
-  private static final int SAMPLE = 32;
+  /// How many replicas are looked at for one move, unless none of them can move.
+  private static final int SAMPLE = 16;
 
   private final Layout layout;
 
@@ -67,9 +67,8 @@ final class ReplicaCounts {
   private @Nullable Slot choose(Node from, Node to) {
     Slot best = null;
     double bestSurplus = 0;
-    int compared = 0;
     boolean isRackAllowed = false;
-    for (int i = 0; i < from.slots.size() && compared < SAMPLE; i++) {
+    for (int i = 0; i < from.slots.size() && (best == null || i < SAMPLE); i++) {
       from.cursor = (from.cursor + 1) % from.slots.size();
       Slot slot = from.slots.get(from.cursor);
       if (!slot.isFree() || !slot.replicas.contains(from) || !slot.keepsRacks(from, to)) {
@@ -77,7 +76,6 @@ final class ReplicaCounts {
       }
       isRackAllowed = true;
       if (layout.mayMove(slot, from, to)) {
-        compared++;
         double surplus = from.countOf(slot.topic) / (to.countOf(slot.topic) + 1.0);
         if (surplus > bestSurplus) {
           best = slot;
