@@ -182,11 +182,18 @@ final class TestQuorum implements AutoCloseable {
   }
 
   private long commit(List<MetadataRecord> records) throws Exception {
+    long offset = -1;
     while (true) {
       Node leader = leader();
       int epoch = leader.recorder.leadingEpoch();
+      // The next leader may have committed an attempt whose leader lost its epoch.
+      if (offset >= 0
+          && leader.recorder.size() > offset
+          && leader.recorder.record(offset).equals(records.getLast())) {
+        return offset;
+      }
       try {
-        long offset = leader.log.append(epoch, records);
+        offset = leader.log.append(epoch, records);
         if (leader.recorder.awaitCommitted(offset, epoch)) {
           assertThat(leader.recorder.record(offset)).isEqualTo(records.getLast());
           return offset;
