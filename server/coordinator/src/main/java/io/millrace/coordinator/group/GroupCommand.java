@@ -10,6 +10,7 @@ import io.millrace.coordinator.group.consumer.ConsumerGroup;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.Groups;
+import io.millrace.coordinator.group.streams.StreamsGroup;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
@@ -64,6 +65,9 @@ public sealed interface GroupCommand<A> extends Command<GroupMachine, A> {
       ConsumerGroup group = machine.consumers.find(request.groupId());
       if (group == null) {
         Group other = machine.groups.find(request.groupId());
+        if (other instanceof StreamsGroup && other.isEmpty()) {
+          return machine.migration.joinEmpty(other, request, caller, now);
+        }
         return other == null || machine.migration.isClassic(other)
             ? machine.classic.join(request, caller, now)
             : ClassicProtocolMembers.refuseJoin(

@@ -41,6 +41,7 @@ import io.millrace.coordinator.group.record.StreamsGroupMetadataKey;
 import io.millrace.coordinator.group.record.StreamsGroupTargetAssignmentMemberKey;
 import io.millrace.coordinator.group.record.StreamsGroupTargetAssignmentMetadataKey;
 import io.millrace.coordinator.group.record.StreamsGroupTopologyKey;
+import io.millrace.coordinator.group.streams.StreamsGroups;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
@@ -74,6 +75,7 @@ public final class GroupMachine implements Machine {
   final ClassicGroups classic;
   final ConsumerGroups consumers;
   final Migration migration;
+  final StreamsGroups streams;
   final GroupSettings settings;
   final MachineFactory.Context<GroupMachine> context;
 
@@ -93,7 +95,8 @@ public final class GroupMachine implements Machine {
     GroupContext<ConsumerTimeout> forConsumers = contextFor(machine -> machine.consumers);
     this.migration = new Migration(forConsumers, classic);
     this.consumers = new ConsumerGroups(forConsumers, migration);
-    this.parts = List.of(offsets, classic, consumers);
+    this.streams = new StreamsGroups(contextFor(machine -> machine.streams), migration::isClassic);
+    this.parts = List.of(offsets, classic, consumers, streams);
   }
 
   /// Finds the part that a timeout belongs to.
@@ -160,19 +163,23 @@ public final class GroupMachine implements Machine {
           consumers.apply(key.groupId(), record, provenance);
       case ConsumerGroupRegularExpressionKey key ->
           consumers.apply(key.groupId(), record, provenance);
-      // There are no share groups and no streams groups yet.
+      // There are no share groups yet.
       case ShareGroupMetadataKey _,
           ShareGroupMemberMetadataKey _,
           ShareGroupTargetAssignmentMetadataKey _,
           ShareGroupTargetAssignmentMemberKey _,
           ShareGroupCurrentMemberAssignmentKey _,
           ShareGroupStatePartitionMetadataKey _ -> {}
-      case StreamsGroupMetadataKey _,
-          StreamsGroupTopologyKey _,
-          StreamsGroupMemberMetadataKey _,
-          StreamsGroupTargetAssignmentMetadataKey _,
-          StreamsGroupTargetAssignmentMemberKey _,
-          StreamsGroupCurrentMemberAssignmentKey _ -> {}
+      case StreamsGroupMetadataKey key -> streams.apply(key.groupId(), record, provenance);
+      case StreamsGroupTopologyKey key -> streams.apply(key.groupId(), record, provenance);
+      case StreamsGroupMemberMetadataKey key -> streams.apply(key.groupId(), record, provenance);
+      case StreamsGroupTargetAssignmentMetadataKey key ->
+          streams.apply(key.groupId(), record, provenance);
+      case StreamsGroupTargetAssignmentMemberKey key ->
+          streams.apply(key.groupId(), record, provenance);
+      case StreamsGroupCurrentMemberAssignmentKey key ->
+          streams.apply(key.groupId(), record, provenance);
+
       // The offsets of Kafka before 0.9.
       case LegacyOffsetCommitKey _ -> {}
     }
@@ -200,7 +207,7 @@ public final class GroupMachine implements Machine {
 
   @Override
   public long heapBytes() {
-    return groups.heapBytes() + classic.heapBytes() + offsets.heapBytes();
+    return groups.heapBytes() + classic.heapBytes() + streams.heapBytes() + offsets.heapBytes();
   }
 
   /// Never evicts committed offsets before their retention ends, or members before they leave.
@@ -214,6 +221,7 @@ public final class GroupMachine implements Machine {
 
   @Override
   public List<Object> hardState() {
-    return List.of(classic.hardState(), consumers.hardState(), offsets.hardState());
+    return List.of(
+        classic.hardState(), consumers.hardState(), offsets.hardState(), streams.hardState());
   }
 }

@@ -242,10 +242,10 @@ final class Migration implements ProtocolChanges {
                 context.image()));
   }
 
-  /// Handles a JoinGroup for an empty consumer group. The first such member converts it to a
-  /// classic group.
+  /// Handles a JoinGroup for an empty consumer group or streams group. The first such member
+  /// converts it to a classic group.
   Decision<JoinGroupResponse> joinEmpty(
-      ConsumerGroup group, JoinGroupRequest request, Caller caller, Now now) {
+      Group group, JoinGroupRequest request, Caller caller, Now now) {
     if (request.memberId().isEmpty()
         && (request.protocolType().isEmpty() || request.protocols().isEmpty())) {
       return Decision.reply(

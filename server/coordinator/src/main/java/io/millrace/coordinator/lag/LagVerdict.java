@@ -155,6 +155,13 @@ public record LagVerdict(
   }
 
   private static Optional<LagVerdict> rebalancing(LagFacts facts) {
+    if (facts.state().equals("NotReady")) {
+      return Optional.of(
+          new LagVerdict(
+              Cause.REBALANCING,
+              "topics of its topology are missing or have the wrong number of partitions: the group is NotReady",
+              "see the log of the application or the broker for which topics"));
+    }
     return facts.members() == 0 || facts.state().equalsIgnoreCase("stable")
         ? Optional.empty()
         : Optional.of(

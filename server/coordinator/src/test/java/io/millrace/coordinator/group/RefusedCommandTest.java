@@ -15,6 +15,9 @@ import io.millrace.coordinator.group.context.GroupPart;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Rebalances.Reason;
 import io.millrace.coordinator.group.offset.OffsetTimeout;
+import io.millrace.coordinator.group.streams.StreamsShard;
+import io.millrace.coordinator.group.streams.StreamsTimeout;
+import io.millrace.coordinator.group.streams.task.TaskAssignment;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.HeartbeatRequest;
@@ -25,6 +28,8 @@ import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetDeleteRequest;
 import io.millrace.protocol.message.OffsetFetchRequest;
+import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
+import io.millrace.protocol.message.StreamsGroupHeartbeatResponse;
 import io.millrace.protocol.message.SyncGroupRequest;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -52,6 +57,8 @@ class RefusedCommandTest {
     final ClassicShard cluster = new ClassicShard();
     final TestShard<GroupMachine> shard = cluster.shard;
     final List<Answer<?>> waiting = new ArrayList<>();
+    final StreamsGroupHeartbeatResponse assignedTasks = assignTasks();
+
     final String stable = joinNow("stable", "a");
 
     /// The only member of a group that does nothing later, so that its session can be seen to end.
@@ -90,6 +97,21 @@ class RefusedCommandTest {
                           .partitions(List.of(ClassicShard.offset(0, 3).build()))
                           .build())));
       cluster.deleteTopic("deleted");
+      streams(joinStreams("b").groupId("tasks"));
+      streams(StreamsShard.beat("a", assignedTasks.memberEpoch()).groupId("tasks"));
+      streams(joinStreams("c").groupId("tasks"));
+      streams(joinStreams("a").groupId("delayed"));
+    }
+
+    /// Comes first, because it lets time pass.
+    private StreamsGroupHeartbeatResponse assignTasks() {
+      streams(joinStreams("a").groupId("tasks"));
+      shard.advance(Duration.ofSeconds(3));
+      return streams(StreamsShard.beat("a", 1).groupId("tasks"));
+    }
+
+    private StreamsGroupHeartbeatResponse streams(StreamsGroupHeartbeatRequest.Builder request) {
+      return shard.ask(new StreamsCommand.Heartbeat(request.build(), caller(1))).response();
     }
 
     /// Starts computing a target assignment in a task, and leaves it running.
@@ -134,6 +156,8 @@ class RefusedCommandTest {
       List<Object> seen = new ArrayList<>(look());
       seen.add(heartbeatOf("stable", stable));
       seen.add(heartbeatOf("preparing", preparing));
+      seen.add(streams(StreamsShard.beat("b", 3).groupId("tasks")));
+      seen.add(streams(StreamsShard.beat("a", 1).groupId("delayed")));
       sync("completing", completing, 1);
       waiting.add(join("stable", "c"));
       waiting.add(join("preparing", "a"));
@@ -170,6 +194,7 @@ class RefusedCommandTest {
         seen.add(answer.isReady() ? String.valueOf(shard.result(answer)) : "waits");
       }
       seen.add(shard.ask(new GroupCommand.ListAll(ListGroupsRequest.builder().build())));
+      seen.add(shard.ask(new StreamsCommand.Describe("tasks")));
       for (String group :
           List.of("stable", "quiet", "completing", "preparing", "consumers", "large")) {
         seen.add(shard.ask(new GroupCommand.DescribeClassic(group, (short) 6)));
@@ -368,6 +393,54 @@ class RefusedCommandTest {
                 .in(s));
   }
 
+  private static StreamsGroupHeartbeatRequest.Builder joinStreams(String member) {
+    return StreamsShard.join(member, StreamsShard.reading("0", ClassicShard.TOPIC).build());
+  }
+
+  private static Example streamsHeartbeat(
+      String group, StreamsGroupHeartbeatRequest.Builder request) {
+    StreamsGroupHeartbeatRequest built = request.groupId(group).build();
+    return s -> new StreamsCommand.Heartbeat(built, s.caller(1));
+  }
+
+  private static Example streamsTimeout(StreamsTimeout timeout) {
+    return _ -> command((machine, now) -> machine.streams.onTimeout(timeout, now));
+  }
+
+  static {
+    example(
+        StreamsCommand.Heartbeat.class,
+        streamsHeartbeat("new", joinStreams("x")),
+        streamsHeartbeat("kept", joinStreams("x")),
+        streamsHeartbeat(
+            "tasks",
+            StreamsShard.owning("a", 2, TaskAssignment.EMPTY)
+                .shutdownApplication(true)
+                .taskOffsets(List.of(StreamsGroupHeartbeatRequest.TaskOffset.builder().build()))),
+        streamsHeartbeat("tasks", StreamsShard.beat("a", -1).shutdownApplication(true)));
+    example(StreamsCommand.Describe.class, _ -> new StreamsCommand.Describe("tasks"));
+    example(StreamsTimeout.Session.class, streamsTimeout(new StreamsTimeout.Session("tasks", "b")));
+    example(
+        StreamsTimeout.Revocation.class,
+        streamsTimeout(new StreamsTimeout.Revocation("tasks", "a", 2)));
+    example(
+        StreamsTimeout.InitialDelay.class,
+        streamsTimeout(new StreamsTimeout.InitialDelay("delayed")));
+    example(
+        StreamsTimeout.NextAssignment.class,
+        streamsTimeout(new StreamsTimeout.NextAssignment("tasks")));
+    example(
+        StreamsTimeout.Computed.class,
+        s -> {
+          s.shard.finishComputations();
+          s.cluster.maxCommandSteps = 0;
+          s.shard.submit(
+              (machine, now) ->
+                  machine.streams.onTimeout(new StreamsTimeout.InitialDelay("delayed"), now));
+          return s.shard.computed();
+        });
+  }
+
   private static GroupCommand.Sync sync(String group, String member) {
     return new GroupCommand.Sync(Situation.syncing(group, member, 1), (short) 5);
   }
@@ -380,6 +453,7 @@ class RefusedCommandTest {
   /// The types of all requests and of each part's timeouts.
   private static Set<Class<?>> kinds() {
     Set<Class<?>> kinds = new LinkedHashSet<>(List.of(GroupCommand.class.getPermittedSubclasses()));
+    kinds.addAll(List.of(StreamsCommand.class.getPermittedSubclasses()));
     for (Field field : GroupMachine.class.getDeclaredFields()) {
       for (Type type : field.getType().getGenericInterfaces()) {
         if (type instanceof ParameterizedType part

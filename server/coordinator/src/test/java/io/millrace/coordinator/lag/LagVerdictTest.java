@@ -107,6 +107,12 @@ class LagVerdictTest {
   }
 
   @Test
+  void aStreamsGroupWaitsForTopics() {
+    state = "NotReady";
+    assertThat(verdict().what()).contains("topics of its topology are missing");
+  }
+
+  @Test
   void onePartitionHasMostOfIt() {
     wait(2, 100_000, 60);
     assertThat(verdict().cause()).isEqualTo(Cause.ONE_PARTITION);

@@ -70,10 +70,17 @@ public final class GroupConfigs {
         key.get()
             .validationError(value)
             .or(() -> beyondLimits(key.get(), value, broker))
+            .or(() -> unknownAssignor(name, value))
             .ifPresent(why -> violations.put(name, name + ": '" + value + "' " + why));
       }
     }
     return violations;
+  }
+
+  private static Optional<String> unknownAssignor(String name, String value) {
+    return name.equals("streams.assignor.name") && !value.strip().equals("sticky")
+        ? Optional.of("is not an assignor: there is only sticky")
+        : Optional.empty();
   }
 
   private static Optional<String> beyondLimits(

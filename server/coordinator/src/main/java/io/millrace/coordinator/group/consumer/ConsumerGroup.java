@@ -401,7 +401,7 @@ public record ConsumerGroup(
   /// the response with the newer epoch may still be in flight.
   @Override
   public ErrorCode checkPartitionCommit(
-      String memberId, int generationOrEpoch, Uuid topic, int partition) {
+      String memberId, int generationOrEpoch, String topicName, Uuid topic, int partition) {
     ConsumerMember member = members.get(memberId);
     if (member == null || generationOrEpoch < 0 || generationOrEpoch == member.epoch()) {
       return ErrorCode.NONE;

@@ -67,7 +67,7 @@ public interface Group {
   ///
   /// @param topic the id of the topic; zero if there is no such topic
   default ErrorCode checkPartitionCommit(
-      String memberId, int generationOrEpoch, Uuid topic, int partition) {
+      String memberId, int generationOrEpoch, String topicName, Uuid topic, int partition) {
     return ErrorCode.NONE;
   }
 

@@ -108,7 +108,7 @@ public final class SubscribedTopics {
   }
 
   /// Steele, Lea and Flood's SplitMix64 finalizer over both.
-  private static long mix(long hash, long value) {
+  public static long mix(long hash, long value) {
     long z = hash * 0x9e3779b97f4a7c15L + value + 0x9e3779b97f4a7c15L;
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

@@ -180,7 +180,11 @@ public final class OffsetCommits {
     return group == null
         ? ErrorCode.NONE
         : group.checkPartitionCommit(
-            request.memberId(), request.generationIdOrMemberEpoch(), topic.id(), partition);
+            request.memberId(),
+            request.generationIdOrMemberEpoch(),
+            topic.name(),
+            topic.id(),
+            partition);
   }
 
   private ErrorCode checkPartition(
@@ -190,7 +194,11 @@ public final class OffsetCommits {
         ? ErrorCode.NONE
         : inTransaction(
             group.checkPartitionCommit(
-                request.memberId(), request.generationIdOrMemberEpoch(), topic.id(), partition),
+                request.memberId(),
+                request.generationIdOrMemberEpoch(),
+                topic.name(),
+                topic.id(),
+                partition),
             version);
   }
 

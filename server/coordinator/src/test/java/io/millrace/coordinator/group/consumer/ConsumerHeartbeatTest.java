@@ -352,11 +352,11 @@ class ConsumerHeartbeatTest {
     assertThat(group.checkOffsetCommit("", null, -1, true, (short) 9)).isEqualTo(ErrorCode.NONE);
     // It had partition 0 in epoch 2 and got partition 4 in epoch 3.
     assertThat(group.checkOffsetCommit("a", null, 2, false, (short) 9)).isEqualTo(ErrorCode.NONE);
-    assertThat(group.checkPartitionCommit("a", 2, topic, 0)).isEqualTo(ErrorCode.NONE);
-    assertThat(group.checkPartitionCommit("a", 2, topic, 4))
+    assertThat(group.checkPartitionCommit("a", 2, "t", topic, 0)).isEqualTo(ErrorCode.NONE);
+    assertThat(group.checkPartitionCommit("a", 2, "t", topic, 4))
         .isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
-    assertThat(group.checkPartitionCommit("a", 3, topic, 4)).isEqualTo(ErrorCode.NONE);
-    assertThat(group.checkPartitionCommit("a", 2, topic, 7))
+    assertThat(group.checkPartitionCommit("a", 3, "t", topic, 4)).isEqualTo(ErrorCode.NONE);
+    assertThat(group.checkPartitionCommit("a", 2, "t", topic, 7))
         .isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
     assertThat(group.checkOffsetFetch("a", 3)).isEqualTo(ErrorCode.NONE);
     assertThat(group.checkOffsetFetch("a", 2)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.coordinator.group.streams.task;
+
+import org.jspecify.annotations.NullMarked;
