@@ -78,7 +78,8 @@ final class Faults {
         isRebalancing = false;
         return new Fault.Refusal(ErrorCode.REBALANCE_IN_PROGRESS);
       }
-      if (isRebalancing && api == ApiKey.CONSUMER_GROUP_HEARTBEAT) {
+      if (isRebalancing
+          && (api == ApiKey.CONSUMER_GROUP_HEARTBEAT || api == ApiKey.STREAMS_GROUP_HEARTBEAT)) {
         isRebalancing = false;
         return new Fault.Refusal(ErrorCode.FENCED_MEMBER_EPOCH);
       }

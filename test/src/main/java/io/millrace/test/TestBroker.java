@@ -53,16 +53,19 @@ public final class TestBroker implements AutoCloseable {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
   private static final Map<String, String> DEFAULTS =
-      Map.of(
-          "group.consumer.heartbeat.interval.ms", "500",
-          "group.consumer.min.heartbeat.interval.ms", "100",
-          "log.durability", "replicated",
-          "log.journal.bytes", "0",
-          "disk.reserve.bytes", "0",
-          "offsets.topic.num.partitions", "1",
-          "transaction.state.log.num.partitions", "1",
-          "group.initial.rebalance.delay.ms", "0",
-          "controlled.shutdown.enable", "false");
+      Map.ofEntries(
+          Map.entry("group.consumer.heartbeat.interval.ms", "500"),
+          Map.entry("group.consumer.min.heartbeat.interval.ms", "100"),
+          Map.entry("group.streams.heartbeat.interval.ms", "500"),
+          Map.entry("group.streams.min.heartbeat.interval.ms", "100"),
+          Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
+          Map.entry("log.durability", "replicated"),
+          Map.entry("log.journal.bytes", "0"),
+          Map.entry("disk.reserve.bytes", "0"),
+          Map.entry("offsets.topic.num.partitions", "1"),
+          Map.entry("transaction.state.log.num.partitions", "1"),
+          Map.entry("group.initial.rebalance.delay.ms", "0"),
+          Map.entry("controlled.shutdown.enable", "false"));
 
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final JdkHost host = new JdkHost((task, failure) -> failures.add(failure));

@@ -74,11 +74,11 @@ final class ConsumerGroupsTool {
       if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
         throw e;
       }
-      call.out()
-          .println(
-              "\nError: Executing consumer group command failed due to GroupIdNotFoundException: Group "
-                  + Printable.text(id)
-                  + " not found.");
+      printNotFound(call, id, "not found");
+      return;
+    }
+    if (group.type().equals("streams")) {
+      printNotFound(call, id, "is not a consumer group");
       return;
     }
     if (group.members().isEmpty()) {
@@ -122,6 +122,16 @@ final class ConsumerGroupsTool {
           rows.add(Stream.concat(position, owner.stream()).map(Printable::text).toList());
         });
     print(rows, call.out());
+  }
+
+  private static void printNotFound(Invocation call, String id, String why) {
+    call.out()
+        .println(
+            "\nError: Executing consumer group command failed due to GroupIdNotFoundException: Group "
+                + Printable.text(id)
+                + " "
+                + why
+                + ".");
   }
 
   private static void print(List<List<String>> rows, PrintStream out) {

@@ -98,7 +98,8 @@ public final class TopicDescribe extends ClientCommand {
     } catch (ClientException.Refused e) {
       // A deleted or unauthorized group must not hide the others.
       if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND
-          && e.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+          && e.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED
+          && e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
         throw e;
       }
     }

@@ -201,6 +201,7 @@ public final class BrokerServer {
       parts.add(replicas);
       parts.add(coordinators);
       parts.add(new ClusterPart(node, controller));
+      parts.add(new StreamsPart(coordinators, connections));
       parts.add(new TelemetryPart(node, controller));
       security
           .audit()

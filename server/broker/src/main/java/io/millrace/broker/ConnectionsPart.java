@@ -29,6 +29,8 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.security.tls.Tls;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,6 +46,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The connections of a node. Other nodes are accepted first, and clients once all parts have
 /// started.
@@ -60,6 +63,9 @@ final class ConnectionsPart implements Part {
   private final Authentication authentication;
   private final Observer observer;
   private final SocketServer server;
+
+  /// Set before the first client is accepted.
+  private volatile @Nullable ApiRegistry clientApis;
 
   ConnectionsPart(
       Node node, ControllerPart controller, SecurityPart security, Listeners listeners) {
@@ -178,7 +184,21 @@ final class ConnectionsPart implements Part {
     Metering metering =
         new Metering(quotas, controller.metadata(), node.host().clock(), node.config().topics());
     routes.replaceAll(route -> route.decorate(gate).decorate(metering::over));
-    serve(listeners.clients(), checked(routes, false), gate, all -> new ApiRegistry(all, metering));
+    serve(
+        listeners.clients(),
+        checked(routes, false),
+        gate,
+        all -> {
+          ApiRegistry apis = new ApiRegistry(all, metering);
+          clientApis = apis;
+          return apis;
+        });
+  }
+
+  /// The handler of an API as clients reach it, behind ACLs and quotas. It is for handlers that
+  /// send a request on behalf of their client.
+  ApiHandler<ApiMessage> clientHandler(ApiKey api) {
+    return Objects.requireNonNull(clientApis).find(api.id()).orElseThrow();
   }
 
   /// Adds the checks that this node runs before it consults the controller or its metadata.

@@ -177,6 +177,8 @@ final class ValidRequests {
               .subscribedTopicNames(List.of(topic))
               .topicPartitions(List.of())
               .build();
+      case STREAMS_GROUP_HEARTBEAT -> StreamsSamples.join("streams-of-" + topic, topic);
+      case STREAMS_GROUP_DESCRIBE -> StreamsSamples.describe("streams-of-" + topic, version);
       case CONSUMER_GROUP_DESCRIBE ->
           ConsumerGroupDescribeRequest.builder().groupIds(List.of("consumers-of-" + topic)).build();
       case ELECT_LEADERS,

@@ -23,6 +23,7 @@ import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.ListGroupsResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -140,6 +141,12 @@ public final class Groups {
             .groups()
             .getFirst();
     ErrorCode error = ErrorCode.forCode(group.errorCode());
+    if (error == ErrorCode.GROUP_ID_NOT_FOUND && !id.isEmpty()) {
+      Optional<GroupDescription> streams = new StreamsGroupLookup(cluster).find(id, what);
+      if (streams.isPresent()) {
+        return streams.get();
+      }
+    }
     if (error != ErrorCode.NONE || group.groupState().equals("Dead")) {
       throw ClientException.Refused.because(
           what,

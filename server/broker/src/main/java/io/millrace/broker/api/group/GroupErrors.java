@@ -7,7 +7,7 @@ public final class GroupErrors {
   private GroupErrors() {}
 
   /// The protocol has no error for members of a group that is too large to be written.
-  static ErrorCode ofMember(ErrorCode error) {
+  public static ErrorCode ofMember(ErrorCode error) {
     return error == ErrorCode.MESSAGE_TOO_LARGE ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
   }
 
