@@ -2,6 +2,7 @@ package io.millrace.interop;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
@@ -18,7 +19,8 @@ import org.apache.kafka.streams.kstream.Produced;
 /// Counts the words of a topic with Kafka Streams, exactly once: with a repartition topic, a state
 /// store and its changelog. A program of its own, to be killed.
 ///
-/// Usage: `WordCountApp BOOTSTRAP APPLICATION-ID STATE-FOLDER INPUT OUTPUT CACHE-BYTES`
+/// Usage: `WordCountApp BOOTSTRAP APPLICATION-ID STATE-FOLDER INPUT OUTPUT CACHE-BYTES
+/// [NAME=VALUE]...`
 public final class WordCountApp {
   private WordCountApp() {}
 
@@ -60,12 +62,19 @@ public final class WordCountApp {
     settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, args[5]);
     settings.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, 2);
     settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 100);
-    settings.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 6000);
-    settings.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 500);
     settings.put(StreamsConfig.consumerPrefix("auto.offset.reset"), "earliest");
     settings.put(StreamsConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 100);
     // A killed instance leaves its transactions open, which blocks the readers of its output.
     settings.put(StreamsConfig.producerPrefix("transaction.timeout.ms"), 10_000);
+    for (String setting : List.of(args).subList(6, args.length)) {
+      String[] nameAndValue = setting.split("=", 2);
+      settings.put(nameAndValue[0], nameAndValue[1]);
+    }
+    if (!"streams".equals(settings.get(StreamsConfig.GROUP_PROTOCOL_CONFIG))) {
+      // The broker has these settings for streams groups.
+      settings.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 6000);
+      settings.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 500);
+    }
     return settings;
   }
 
