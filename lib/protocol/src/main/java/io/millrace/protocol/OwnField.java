@@ -49,7 +49,22 @@ public enum OwnField {
   PLACEMENT(10_012),
 
   /// Bytes in a broker's heartbeat: the use of its disks, and the sizes of its largest replicas.
-  DISK_USE(10_013);
+  DISK_USE(10_013),
+  /// In the state of a share partition, and in requests for it: a number that changes whenever
+  /// finished records become unfinished again. It fences the writes that were sent before.
+  GENERATION(10_014),
+  /// In a range of that state: when its records may be delivered again, in milliseconds since the
+  /// Unix epoch.
+  DUE_MS(10_015),
+  /// In a range of that state whose records await the dead-letter topic: how their last delivery
+  /// ended.
+  DEAD_REASON(10_016),
+  /// In the summary of that state: the number of finished offsets after the start offset. Kafka's
+  /// field has only 32 bits.
+  FINISHED_COUNT(10_017),
+  /// In a snapshot of that state: 1 if the preceding updates repeat its ranges, so that the
+  /// snapshot replaces only the epochs.
+  RANGES_IN_UPDATES(10_018);
 
   /// The value of a missing field. It is not written.
   public static final long ABSENT = -1;

@@ -16,6 +16,9 @@ import java.util.BitSet;
 public final class BatchFilter {
   private static final int MAX_TIMED_BYTES = 16;
 
+  /// Bounds the time and the memory for an excerpt.
+  private static final DecompressionLimit EXCERPT_LIMIT = new DecompressionLimit(64 << 20, 4 << 20);
+
   /// Decides which records are retained.
   public interface Choice {
     boolean keeps(RecordCursor record);
@@ -62,6 +65,30 @@ public final class BatchFilter {
     copy.putShort(RecordBatches.ATTRIBUTES, (short) (batch.attributes() & ~unwanted));
     copy.putLong(RecordBatches.BASE_TIMESTAMP, batch.maxTimestamp());
     return finish(copy, 0);
+  }
+
+  /// Returns an uncompressed copy of a batch with the records that `choice` keeps, for a reader
+  /// that ignores the others. Returns the batch itself if the copy would not be smaller.
+  ///
+  /// @param lastOffset the offset of the last record that may be kept
+  public static ByteBuffer excerpt(BatchCursor batch, Choice choice, long lastOffset) {
+    ByteBuffer copy = ByteBuffer.allocate(2 * HEADER_SIZE).put(batch.slice().limit(HEADER_SIZE));
+    int count = 0;
+    try (RecordCursor records = batch.records(EXCERPT_LIMIT)) {
+      while (records.next() && records.offset() <= lastOffset) {
+        if (choice.keeps(records)) {
+          if (records.sizeInBytes() >= batch.sizeInBytes() - copy.position()) {
+            return batch.slice();
+          }
+          copy = Growth.withRoom(copy, records.sizeInBytes()).put(records.bytes());
+          count++;
+        }
+      }
+    } catch (InvalidBatchException e) {
+      return batch.slice(); // too large for the limit, or unreadable, which the reader reports
+    }
+    int attributes = batch.attributes() & ~RecordBatches.COMPRESSION_MASK;
+    return finish(copy.flip().putShort(RecordBatches.ATTRIBUTES, (short) attributes), count);
   }
 
   /// Copies the records that are marked in [#kept].

@@ -23,6 +23,8 @@ public final class BatchValidator {
   /// @param keysRequired whether the log is compacted, so that every record needs a key
   /// @param decompressionLimit the limit for compressed batches
   /// @param targetCompression the compression in the log; null to keep the producer's
+  /// @param retentionMs how long the log keeps a record, which must be delivered within that time;
+  ///   -1 for no limit
   public record Rules(
       int maxMessageBytes,
       TimestampType timestampType,
@@ -30,7 +32,28 @@ public final class BatchValidator {
       long afterMaxMs,
       boolean keysRequired,
       DecompressionLimit decompressionLimit,
-      @Nullable Compression targetCompression) {
+      @Nullable Compression targetCompression,
+      long retentionMs) {
+
+    /// The rules of a log that keeps records for an unlimited time.
+    public Rules(
+        int maxMessageBytes,
+        TimestampType timestampType,
+        long beforeMaxMs,
+        long afterMaxMs,
+        boolean keysRequired,
+        DecompressionLimit decompressionLimit,
+        @Nullable Compression targetCompression) {
+      this(
+          maxMessageBytes,
+          timestampType,
+          beforeMaxMs,
+          afterMaxMs,
+          keysRequired,
+          decompressionLimit,
+          targetCompression,
+          -1);
+    }
 
     /// Whether a batch has to be stored with another compression ([Recompression#recompress]).
     public boolean requiresRecompression(BatchCursor batch) {

@@ -63,11 +63,18 @@ final class PlainRecords {
   private boolean skipHeaders() {
     int count = readVarint();
     for (int i = 0; i < count; i++) {
-      if (skipSized() < 0 || skipSized() < -1) {
+      int keySize = skipSized();
+      if (keySize < 0 || isDeliveryTime(keySize) || skipSized() < -1) {
         return false;
       }
     }
     return count >= 0;
+  }
+
+  /// Whether the header key that was just skipped announces a delivery time, which needs checking.
+  private boolean isDeliveryTime(int keySize) {
+    return keySize == RecordScanner.DELIVER_AT.remaining()
+        && data.slice(position - keySize, keySize).equals(RecordScanner.DELIVER_AT);
   }
 
   /// Skips a size and that many bytes. Returns the size, which is -1 for null.

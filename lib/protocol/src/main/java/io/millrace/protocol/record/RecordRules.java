@@ -1,10 +1,13 @@
 package io.millrace.protocol.record;
 
+import io.millrace.protocol.QueueHeaders;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchValidator.Rules;
 import io.millrace.protocol.record.InvalidBatchException.BadRecord;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the records of a batch against the rules of a log, and collects the violations.
 ///
@@ -18,12 +21,16 @@ final class RecordRules {
   private final boolean keepsTimestamps;
   private final long earliest;
   private final long latest;
+  private final long nowMs;
+  private final long retentionMs;
   private final List<BadRecord> bad = new ArrayList<>(0);
   private boolean hasBadTimestamp;
   private long maxTimestamp = RecordBatches.NO_TIMESTAMP;
 
   /// @param nowMs wall clock, milliseconds since the epoch
   RecordRules(Rules rules, long nowMs) {
+    this.nowMs = nowMs;
+    retentionMs = rules.retentionMs();
     keysRequired = rules.keysRequired();
     keepsTimestamps = rules.timestampType() == TimestampType.CREATE_TIME;
     earliest = saturatedSubtract(nowMs, rules.beforeMaxMs());
@@ -34,10 +41,37 @@ final class RecordRules {
   boolean check(RecordScanner record, long baseTimestamp) {
     if (keysRequired && !record.hasKey()) {
       bad.add(new BadRecord(record.index(), "it has no key, which a compacted topic requires"));
+    } else if (record.deliverAtMs() != QueueHeaders.NO_TIME
+        && whyUndeliverable(record) instanceof String reason) {
+      bad.add(new BadRecord(record.index(), reason));
     } else if (keepsTimestamps) {
       checkTimestamp(record, baseTimestamp);
     }
     return bad.size() < MAX_NAMED;
+  }
+
+  /// Returns why a record could not be delivered at the time in its header; null if it can.
+  private @Nullable String whyUndeliverable(RecordScanner record) {
+    long dueMs = record.deliverAtMs();
+    if (dueMs == QueueHeaders.INVALID_TIME) {
+      return "its header "
+          + QueueHeaders.DELIVER_AT
+          + " is not a time; write milliseconds since 1970 as decimal text, or a time such as"
+          + " 2030-01-31T12:00:00Z";
+    }
+    if (dueMs <= nowMs) {
+      return null;
+    }
+    if (keysRequired) {
+      return "it is to be delivered at %s, but compaction may remove it earlier; use a topic with cleanup.policy=delete"
+          .formatted(Instant.ofEpochMilli(dueMs));
+    }
+    boolean isDated = keepsTimestamps && record.timestamp() != RecordBatches.NO_TIMESTAMP;
+    long expiryMs = saturatedAdd(isDated ? record.timestamp() : nowMs, retentionMs);
+    return retentionMs < 0 || dueMs < expiryMs
+        ? null
+        : "it is to be delivered at %s, but may be deleted from %s on; raise the topic's retention.ms, which is %d"
+            .formatted(Instant.ofEpochMilli(dueMs), Instant.ofEpochMilli(expiryMs), retentionMs);
   }
 
   /// Checks all records at once. Returns false, and notes nothing, unless all are certainly valid.

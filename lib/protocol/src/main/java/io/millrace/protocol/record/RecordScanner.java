@@ -1,7 +1,9 @@
 package io.millrace.protocol.record;
 
+import io.millrace.protocol.QueueHeaders;
 import io.millrace.protocol.message.ErrorCode;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Checks all records of a batch completely, and keeps none of their content.
@@ -14,6 +16,15 @@ public final class RecordScanner implements AutoCloseable {
   private static final int MAX_WINDOW_BYTES = 64 << 10;
   private static final int MAX_VARINT_BYTES = 5;
   private static final int MAX_VARLONG_BYTES = 10;
+
+  static final ByteBuffer DELIVER_AT = utf8(QueueHeaders.DELIVER_AT);
+  private static final ByteBuffer ONLY_GROUP = utf8(QueueHeaders.ONLY_GROUP);
+
+  /// The hash of a null key, or of a missing header. No bytes have it.
+  public static final long NO_HASH = 0;
+
+  private static final long FNV_BASIS = 0xcbf29ce484222325L;
+  private static final long FNV_PRIME = 0x100000001b3L;
 
   private final @Nullable Decompressor source;
   private final int maxRecordBytes;
@@ -40,6 +51,10 @@ public final class RecordScanner implements AutoCloseable {
   private long timestampDelta;
   private int offsetDelta;
   private boolean hasKey;
+  private boolean hashesKeys;
+  private long keyHash;
+  private long deliverAtMs;
+  private long onlyGroupHash;
 
   private RecordScanner(
       BatchCursor batch, ByteBuffer data, @Nullable Decompressor source, int maxRecordBytes) {
@@ -95,8 +110,10 @@ public final class RecordScanner implements AutoCloseable {
     skip(1); // record attributes: unused
     timestampDelta = readVarlong();
     offsetDelta = readVarint();
-    hasKey = skipSized("key") >= 0;
-    skipSized("value");
+    int keySize = readSize("key");
+    hasKey = keySize >= 0;
+    keyHash = hashesKeys ? hashNext(keySize) : skipNext(keySize);
+    skipNext(readSize("value"));
     skipHeaders();
     if (position() != recordEnd) {
       throw invalid((recordEnd - position()) + " bytes after its headers");
@@ -111,25 +128,89 @@ public final class RecordScanner implements AutoCloseable {
       throw invalid(
           "a header count of " + count + " with " + (recordEnd - position()) + " bytes left");
     }
+    deliverAtMs = QueueHeaders.NO_TIME;
+    onlyGroupHash = NO_HASH;
     for (int i = 0; i < count; i++) {
-      if (skipSized("header key") < 0) {
-        throw invalid("a header without a key");
-      }
-      skipSized("header value");
+      readHeader();
     }
   }
 
-  /// Skips a size and that many bytes. A size of -1 stands for null.
-  private int skipSized(String what) {
+  /// Of several headers with the same key, the last one counts.
+  private void readHeader() {
+    int keySize = readSize("header key");
+    if (keySize < 0) {
+      throw invalid("a header without a key");
+    }
+    boolean isTime = isNext(DELIVER_AT, keySize);
+    boolean isGroup = !isTime && isNext(ONLY_GROUP, keySize);
+    skipNext(keySize);
+    int size = readSize("header value");
+    if (isTime) {
+      boolean mayBeTime =
+          size > 0 && size <= QueueHeaders.MAX_TIME_BYTES && available(size) >= size;
+      deliverAtMs = QueueHeaders.parseTime(mayBeTime ? data.slice(read, size) : null);
+    }
+    if (isGroup) {
+      onlyGroupHash = hashNext(size);
+    } else {
+      skipNext(size);
+    }
+  }
+
+  private boolean isNext(ByteBuffer expected, int size) {
+    return size == expected.remaining()
+        && available(size) >= size
+        && data.slice(read, size).equals(expected);
+  }
+
+  /// A size of -1 stands for null.
+  private int readSize(String what) {
     int size = readVarint();
     if (size < -1 || size > recordEnd - position()) {
       throw invalid(
           "a " + what + " size of " + size + " with " + (recordEnd - position()) + " bytes left");
     }
+    return size;
+  }
+
+  /// Skips the bytes of a field. Returns [#NO_HASH].
+  private long skipNext(int size) {
     if (size > 0) {
       skip(size);
     }
-    return size;
+    return NO_HASH;
+  }
+
+  /// Skips the bytes of a field, and returns their hash.
+  private long hashNext(int size) {
+    if (size < 0) {
+      return NO_HASH;
+    }
+    long hash = FNV_BASIS;
+    for (int left = size; left > 0; left--) {
+      if (available(1) == 0) {
+        throw invalid("an end " + left + " bytes too early");
+      }
+      hash = mix(hash, data.get(read++));
+    }
+    return hash == NO_HASH ? FNV_BASIS : hash;
+  }
+
+  /// Returns the hash that [#onlyGroupHash] has for this group.
+  public static long hashOf(String group) {
+    long hash = FNV_BASIS;
+    for (byte each : group.getBytes(StandardCharsets.UTF_8)) {
+      hash = mix(hash, each);
+    }
+    return hash == NO_HASH ? FNV_BASIS : hash;
+  }
+
+  private static long mix(long hash, byte next) {
+    return (hash ^ (next & 0xff)) * FNV_PRIME;
+  }
+
+  private static ByteBuffer utf8(String text) {
+    return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private void skip(int bytes) {
@@ -264,6 +345,27 @@ public final class RecordScanner implements AutoCloseable {
 
   public boolean hasKey() {
     return hasKey;
+  }
+
+  /// Makes [#keyHash] available from the next record on.
+  public void hashKeys() {
+    hashesKeys = true;
+  }
+
+  /// The FNV-1a hash of the key; [#NO_HASH] for a null key, and without [#hashKeys].
+  public long keyHash() {
+    return keyHash;
+  }
+
+  /// The time in the header [QueueHeaders#DELIVER_AT], [QueueHeaders#NO_TIME] or
+  /// [QueueHeaders#INVALID_TIME].
+  public long deliverAtMs() {
+    return deliverAtMs;
+  }
+
+  /// The hash of the header [QueueHeaders#ONLY_GROUP] ([#hashOf]), or [#NO_HASH].
+  public long onlyGroupHash() {
+    return onlyGroupHash;
   }
 
   /// Frees the memory of the codec.

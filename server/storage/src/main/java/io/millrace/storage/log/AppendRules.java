@@ -40,7 +40,8 @@ record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStor
             config.retention().isCompacting(),
             new DecompressionLimit(
                 MAX_DECOMPRESSED_BATCH_BYTES, config.batches().maxDecompressedRecordBytes()),
-            target),
+            target,
+            config.retention().isDeleting() ? config.retention().ms() : -1),
         level,
         config.segments().bytes());
   }
