@@ -19,9 +19,7 @@ public final class GroupConfigs {
       List.of(
           new Liveness(
               GroupKeys.CONSUMER_HEARTBEAT_INTERVAL_MS, GroupKeys.CONSUMER_SESSION_TIMEOUT_MS),
-          new Liveness(
-              ConfigKey.integer("share.heartbeat.interval.ms"),
-              ConfigKey.integer("share.session.timeout.ms")),
+          new Liveness(GroupKeys.SHARE_HEARTBEAT_INTERVAL_MS, GroupKeys.SHARE_SESSION_TIMEOUT_MS),
           new Liveness(
               ConfigKey.integer("streams.heartbeat.interval.ms"),
               ConfigKey.integer("streams.session.timeout.ms")));
@@ -43,6 +41,12 @@ public final class GroupConfigs {
               throw new InvalidConfigException(violation);
             });
     Config config = effective(broker, settings);
+    String deadLetters = config.get(GroupKeys.ERRORS_DEADLETTERQUEUE_TOPIC_NAME);
+    if (deadLetters.startsWith("__")) {
+      throw new InvalidConfigException(
+          "%s: '%s' must not start with '__', which is reserved for internal topics"
+              .formatted(GroupKeys.ERRORS_DEADLETTERQUEUE_TOPIC_NAME, deadLetters));
+    }
     for (Liveness each : LIVENESS) {
       String interval = each.interval().name();
       String session = each.session().name();

@@ -60,7 +60,6 @@ public final class KafkaMetadata implements MetadataLog.Follower {
   /// The epoch of the broker in [#recordsFor]: the offset of its registration.
   public static final long BROKER_EPOCH = 0;
 
-  private static final String SHARE_GROUPS = "__share_group_state";
   private static final String REMOTE = "remote.storage.enable";
 
   private ClusterImage image = ClusterImage.EMPTY;
@@ -209,9 +208,6 @@ public final class KafkaMetadata implements MetadataLog.Follower {
   public List<String> leftOut(int broker) {
     List<String> lines = new ArrayList<>(others.values());
     for (Topic topic : topics()) {
-      if (topic.name().equals(SHARE_GROUPS)) {
-        lines.add("share groups: their state is in topic " + SHARE_GROUPS + ", without effect");
-      }
       if ("true".equals(image.config(ConfigResource.topic(topic.name())).get(REMOTE))) {
         lines.add("records of topic '%s' that are in remote storage only".formatted(topic.name()));
       }

@@ -75,10 +75,11 @@ public record UpdateFeatures(
       return Outcome.failed(
           ErrorCode.INVALID_REQUEST, "The update of " + update.name() + " is of an unknown type");
     }
-    if (update.level() == before) {
+    @Nullable FeatureRange here = supported.get(update.name());
+    // A feature without level 0 is on even if no level is stored.
+    if (update.level() == before && (before > 0 || here == null || here.contains(before))) {
       return Outcome.DONE;
     }
-    @Nullable FeatureRange here = supported.get(update.name());
     if (here == null || !here.contains(update.level())) {
       return invalid(
           "Level %d of %s is not supported: controllers support %s"
