@@ -105,6 +105,13 @@
                   <includes>common/message/*.json</includes>
                   <outputDirectory>${project.build.directory}/kafka/transaction/${kafka.version}</outputDirectory>
                 </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-share-coordinator</artifactId>
+                  <version>${kafka.version}</version>
+                  <includes>common/message/*.json</includes>
+                  <outputDirectory>${project.build.directory}/kafka/share/${kafka.version}</outputDirectory>
+                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>
@@ -162,6 +169,31 @@
                 <argument>${project.build.directory}/generated-sources/transaction</argument>
               </arguments>
               <sourceRoot>${project.build.directory}/generated-sources/transaction</sourceRoot>
+            </configuration>
+          </execution>
+          <execution>
+            <id>generate-share-records</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.executable}</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>io.millrace.generator.Generator</argument>
+                <argument>--schemas</argument>
+                <argument>${project.build.directory}/kafka/share/${kafka.version}/common/message</argument>
+                <argument>--package</argument>
+                <argument>io.millrace.coordinator.share.record</argument>
+                <argument>--out</argument>
+                <argument>${project.build.directory}/generated-sources/share</argument>
+              </arguments>
+              <sourceRoot>${project.build.directory}/generated-sources/share</sourceRoot>
             </configuration>
           </execution>
         </executions>

@@ -170,6 +170,11 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
                     new CoordinatorException(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE,
                         "there is no topic " + topic + " yet"));
+    return partitionFor(key, count);
+  }
+
+  /// The partition that `key` belongs to in a topic with `count` partitions.
+  public static int partitionFor(String key, int count) {
     int hash = key.hashCode();
     return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % count;
   }

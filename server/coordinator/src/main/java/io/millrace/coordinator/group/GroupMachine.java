@@ -41,6 +41,7 @@ import io.millrace.coordinator.group.record.StreamsGroupMetadataKey;
 import io.millrace.coordinator.group.record.StreamsGroupTargetAssignmentMemberKey;
 import io.millrace.coordinator.group.record.StreamsGroupTargetAssignmentMetadataKey;
 import io.millrace.coordinator.group.record.StreamsGroupTopologyKey;
+import io.millrace.coordinator.group.share.ShareGroups;
 import io.millrace.coordinator.group.streams.StreamsGroups;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
@@ -74,6 +75,7 @@ public final class GroupMachine implements Machine {
   final Offsets offsets;
   final ClassicGroups classic;
   final ConsumerGroups consumers;
+  final ShareGroups shares;
   final Migration migration;
   final StreamsGroups streams;
   final GroupSettings settings;
@@ -95,8 +97,9 @@ public final class GroupMachine implements Machine {
     GroupContext<ConsumerTimeout> forConsumers = contextFor(machine -> machine.consumers);
     this.migration = new Migration(forConsumers, classic);
     this.consumers = new ConsumerGroups(forConsumers, migration);
+    this.shares = new ShareGroups(contextFor(machine -> machine.shares));
     this.streams = new StreamsGroups(contextFor(machine -> machine.streams), migration::isClassic);
-    this.parts = List.of(offsets, classic, consumers, streams);
+    this.parts = List.of(offsets, classic, consumers, shares, streams);
   }
 
   /// Finds the part that a timeout belongs to.
@@ -163,13 +166,16 @@ public final class GroupMachine implements Machine {
           consumers.apply(key.groupId(), record, provenance);
       case ConsumerGroupRegularExpressionKey key ->
           consumers.apply(key.groupId(), record, provenance);
-      // There are no share groups yet.
-      case ShareGroupMetadataKey _,
-          ShareGroupMemberMetadataKey _,
-          ShareGroupTargetAssignmentMetadataKey _,
-          ShareGroupTargetAssignmentMemberKey _,
-          ShareGroupCurrentMemberAssignmentKey _,
-          ShareGroupStatePartitionMetadataKey _ -> {}
+      case ShareGroupMetadataKey key -> shares.apply(key.groupId(), record, provenance);
+      case ShareGroupMemberMetadataKey key -> shares.apply(key.groupId(), record, provenance);
+      case ShareGroupTargetAssignmentMetadataKey key ->
+          shares.apply(key.groupId(), record, provenance);
+      case ShareGroupTargetAssignmentMemberKey key ->
+          shares.apply(key.groupId(), record, provenance);
+      case ShareGroupCurrentMemberAssignmentKey key ->
+          shares.apply(key.groupId(), record, provenance);
+      case ShareGroupStatePartitionMetadataKey key ->
+          shares.apply(key.groupId(), record, provenance);
       case StreamsGroupMetadataKey key -> streams.apply(key.groupId(), record, provenance);
       case StreamsGroupTopologyKey key -> streams.apply(key.groupId(), record, provenance);
       case StreamsGroupMemberMetadataKey key -> streams.apply(key.groupId(), record, provenance);
@@ -222,6 +228,10 @@ public final class GroupMachine implements Machine {
   @Override
   public List<Object> hardState() {
     return List.of(
-        classic.hardState(), consumers.hardState(), offsets.hardState(), streams.hardState());
+        classic.hardState(),
+        consumers.hardState(),
+        offsets.hardState(),
+        streams.hardState(),
+        shares.hardState());
   }
 }

@@ -46,6 +46,16 @@ public interface Group {
     return false;
   }
 
+  /// Whether the group has state at the share coordinator, so that only a request may remove it.
+  default boolean hasStateElsewhere() {
+    return false;
+  }
+
+  /// Whether the group may be removed once it has no offsets.
+  default boolean isUnused() {
+    return isEmpty() && !isExpectingMembers() && !hasStateElsewhere();
+  }
+
   /// Whether a member subscribes to `topic`: then its offsets do not expire and may not be deleted.
   boolean isSubscribedTo(String topic);
 

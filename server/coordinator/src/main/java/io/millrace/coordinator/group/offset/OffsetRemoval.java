@@ -142,7 +142,7 @@ public final class OffsetRemoval {
     int visited = 0;
     for (Group group : context.groups().from(from)) {
       boolean isNothingLeft = expire(group, now, chunk);
-      if (isNothingLeft && group.isEmpty() && !group.isExpectingMembers()) {
+      if (isNothingLeft && group.isUnused()) {
         chunk.addGroup(group);
       }
       visited++;
@@ -277,7 +277,7 @@ public final class OffsetRemoval {
       }
       seen.add(id);
       Group group = context.groups().find(id);
-      if (group != null && group.isEmpty() && !group.isExpectingMembers() && !offsets.has(id)) {
+      if (group != null && group.isUnused() && !offsets.has(id)) {
         chunk.addGroup(group);
         removed++;
       }

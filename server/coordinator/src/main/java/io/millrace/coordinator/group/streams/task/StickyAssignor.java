@@ -29,9 +29,6 @@ public final class StickyAssignor {
   /// The name by which settings select this assignor.
   public static final String NAME = "sticky";
 
-  private static final String KAFKA_CLASS =
-      "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor";
-
   private final List<Subtopology> subtopologies;
   private final Workload workload;
 
@@ -78,11 +75,6 @@ public final class StickyAssignor {
     Comparator<Copy> order =
         Comparator.comparing(Copy::origin).thenComparing(Copy::offset, Comparator.reverseOrder());
     copies.values().forEach(each -> each.sort(order));
-  }
-
-  /// Whether a setting names this assignor, by its short name or by the name of Kafka's class.
-  public static boolean isNamed(String name) {
-    return name.equals(NAME) || name.equals(KAFKA_CLASS);
   }
 
   /// Returns the tasks of each member, including members that get none.
