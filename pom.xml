@@ -31,6 +31,7 @@
     <module>server/quorum</module>
     <module>server/replication</module>
     <module>server/coordinator</module>
+    <module>server/queue</module>
     <module>server/http</module>
     <module>lab/checker</module>
     <module>server/broker</module>
@@ -166,6 +167,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-coordinator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-queue</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,155 @@
+package io.millrace.queue.partition;
+
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.DecompressionLimit;
+import io.millrace.protocol.record.RecordCursor;
+import io.millrace.protocol.record.RecordScanner;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.LogSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the batches of a log by offset, for one fetch or one round of dead letters. It reads ahead
+/// while the offsets are consecutive, and single batches while they are sparse.
+final class BatchReader {
+  private static final int MIN_READ_BYTES = 4 << 10;
+
+  /// Larger arrays would be expensive for the garbage collector.
+  private static final int MAX_READ_BYTES = 256 << 10;
+
+  private final PartitionLog log;
+  private final long bound;
+  private final BatchCursor batch = new BatchCursor();
+
+  /// The buffer has all batches from the current one up to this offset.
+  private long bufferEnd = -1;
+
+  /// The lowest offset for which the current batch is the result.
+  private long batchFrom = Long.MAX_VALUE;
+
+  private int readBytes = MIN_READ_BYTES;
+  private long totalBytes;
+  private @Nullable List<AbortedTransaction> aborted;
+
+  /// @param bound no batch at or beyond this offset is read
+  BatchReader(PartitionLog log, long bound) {
+    this.log = log;
+    this.bound = bound;
+  }
+
+  /// Returns a cursor at the first batch that ends at or after `offset`; null if there is none. The
+  /// cursor is valid until the next call, and its buffer for good.
+  ///
+  /// @param expectedBytes how much the caller is likely to need from there on
+  @Nullable BatchCursor find(long offset, long expectedBytes) throws IOException {
+    if ((offset < batchFrom || offset >= bufferEnd) && !read(offset, expectedBytes)) {
+      return null;
+    }
+    while (batch.lastOffset() < offset) {
+      batchFrom = batch.nextOffset();
+      batch.next();
+    }
+    return batch;
+  }
+
+  private boolean read(long offset, long expectedBytes) throws IOException {
+    readBytes =
+        Math.clamp(
+            expectedBytes > 0 || offset != bufferEnd ? expectedBytes : 2L * readBytes,
+            MIN_READ_BYTES,
+            MAX_READ_BYTES);
+    ByteBuffer bytes;
+    try (LogSlice slice = log.read(offset, readBytes, bound, true)) {
+      if (slice.sizeInBytes() == 0) {
+        return false;
+      }
+      bytes = ByteBuffer.allocate(slice.sizeInBytes());
+      slice.file().read(bytes, slice.position());
+    }
+    totalBytes += bytes.position();
+    bufferEnd = -1;
+    for (batch.wrap(bytes.flip()); batch.next(); ) {
+      bufferEnd = batch.nextOffset();
+    }
+    if (bufferEnd <= offset) {
+      throw new IOException(
+          "the batch at offset " + offset + " of " + log.partition() + " cannot be read");
+    }
+    batch.wrap(bytes).next();
+    batchFrom = offset;
+    aborted = null;
+    return true;
+  }
+
+  /// Whether the current batch belongs to an aborted transaction.
+  boolean isAborted() throws IOException {
+    if (!batch.isTransactional()) {
+      return false;
+    }
+    List<AbortedTransaction> known = aborted;
+    if (known == null) {
+      known = log.abortedTransactions(batchFrom, bufferEnd);
+      aborted = known;
+    }
+    for (AbortedTransaction each : known) {
+      if (each.producerId() == batch.producerId()
+          && each.firstOffset() <= batch.lastOffset()
+          && each.lastOffset() >= batch.baseOffset()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns those of the offsets at which the log has a record for consumers.
+  Set<Long> recordsAmong(Collection<Long> offsets) throws IOException {
+    NavigableSet<Long> wanted = new TreeSet<>(offsets).headSet(bound, false);
+    Set<Long> present = new HashSet<>();
+    for (Long next = wanted.isEmpty() ? null : wanted.first(); next != null; ) {
+      BatchCursor found = next < log.logStartOffset() ? null : find(next, 0);
+      if (found != null && !found.isControl()) {
+        try (RecordScanner records = found.scan(DecompressionLimit.UNLIMITED)) {
+          while (records.next()) {
+            if (records.offset() >= next && wanted.contains(records.offset())) {
+              present.add(records.offset());
+            }
+          }
+        }
+      }
+      next = wanted.higher(found == null ? next : found.lastOffset());
+    }
+    return present;
+  }
+
+  /// Returns the first bytes of a record's key; null if it has none or the log lacks the record.
+  @Nullable ByteBuffer keyAt(long offset, int maxBytes, DecompressionLimit limit)
+      throws IOException {
+    BatchCursor found = find(offset, 0);
+    if (found == null) {
+      return null;
+    }
+    try (RecordCursor records = found.records(limit)) {
+      while (records.next()) {
+        ByteBuffer key = records.offset() == offset ? records.key() : null;
+        if (key != null) {
+          int size = Math.min(maxBytes, key.remaining());
+          return ByteBuffer.allocate(size).put(key.limit(size)).flip();
+        }
+      }
+      return null;
+    }
+  }
+
+  /// The bytes that were read from the log.
+  long totalBytes() {
+    return totalBytes;
+  }
+}

@@ -1,0 +1,282 @@
+package io.millrace.queue.session;
+
+import static java.util.Objects.requireNonNull;
+/// One fetch of a share session: it looks for records in the session's partitions, and waits if
+/// there are none. Used by one task at a time, except for [#abandon].
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.queue.partition.Delivery;
+import io.millrace.queue.partition.Demand;
+import io.millrace.queue.partition.SharePartition;
+import io.millrace.queue.partition.Waiters;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+public final class ShareFetch {
+  /// The limits of a fetch.
+  ///
+  /// @param isExact whether `maxRecords` holds even within a batch (KIP-1206)
+  public record Limits(int maxRecords, boolean isExact, int minBytes, int maxBytes) {}
+
+  private final ShareSession session;
+  private final Limits limits;
+  private final Clock clock;
+  private final List<Source> sources = new ArrayList<>();
+  private final Map<SharePartitionKey, Delivery> results = new LinkedHashMap<>();
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition woken = lock.newCondition();
+
+  /// The sources to look at next.
+  @GuardedBy("lock")
+  private final Set<Source> changed = new LinkedHashSet<>();
+
+  private volatile boolean isAbandoned;
+  private boolean isPolled;
+  private long records;
+  private int bytes;
+
+  /// Whether the client must act on an error, and so gets its response at once.
+  private boolean isUrgent;
+
+  /// A partition of the fetch.
+  private final class Source implements Waiters.Waiter {
+    final Subscription subscription;
+    @Nullable SharePartition partition;
+
+    /// The version of the partition's waiters before the last look.
+    long seen;
+
+    boolean isRegistered;
+    int availableBytes;
+
+    Source(Subscription subscription) {
+      this.subscription = subscription;
+    }
+
+    @Override
+    public void wake() {
+      lock.lock();
+      try {
+        changed.add(this);
+        woken.signal();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /// @param authorization returns the error for a partition that the client may not read, or null
+  public ShareFetch(
+      ShareSession session,
+      Limits limits,
+      Function<SharePartitionKey, @Nullable Refusal> authorization,
+      Clock clock) {
+    this.session = session;
+    this.limits = limits;
+    this.clock = clock;
+    for (Subscription subscription :
+        limits.maxRecords > 0 ? session.nextOrder() : List.<Subscription>of()) {
+      Refusal denied = authorization.apply(subscription.key);
+      if (denied == null) {
+        sources.add(new Source(subscription));
+      } else {
+        fail(subscription.key, denied);
+      }
+    }
+  }
+
+  /// Looks at all partitions once. Returns whether the response is complete.
+  public boolean poll() {
+    look(sources, false);
+    isPolled = true;
+    return isComplete();
+  }
+
+  /// Waits until the response is complete or the deadline has passed.
+  public void await(Deadline deadline) throws InterruptedException {
+    try {
+      List<Source> seen = sources;
+      boolean isLast = isPolled ? isComplete() : poll();
+      while (!isLast && !isComplete()) {
+        seen.forEach(this::register);
+        seen = awaitChange(deadline);
+        isLast = clock.isPast(deadline);
+        look(isLast && limits.minBytes > 1 ? sources : seen, isLast);
+      }
+    } finally {
+      sources.forEach(this::unregister);
+    }
+    if (records == 0) {
+      sources.forEach(this::reportProblem);
+    }
+  }
+
+  private boolean isComplete() {
+    return records > 0 || isUrgent || limits.maxRecords <= 0 || isAbandoned || !session.isOpen();
+  }
+
+  private void look(List<Source> some, boolean isLast) {
+    if (isAbandoned) {
+      return;
+    }
+    List<Source> usable = new ArrayList<>(some.size());
+    for (Source source : some) {
+      if (prepare(source)) {
+        usable.add(source);
+      }
+    }
+    if (limits.minBytes > 1 && !isLast) {
+      usable.forEach(
+          source ->
+              source.availableBytes =
+                  requireNonNull(source.partition).availableBytes(limits.minBytes));
+      if (sources.stream().mapToLong(source -> source.availableBytes).sum() < limits.minBytes) {
+        usable.forEach(ShareFetch::passOn);
+        return;
+      }
+      usable = sources.stream().filter(source -> source.availableBytes > 0).toList();
+    }
+    usable.forEach(this::acquire);
+  }
+
+  /// Finds the partition of a source. Returns whether records may be acquired from it.
+  private boolean prepare(Source source) {
+    source.availableBytes = 0;
+    SharePartition before = source.partition;
+    if (before != null && source.isRegistered) {
+      before.waiters().remove(source);
+    }
+    source.isRegistered = false;
+    Refusal refusal = before == null ? null : before.checkLeader();
+    Subscription.Attempt attempt =
+        refusal == null ? source.subscription.attach() : new Subscription.Attempt(null, refusal);
+    Subscription.Attachment attachment = attempt.attachment();
+    refusal = attachment == null ? attempt.refusal() : attachment.partition().checkLeader();
+    if (attachment == null || refusal != null) {
+      source.partition = null;
+      fail(source.subscription.key, requireNonNull(refusal));
+      return false;
+    }
+    source.partition = attachment.partition();
+    source.seen = attachment.partition().waiters().version();
+    if (attachment.partition().isClosed()) {
+      source.wake();
+    } else if (!attachment.isChecked()) {
+      passOn(source);
+    }
+    return attachment.isChecked();
+  }
+
+  private void acquire(Source source) {
+    if (records >= limits.maxRecords || (bytes > 0 && bytes >= limits.maxBytes)) {
+      passOn(source);
+      return;
+    }
+    Demand demand =
+        new Demand(
+            session.memberId,
+            (int) (limits.maxRecords - records),
+            limits.isExact,
+            limits.maxBytes - bytes,
+            bytes == 0);
+    Delivery delivery = requireNonNull(source.partition).acquire(demand, session::isOpen);
+    Refusal failure = delivery.failure();
+    if (failure != null) {
+      fail(source.subscription.key, failure);
+    } else if (delivery.count() > 0) {
+      results.put(source.subscription.key, delivery);
+      records += delivery.count();
+      bytes += delivery.batches().sizeInBytes();
+    } else if (delivery.hasMore()) {
+      source.wake();
+    }
+    if (delivery.hasMore() || !session.isOpen()) {
+      passOn(source);
+    }
+  }
+
+  /// Lets another fetch look at a partition in which this one may have left records.
+  private static void passOn(Source source) {
+    SharePartition partition = source.partition;
+    if (partition != null) {
+      partition.waiters().wakeNext();
+    }
+  }
+
+  /// Clients fetch again at once after any error. Unless new metadata helps, the response therefore
+  /// waits as if there were no records.
+  private void fail(SharePartitionKey key, Refusal refusal) {
+    results.putIfAbsent(key, Delivery.failed(refusal));
+    isUrgent |=
+        refusal.error() != ErrorCode.UNKNOWN_SERVER_ERROR
+            && refusal.error() != ErrorCode.KAFKA_STORAGE_ERROR;
+  }
+
+  private void reportProblem(Source source) {
+    SharePartition partition = source.partition;
+    String problem = partition == null ? null : partition.problem();
+    if (problem != null) {
+      // Kafka's consumer logs this error and retries. Any other that fits would end it.
+      fail(source.subscription.key, new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, problem));
+    }
+  }
+
+  private void register(Source source) {
+    SharePartition partition = source.partition;
+    if (partition != null) {
+      source.isRegistered = true;
+      partition.waiters().add(source, source.seen);
+    }
+  }
+
+  private void unregister(Source source) {
+    SharePartition partition = source.partition;
+    if (partition != null && source.isRegistered && !partition.waiters().remove(source)) {
+      passOn(source);
+    }
+    source.isRegistered = false;
+  }
+
+  private List<Source> awaitChange(Deadline deadline) throws InterruptedException {
+    lock.lock();
+    try {
+      while (changed.isEmpty() && !isAbandoned && clock.await(lock, woken, deadline)) {
+        // a spurious wake-up
+      }
+      List<Source> found = List.copyOf(changed);
+      changed.clear();
+      return found;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Ends [#await] soon, because the connection is gone.
+  public void abandon() {
+    lock.lock();
+    try {
+      isAbandoned = true;
+      woken.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The partitions with records or errors. The receiver closes their batches.
+  public Map<SharePartitionKey, Delivery> results() {
+    return results;
+  }
+}

@@ -1,0 +1,4 @@
+package io.millrace.queue.window;
+
+/// Consecutive records that a fetch has locked.
+public record Acquired(long first, long last, short deliveryCount) {}
