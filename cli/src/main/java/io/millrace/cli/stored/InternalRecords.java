@@ -2,6 +2,7 @@ package io.millrace.cli.stored;
 
 import io.millrace.coordinator.RecordSchemas;
 import io.millrace.coordinator.group.GroupMachine;
+import io.millrace.coordinator.share.ShareStateMachine;
 import io.millrace.coordinator.transaction.TransactionMachine;
 import io.millrace.metadata.log.RecordFrame;
 import io.millrace.protocol.MalformedMessageException;
@@ -21,6 +22,7 @@ final class InternalRecords {
       return switch (topic) {
         case "__consumer_offsets" -> text(GroupMachine.SCHEMAS, key, value);
         case "__transaction_state" -> text(TransactionMachine.SCHEMAS, key, value);
+        case "__share_group_state" -> text(ShareStateMachine.SCHEMAS, key, value);
         case "__cluster_metadata" ->
             Optional.ofNullable(value)
                 .map(frame -> RecordFrame.unframe(frame.duplicate()).toString());

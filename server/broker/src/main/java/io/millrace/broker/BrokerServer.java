@@ -187,19 +187,22 @@ public final class BrokerServer {
       BrokerLifecycle self = lifecycle(node, controller, disks);
       closings.push(() -> closeUnder(self.lastEpoch(), directories));
       BrokerPeers peers = connectToBrokers(controller.metadata());
+      PartitionLocator locator = new PartitionLocator(partitions, metadata);
       coordinators =
           new CoordinatorsPart(
               node,
               controller,
               self,
-              new PartitionLocator(partitions, metadata),
+              locator,
               peers,
+              connectToBrokers(controller.metadata()),
               connectToBrokers(controller.metadata()));
       ReplicasPart replicas =
           new ReplicasPart(
               node, controller, self, peers, partitions, coordinators, connections.traffic());
       parts.add(replicas);
       parts.add(coordinators);
+      parts.add(new QueuesPart(node, metadata, locator, coordinators, replicas.producer(), peers));
       parts.add(new ClusterPart(node, controller));
       parts.add(new StreamsPart(coordinators, connections));
       parts.add(new TelemetryPart(node, controller));

@@ -3,6 +3,7 @@ package io.millrace.broker;
 import io.millrace.broker.api.Route;
 import io.millrace.broker.api.group.GroupRoutes;
 import io.millrace.broker.api.group.SeenPartitions;
+import io.millrace.broker.api.share.ShareRoutes;
 import io.millrace.broker.api.transaction.TransactionRoutes;
 import io.millrace.broker.config.Budgets;
 import io.millrace.broker.membership.BrokerLifecycle;
@@ -15,6 +16,9 @@ import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.replicas.ReplicaRoles;
 import io.millrace.broker.settings.BrokerSettings;
+import io.millrace.broker.shares.ShareLag;
+import io.millrace.broker.shares.ShareStateClient;
+import io.millrace.broker.shares.StateWorker;
 import io.millrace.broker.topics.StateTopics;
 import io.millrace.broker.topics.TopicRequests;
 import io.millrace.broker.transactions.ControllerProducerIds;
@@ -23,6 +27,7 @@ import io.millrace.broker.transactions.Transactions;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.group.context.GroupSettings;
+import io.millrace.coordinator.share.ShareStateMachine;
 import io.millrace.host.Host;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
@@ -32,11 +37,14 @@ import io.millrace.replication.LedPartition;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The group and transaction coordinators. Each owns the partitions of its internal topic that this
-/// broker leads.
+/// The group, transaction and share coordinators. Each owns the partitions of its internal topic
+/// that this broker leads.
 final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   private final Coordinator<GroupMachine> groups;
   private final Transactions transactions;
+  private final Coordinator<ShareStateMachine> shares;
+  private final ShareStateClient shareStates;
+  private final StateWorker shareWorker;
   private final List<Coordinator<?>> all;
   private final GroupMetrics metrics;
   private final List<Route<?>> routes = new ArrayList<>();
@@ -45,13 +53,15 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   /// @param partitions the partitions that this broker leads
   /// @param markers connections reserved for transaction markers. A quota throttles a whole
   ///   connection, so other requests on it could delay the markers
+  /// @param statePeers connections reserved for the state of share groups, for the same reason
   CoordinatorsPart(
       Node node,
       ControllerPart controller,
       BrokerLifecycle self,
       PartitionLocator partitions,
       PeerConnections peers,
-      PeerConnections markers) {
+      PeerConnections markers,
+      PeerConnections statePeers) {
     Host host = node.host();
     ClusterMetadata metadata = controller.metadata();
     groups =
@@ -74,13 +84,16 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
     transactions =
         new Transactions(
             host, node.settings(), metadata, partitions, groups, peers, markers, producerIds);
-    all = List.of(groups, transactions.coordinator());
-    Budgets budgets = node.config().node().budgets();
-    groups.budget().limitTo(BrokerKeys.GROUP_STATE_MAX_BYTES.name(), budgets.groupBytes());
-    transactions
-        .coordinator()
-        .budget()
-        .limitTo(BrokerKeys.TRANSACTION_STATE_MAX_BYTES.name(), budgets.transactionBytes());
+    shares =
+        new Coordinator<>(
+            host,
+            StateTopics.SHARE_STATE,
+            ShareStateMachine.SCHEMAS,
+            metadata,
+            context -> new ShareStateMachine(context, metadata));
+    shareStates = new ShareStateClient(shares, metadata, statePeers, host.clock(), node.settings());
+    all = List.of(groups, transactions.coordinator(), shares);
+    limitTo(node.config().node().budgets().coordinators());
     StateTopics topics =
         new StateTopics(
             new TopicRequests(controller.channel(), metadata, host.clock()),
@@ -90,9 +103,27 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
             host.clock());
     SeenPartitions seen =
         new SeenPartitions(controller.runtime()::isLeading, metadata, host.clock());
-    routes.add(GroupRoutes.findCoordinator(metadata, topics, groups, transactions.coordinator()));
-    routes.addAll(GroupRoutes.all(groups, host.entropy(), seen));
+    shareWorker = new StateWorker(host, groups, shareStates, topics);
+    routes.add(GroupRoutes.findCoordinator(metadata, topics, all));
+    routes.addAll(GroupRoutes.all(groups, host.entropy(), seen, shareWorker));
+    routes.addAll(
+        ShareRoutes.ofCoordinators(
+            groups,
+            shareStates,
+            shareWorker,
+            new ShareLag(partitions, metadata, peers, host.clock())));
     routes.addAll(TransactionRoutes.all(transactions, groups, producerIds, topics, seen));
+  }
+
+  private void limitTo(Budgets.Coordinators budgets) {
+    groups.budget().limitTo(BrokerKeys.GROUP_STATE_MAX_BYTES.name(), budgets.groupBytes());
+    transactions
+        .coordinator()
+        .budget()
+        .limitTo(BrokerKeys.TRANSACTION_STATE_MAX_BYTES.name(), budgets.transactionBytes());
+    shares
+        .budget()
+        .limitTo("half of " + BrokerKeys.SHARE_STATE_MAX_BYTES, budgets.shareBytes() / 2);
   }
 
   private static GroupSettings groupSettings(BrokerSettings settings, ClusterMetadata metadata) {
@@ -113,6 +144,14 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
     return groups;
   }
 
+  Coordinator<ShareStateMachine> shares() {
+    return shares;
+  }
+
+  ShareStateClient shareStates() {
+    return shareStates;
+  }
+
   Transactions transactions() {
     return transactions;
   }
@@ -125,7 +164,8 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   @Override
   public List<MetricSource> metrics() {
     return List.of(
-        metrics, new BudgetMetrics(groups.budget(), transactions.coordinator().budget()));
+        metrics,
+        new BudgetMetrics(groups.budget(), transactions.coordinator().budget(), shares.budget()));
   }
 
   @Override
@@ -160,6 +200,7 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   @Override
   public void close() {
     transactions.lostMarkers().close();
+    shareWorker.close();
     all.forEach(Coordinator::close);
   }
 }

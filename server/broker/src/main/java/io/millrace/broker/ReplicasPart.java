@@ -11,9 +11,7 @@ import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.metrics.ReplicaMetrics;
 import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.peer.BrokerPeers;
-import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.producer.ClusterProducer;
-import io.millrace.broker.producer.NodeProducer;
 import io.millrace.broker.replicas.ControllerIsrChanges;
 import io.millrace.broker.replicas.DataChecks;
 import io.millrace.broker.replicas.DirectoryAssignments;
@@ -25,8 +23,6 @@ import io.millrace.broker.replicas.ReplicaMoves;
 import io.millrace.broker.replicas.ReplicaRoles;
 import io.millrace.broker.replicas.Replication;
 import io.millrace.broker.replicas.UnopenedReview;
-import io.millrace.broker.request.ApiRegistry;
-import io.millrace.broker.request.OwnRequests;
 import io.millrace.broker.topics.TopicRequests;
 import io.millrace.host.Host;
 import io.millrace.metadata.ImageDelta;
@@ -55,7 +51,7 @@ final class ReplicasPart implements Part {
   private final FetchSessions sessions;
   private final ReplicaMetrics metrics;
 
-  private final NodeProducer producer;
+  private final ClusterProducer producer;
   private final List<Route<?>> routes = new ArrayList<>();
 
   /// @param self the registration of this broker
@@ -129,24 +125,11 @@ final class ReplicasPart implements Part {
             host,
             new TopicRequests(controller.channel(), metadata, host.clock()),
             metadata,
-            withSelf(node, routes, peers));
-  }
-
-  /// Handles requests to this broker in-process: a single node may be unable to authenticate to
-  /// itself.
-  private static PeerConnections withSelf(
-      Node node, List<Route<?>> routes, PeerConnections others) {
-    OwnRequests own =
-        new OwnRequests(
-            new ApiRegistry(Route.unguarded(routes)), node.config().network().interBroker());
-    return (broker, api, version, request, deadline) ->
-        broker == node.id()
-            ? own.answer(api, version, request)
-            : others.send(broker, api, version, request, deadline);
+            node.withSelf(routes, peers));
   }
 
   /// Produces the node's own records.
-  NodeProducer producer() {
+  ClusterProducer producer() {
     return producer;
   }
 

@@ -4,19 +4,16 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 
 /// How the heap and the file descriptors of a node are divided among the things that clients can
-/// create. The shares add up to about the whole heap. They are hardly ever all used, which leaves
-/// space for requests and for the garbage collector.
+/// create. The shares add up to more than the heap. They are hardly ever used together, which
+/// leaves space for requests and for the garbage collector.
 ///
-/// @param groupBytes `group.state.max.bytes`: consumer groups, their members and offsets
-/// @param transactionBytes `transaction.state.max.bytes`: transactional ids
 /// @param producerBytes `producer.state.max.bytes`: producer state in all partitions
 /// @param segmentBytes sealed segments
 /// @param partitions `max.partitions.per.broker`
 /// @param connectionBytes the heap for connections
 /// @param writeBufferBytes the memory outside the heap for records that wait for their segments
 public record Budgets(
-    long groupBytes,
-    long transactionBytes,
+    Coordinators coordinators,
     long producerBytes,
     long segmentBytes,
     int partitions,
@@ -34,6 +31,13 @@ public record Budgets(
   public static final int CONNECTION_BYTES = 8 << 10;
 
   public static final int TLS_CONNECTION_BYTES = 64 << 10;
+
+  /// The heap for groups and transactions.
+  ///
+  /// @param groupBytes `group.state.max.bytes`: groups, their members and offsets
+  /// @param transactionBytes `transaction.state.max.bytes`: transactional ids
+  /// @param shareBytes `share.state.max.bytes`: share sessions and unfinished records
+  public record Coordinators(long groupBytes, long transactionBytes, long shareBytes) {}
 
   /// The file descriptors of a node.
   ///
@@ -62,8 +66,10 @@ public record Budgets(
     long heap = machine.heapBytes();
     Descriptors descriptors = Descriptors.of(config, machine.descriptors());
     return new Budgets(
-        config.find(BrokerKeys.GROUP_STATE_MAX_BYTES).orElse(heap / 4),
-        config.find(BrokerKeys.TRANSACTION_STATE_MAX_BYTES).orElse(heap / 16),
+        new Coordinators(
+            config.find(BrokerKeys.GROUP_STATE_MAX_BYTES).orElse(heap / 4),
+            config.find(BrokerKeys.TRANSACTION_STATE_MAX_BYTES).orElse(heap / 16),
+            config.find(BrokerKeys.SHARE_STATE_MAX_BYTES).orElse(heap / 4)),
         config.find(BrokerKeys.PRODUCER_STATE_MAX_BYTES).orElse(heap / 8),
         heap / 8,
         config

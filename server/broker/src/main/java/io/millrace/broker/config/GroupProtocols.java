@@ -1,7 +1,6 @@
 package io.millrace.broker.config;
 
 import io.millrace.coordinator.group.assignor.Assignor;
-import io.millrace.coordinator.group.streams.task.StickyAssignor;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.ConfigKey;
 import java.util.List;
@@ -21,14 +20,6 @@ final class GroupProtocols {
         throw properties.invalidValue(
             ASSIGNORS,
             "names '%s', which is unknown: the assignors are uniform and range, and custom classes are not supported"
-                .formatted(name));
-      }
-    }
-    for (String name : properties.config().get(BrokerKeys.GROUP_STREAMS_ASSIGNORS)) {
-      if (!StickyAssignor.isNamed(name)) {
-        throw properties.invalidValue(
-            BrokerKeys.GROUP_STREAMS_ASSIGNORS,
-            "names '%s', which is unknown: the assignor is sticky, and custom classes are not supported"
                 .formatted(name));
       }
     }

@@ -66,7 +66,7 @@ public final class Backlogs {
   public record Position(TopicPartition partition, long offset) {}
 
   /// Returns the backlogs at these positions, omitting those whose leaders do not respond in time.
-  Map<Position, Backlog> of(Collection<Position> positions) throws InterruptedException {
+  public Map<Position, Backlog> of(Collection<Position> positions) throws InterruptedException {
     Map<Position, Backlog> found = new HashMap<>();
     Map<Integer, List<Position>> elsewhere = new TreeMap<>();
     for (Position position : positions) {

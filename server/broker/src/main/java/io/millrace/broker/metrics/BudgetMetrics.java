@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.function.ToLongFunction;
 
 /// How much of their [StateBudget]s the coordinators use, and what did not fit.
-public record BudgetMetrics(StateBudget groups, StateBudget transactions) implements MetricSource {
+public record BudgetMetrics(StateBudget groups, StateBudget transactions, StateBudget shares)
+    implements MetricSource {
   private static final String PREFIX = "millrace_coordinator_";
 
   @Override
@@ -14,7 +15,7 @@ public record BudgetMetrics(StateBudget groups, StateBudget transactions) implem
     write(page, StateBudget::usedBytes);
     page.gauge(
         PREFIX + "state_max_bytes",
-        "Limit of that: group.state.max.bytes or transaction.state.max.bytes.");
+        "Limit of that: group.state.max.bytes, transaction.state.max.bytes, or half of share.state.max.bytes.");
     write(page, StateBudget::limitBytes);
     page.counter(PREFIX + "refusals_total", "Requests that were refused because of the limit.");
     write(page, StateBudget::refusals);
@@ -27,5 +28,6 @@ public record BudgetMetrics(StateBudget groups, StateBudget transactions) implem
   private void write(Exposition page, ToLongFunction<StateBudget> value) throws IOException {
     page.sample(Labels.of("coordinator", "group"), value.applyAsLong(groups));
     page.sample(Labels.of("coordinator", "transaction"), value.applyAsLong(transactions));
+    page.sample(Labels.of("coordinator", "share"), value.applyAsLong(shares));
   }
 }

@@ -11,8 +11,10 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.ShareFetchResponse;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Objects;
 
 /// Counts and times the requests of one API.
 final class ObservedHandler<Q extends ApiMessage> implements HandlerDecorator<Q> {
@@ -57,6 +59,8 @@ final class ObservedHandler<Q extends ApiMessage> implements HandlerDecorator<Q>
           observer.times().noteAnswered(kind, begin, observer.clock().nanos());
           if (!isOfFollower && response instanceof FetchResponse fetched) {
             noteFetched(fetched);
+          } else if (response instanceof ShareFetchResponse shared) {
+            noteFetched(shared);
           }
           return response;
         });
@@ -74,6 +78,25 @@ final class ObservedHandler<Q extends ApiMessage> implements HandlerDecorator<Q>
         isRefused |= partition.errorCode() != ErrorCode.NONE.code();
       }
       observer.traffic().of(topic.topic(), topic.topicId()).noteFetched(bytes, isRefused);
+      all += bytes;
+      hasFailed |= isRefused;
+    }
+    observer.traffic().all().noteFetched(all, hasFailed);
+  }
+
+  private void noteFetched(ShareFetchResponse response) {
+    long all = 0;
+    boolean hasFailed = response.errorCode() != ErrorCode.NONE.code();
+    for (ShareFetchResponse.ShareFetchableTopicResponse topic : response.responses()) {
+      long bytes =
+          topic.partitions().stream()
+              .map(ShareFetchResponse.PartitionData::records)
+              .filter(Objects::nonNull)
+              .mapToLong(RecordData::sizeInBytes)
+              .sum();
+      boolean isRefused =
+          topic.partitions().stream().anyMatch(each -> each.errorCode() != ErrorCode.NONE.code());
+      observer.traffic().of("", topic.topicId()).noteFetched(bytes, isRefused);
       all += bytes;
       hasFailed |= isRefused;
     }

@@ -32,7 +32,12 @@ public record ClusterProducer(
   @Override
   public void produce(String name, ByteBuffer batch) throws IOException, InterruptedException {
     Topic topic = findOrCreate(name);
-    int index = Math.floorMod(host.entropy().nextLong(), topic.partitionCount());
+    produce(topic, Math.floorMod(host.entropy().nextLong(), topic.partitionCount()), batch);
+  }
+
+  /// Like [#produce(String, ByteBuffer)], for a given partition.
+  public void produce(Topic topic, int index, ByteBuffer batch)
+      throws IOException, InterruptedException {
     Partition partition = topic.partitions().get(index);
     if (partition == null || !partition.hasLeader()) {
       throw new IOException("partition " + index + " has no leader");
@@ -43,11 +48,13 @@ public record ClusterProducer(
                 partition.leader(),
                 ApiKey.PRODUCE,
                 VERSION,
-                request(name, index, batch),
+                request(topic.name(), index, batch),
                 host.clock().deadlineIn(TIMEOUT));
-    short error = response.responses().getFirst().partitionResponses().getFirst().errorCode();
-    if (error != ErrorCode.NONE.code()) {
-      throw new IOException(ErrorCode.forCode(error).toString());
+    var result = response.responses().getFirst().partitionResponses().getFirst();
+    if (result.errorCode() != ErrorCode.NONE.code()) {
+      String message = result.errorMessage();
+      throw new IOException(
+          ErrorCode.forCode(result.errorCode()) + (message == null ? "" : ": " + message));
     }
   }
 

@@ -11,10 +11,16 @@ import io.millrace.host.Deadline;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageWriter;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;
+import io.millrace.protocol.message.DeleteShareGroupStateRequest;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.InitializeShareGroupStateRequest;
 import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ReadShareGroupStateRequest;
+import io.millrace.protocol.message.ReadShareGroupStateSummaryRequest;
+import io.millrace.protocol.message.ShareFetchRequest;
 import io.millrace.protocol.message.ThrottleTimes;
+import io.millrace.protocol.message.WriteShareGroupStateRequest;
 import io.millrace.protocol.message.WriteTxnMarkersRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -106,7 +112,13 @@ final class MeteredRequest implements Usage {
   private boolean isOfBroker(ApiMessage request) {
     return switch (request) {
       case FetchRequest fetch -> Followers.idOf(fetch) >= 0;
-      case WriteTxnMarkersRequest _ -> true;
+      case WriteTxnMarkersRequest _,
+          InitializeShareGroupStateRequest _,
+          ReadShareGroupStateRequest _,
+          WriteShareGroupStateRequest _,
+          DeleteShareGroupStateRequest _,
+          ReadShareGroupStateSummaryRequest _ ->
+          true;
       case AddPartitionsToTxnRequest _ -> context.version() >= FIRST_ADD_PARTITIONS_OF_BROKERS;
       default -> false;
     };
@@ -119,7 +131,8 @@ final class MeteredRequest implements Usage {
       time = null;
       return Optional.empty();
     }
-    fetched = request instanceof FetchRequest ? meter(QuotaKey.CONSUMER_BYTE_RATE) : null;
+    boolean isFetch = request instanceof FetchRequest || request instanceof ShareFetchRequest;
+    fetched = isFetch ? meter(QuotaKey.CONSUMER_BYTE_RATE) : null;
     Duration wait = time == null ? Duration.ZERO : min(time.debt().minus(TOLERANCE), BRAKE);
     Optional<QuotaKey> key = keyWithTurns(request);
     Meter meter = key.isPresent() ? meter(key.get()) : null;

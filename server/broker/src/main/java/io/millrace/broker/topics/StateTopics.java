@@ -25,11 +25,13 @@ import org.slf4j.LoggerFactory;
 
 /// Creates the topics in which coordinators keep their state, when they are first needed.
 ///
-/// These topics are compacted. Their durability mode is `fsync` whatever the broker's default is,
-/// so that an acknowledged commit survives.
+/// These topics are compacted, except for the state of share groups, whose coordinator prunes it.
+/// Their durability mode is `fsync` whatever the broker's default is, so that an acknowledged
+/// commit survives.
 public final class StateTopics {
   public static final String OFFSETS = "__consumer_offsets";
   public static final String TRANSACTIONS = "__transaction_state";
+  public static final String SHARE_STATE = "__share_group_state";
 
   private static final Logger LOG = LoggerFactory.getLogger(StateTopics.class);
 
@@ -55,7 +57,13 @@ public final class StateTopics {
               BrokerKeys.TRANSACTION_STATE_LOG_NUM_PARTITIONS,
               BrokerKeys.TRANSACTION_STATE_LOG_REPLICATION_FACTOR,
               BrokerKeys.TRANSACTION_STATE_LOG_SEGMENT_BYTES,
-              Optional.of(BrokerKeys.TRANSACTION_STATE_LOG_MIN_ISR)));
+              Optional.of(BrokerKeys.TRANSACTION_STATE_LOG_MIN_ISR)),
+          SHARE_STATE,
+          new Shape(
+              BrokerKeys.SHARE_COORDINATOR_STATE_TOPIC_NUM_PARTITIONS,
+              BrokerKeys.SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR,
+              BrokerKeys.SHARE_COORDINATOR_STATE_TOPIC_SEGMENT_BYTES,
+              Optional.of(BrokerKeys.SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR)));
 
   /// The smallest `segment.bytes` that a topic accepts. The settings of a broker allow smaller
   /// values, which must not prevent these topics.
@@ -128,7 +136,14 @@ public final class StateTopics {
             least ->
                 settings.add(
                     setting(TopicKeys.MIN_INSYNC_REPLICAS, String.valueOf(config.get(least)))));
-    settings.add(setting(TopicKeys.CLEANUP_POLICY, "compact"));
+    if (topic.equals(SHARE_STATE)) {
+      settings.add(setting(TopicKeys.CLEANUP_POLICY, "delete"));
+      settings.add(setting(TopicKeys.RETENTION_MS, "-1"));
+      settings.add(setting(TopicKeys.RETENTION_BYTES, "-1"));
+      settings.add(setting(TopicKeys.RETENTION_EARLY, "false"));
+    } else {
+      settings.add(setting(TopicKeys.CLEANUP_POLICY, "compact"));
+    }
     settings.add(setting(TopicKeys.COMPRESSION_TYPE, "producer"));
     settings.add(setting(TopicKeys.DURABILITY, "fsync"));
     int segmentBytes = Math.max(config.get(shape.segmentBytes()), MIN_SEGMENT_BYTES);

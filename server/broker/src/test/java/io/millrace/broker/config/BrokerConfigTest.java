@@ -48,15 +48,6 @@ final class BrokerConfigTest {
   }
 
   @Test
-  void streamsGroupsHaveNoCustomAssignor() {
-    config(
-        "group.streams.assignors=org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor");
-    assertThatThrownBy(() -> config("group.streams.assignors=sticky,com.example.Own"))
-        .isInstanceOf(InvalidConfigException.class)
-        .hasMessageContainingAll("com.example.Own", "custom classes are not supported");
-  }
-
-  @Test
   void kafkasOwnSampleFileIsUnderstood() {
     BrokerConfig config =
         config(

@@ -4,6 +4,7 @@ import io.millrace.broker.api.GatheredReply;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
+import io.millrace.broker.shares.StateWorker;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupMachine;
@@ -15,15 +16,18 @@ import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 
-/// Deletes groups without members, and their offsets (KIP-229).
+/// Deletes groups without members, and their offsets or share state (KIP-229).
 ///
 /// Versions: 1 is as 0; 2 is the first flexible one; 3 adds error messages.
 public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest> {
   private final Coordinator<GroupMachine> groups;
+  private final StateWorker shares;
 
-  public DeleteGroupsHandler(Coordinator<GroupMachine> groups) {
+  public DeleteGroupsHandler(Coordinator<GroupMachine> groups, StateWorker shares) {
     this.groups = groups;
+    this.shares = shares;
   }
 
   @Override
@@ -36,8 +40,14 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
       throws InterruptedException {
     List<String> names = List.copyOf(new LinkedHashSet<>(request.groupsNames()));
     GatheredReply<ErrorCode> gathered = new GatheredReply<>();
+    Map<String, ErrorCode> failures = shares.deleteAll(names);
     for (String name : names) {
-      gathered.ask(() -> groups.submit(name, new GroupCommand.Delete(name)), error -> error);
+      ErrorCode failure = failures.get(name);
+      if (failure == null) {
+        gathered.ask(() -> groups.submit(name, new GroupCommand.Delete(name)), error -> error);
+      } else {
+        gathered.add(failure);
+      }
     }
     return gathered.reply(
         errors -> {

@@ -7,6 +7,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.broker.topics.StateTopics;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
+import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
@@ -20,31 +21,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the broker that coordinates a group or a transactional id: the leader of the internal
-/// topic's partition for that key. Creates the topic when it is first needed.
+/// Finds the broker that coordinates a group, a transactional id or a share partition: the leader
+/// of the internal topic's partition for that key. Creates the topic when it is first needed.
 ///
 /// Versions: 1 adds transactional ids; 3 is the first flexible one; 4 asks for several keys
-/// (KIP-699); 5 adds TRANSACTION_ABORTABLE; 6 asks for keys of share groups, which are not
-/// supported.
+/// (KIP-699); 5 adds TRANSACTION_ABORTABLE; 6 adds share partitions (KIP-932).
 public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequest> {
-  private static final byte GROUP = 0;
-  private static final byte TRANSACTION = 1;
+  static final byte TRANSACTION = 1;
+  static final byte SHARE = 2;
+  private static final short FIRST_VERSION_WITH_SHARES = 6;
   private static final short FIRST_VERSION_WITH_KEYS = 4;
 
   private final ClusterMetadata metadata;
   private final StateTopics topics;
-  private final Coordinator<?> groups;
-  private final Coordinator<?> transactions;
+  private final List<Coordinator<?>> coordinators;
 
+  /// @param coordinators in the order of the key types: groups, transactions, share partitions
   public FindCoordinatorHandler(
-      ClusterMetadata metadata,
-      StateTopics topics,
-      Coordinator<?> groups,
-      Coordinator<?> transactions) {
+      ClusterMetadata metadata, StateTopics topics, List<Coordinator<?>> coordinators) {
     this.metadata = metadata;
     this.topics = topics;
-    this.groups = groups;
-    this.transactions = transactions;
+    this.coordinators = coordinators;
   }
 
   @Override
@@ -76,14 +73,16 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
 
   private FindCoordinatorResponse.Coordinator find(String key, byte type, RequestContext context)
       throws InterruptedException {
-    Coordinator<?> coordinator;
-    switch (type) {
-      case GROUP -> coordinator = groups;
-      case TRANSACTION -> coordinator = transactions;
-      default -> {
-        return failed(key, ErrorCode.INVALID_REQUEST, "there are no coordinators of type " + type);
-      }
+    if (type < 0
+        || type > SHARE
+        || (type == SHARE && context.version() < FIRST_VERSION_WITH_SHARES)) {
+      return failed(key, ErrorCode.INVALID_REQUEST, "there are no coordinators of type " + type);
     }
+    if (type == SHARE && SharePartitionKey.parse(key).isEmpty()) {
+      return failed(
+          key, ErrorCode.INVALID_REQUEST, "the key must have the form group:topicId:partition");
+    }
+    Coordinator<?> coordinator = coordinators.get(type);
     if (key.isEmpty() && type == TRANSACTION) {
       return failed(key, ErrorCode.INVALID_REQUEST, "a transactional id must not be empty");
     }

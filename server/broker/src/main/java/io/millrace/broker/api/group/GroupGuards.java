@@ -42,7 +42,6 @@ record GroupGuards(TopicIds ids) {
   private static final short TOPIC_ERROR = ErrorCode.TOPIC_AUTHORIZATION_FAILED.code();
   private static final short FIRST_FETCH_OF_GROUPS = 8;
   private static final short FIRST_FIND_WITH_KEYS = 4;
-  private static final byte TRANSACTION_KEY = 1;
 
   /// Members need READ on their group.
   static <Q extends ApiMessage> Guard<Q> member(Function<Q, String> group) {
@@ -372,17 +371,24 @@ record GroupGuards(TopicIds ids) {
   static Reply findCoordinator(Guard.Call<FindCoordinatorRequest> asked)
       throws IOException, InterruptedException {
     FindCoordinatorRequest request = asked.request();
-    boolean isTransaction = request.keyType() == TRANSACTION_KEY;
-    ErrorCode error = isTransaction ? ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : ERROR;
+    boolean isTransaction = request.keyType() == FindCoordinatorHandler.TRANSACTION;
+    boolean isShare = request.keyType() == FindCoordinatorHandler.SHARE;
+    ErrorCode error =
+        isShare
+            ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+            : isTransaction ? ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : ERROR;
     Split<String> keys =
         Split.of(
             asked.version() < FIRST_FIND_WITH_KEYS
                 ? List.of(request.key())
                 : request.coordinatorKeys(),
             key ->
-                asked
-                    .rights()
-                    .authorize(Operation.DESCRIBE, isTransaction ? TRANSACTIONAL_ID : GROUP, key));
+                isShare
+                    ? asked.rights().authorizeOnCluster(Operation.CLUSTER_ACTION)
+                    : asked
+                        .rights()
+                        .authorize(
+                            Operation.DESCRIBE, isTransaction ? TRANSACTIONAL_ID : GROUP, key));
     if (asked.version() < FIRST_FIND_WITH_KEYS) {
       return keys.isWhole() ? asked.pass() : asked.refuse(error);
     }

@@ -4,10 +4,10 @@ import io.millrace.broker.access.Operation;
 import io.millrace.broker.api.Route;
 import io.millrace.broker.api.TopicIds;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.shares.StateWorker;
 import io.millrace.broker.topics.StateTopics;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
-import io.millrace.coordinator.transaction.TransactionMachine;
 import io.millrace.host.Entropy;
 import io.millrace.protocol.message.GroupHistoryRequest;
 import io.millrace.protocol.message.HeartbeatRequest;
@@ -19,18 +19,18 @@ import java.util.List;
 public final class GroupRoutes {
   private GroupRoutes() {}
 
+  /// @param coordinators of groups, transactions and share partitions, in this order
   public static Route<?> findCoordinator(
-      ClusterMetadata metadata,
-      StateTopics topics,
-      Coordinator<GroupMachine> groups,
-      Coordinator<TransactionMachine> transactions) {
+      ClusterMetadata metadata, StateTopics topics, List<Coordinator<?>> coordinators) {
     return new Route<>(
-        new FindCoordinatorHandler(metadata, topics, groups, transactions),
-        GroupGuards::findCoordinator);
+        new FindCoordinatorHandler(metadata, topics, coordinators), GroupGuards::findCoordinator);
   }
 
   public static List<Route<?>> all(
-      Coordinator<GroupMachine> groups, Entropy entropy, SeenPartitions partitions) {
+      Coordinator<GroupMachine> groups,
+      Entropy entropy,
+      SeenPartitions partitions,
+      StateWorker shares) {
     GroupGuards guards = new GroupGuards(new TopicIds(partitions.metadata()));
     return List.of(
         new Route<>(new JoinGroupHandler(groups, entropy), GroupGuards::join),
@@ -42,7 +42,7 @@ public final class GroupRoutes {
             new GroupHistoryHandler(groups),
             GroupGuards.group(Operation.DESCRIBE, GroupHistoryRequest::groupId)),
         new Route<>(new ListGroupsHandler(groups), GroupGuards::list),
-        new Route<>(new DeleteGroupsHandler(groups), GroupGuards::delete),
+        new Route<>(new DeleteGroupsHandler(groups, shares), GroupGuards::delete),
         new Route<>(
             new ConsumerGroupHeartbeatHandler(groups, entropy), GroupGuards::consumerHeartbeat),
         new Route<>(new ConsumerGroupDescribeHandler(groups), GroupGuards::describeConsumers),
