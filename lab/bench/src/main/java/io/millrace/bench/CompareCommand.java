@@ -43,6 +43,8 @@ final class CompareCommand implements Callable<Integer> {
     OFFSETS,
     TRANSACTIONS,
     IDLE_GROUPS,
+    QUEUE,
+    SCHEDULED,
     CLIENTS,
     HANDLERS,
     FAILOVER,
@@ -278,6 +280,14 @@ final class CompareCommand implements Callable<Integer> {
     };
   }
 
+  private static Job onlyMillrace(Job job) {
+    return (kind, folder, recorder) -> {
+      if (kind.isMillrace()) {
+        job.run(kind, folder, recorder);
+      }
+    };
+  }
+
   private Job clustered(ClusterPart part) {
     return (kind, folder, recorder) -> {
       try (var cluster = kind.createCluster(checkoutOf(kind), folder, part.settings())) {
@@ -300,6 +310,8 @@ final class CompareCommand implements Callable<Integer> {
       case COMPACTION -> alone(new CompactionPart(size / 2));
       case GROUPS -> alone(new GroupsPart(repository, members));
       case COMMITS -> alone(new CommitsPart(warmUp, measured));
+      case QUEUE -> alone(new QueuePart());
+      case SCHEDULED -> onlyMillrace(alone(new ScheduledPart()));
       case OFFSETS -> alone(new OffsetsPart(offsetCommits));
       case TRANSACTIONS -> alone(new TransactionsPart(repository, warmUp, measured));
       case CLIENTS -> alone(new ClientsPart(warmUp));

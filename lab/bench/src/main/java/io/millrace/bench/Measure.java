@@ -50,6 +50,13 @@ public enum Measure {
   TRANSACTIONS_P99("Commit of a transaction: p99", "ms", 2, "≤ Kafka"),
   IDLE_GROUPS_RESIDENT("10,000 idle groups of one member: resident (RSS)", "MB", 0, ""),
   IDLE_GROUPS_CORES("10,000 idle groups: broker cores busy", "cores", 3, ""),
+  QUEUE_FEW_RECORDS("Share group of 4 on one partition: acknowledged", "records/s", 0, "≥ Kafka"),
+  QUEUE_FEW_CPU("Share group of 4: broker CPU per record", "µs", 2, "< Kafka"),
+  QUEUE_MANY_RECORDS("Share group of 64 on one partition: acknowledged", "records/s", 0, "≥ Kafka"),
+  QUEUE_MANY_CPU("Share group of 64: broker CPU per record", "µs", 2, "< Kafka"),
+  SCHEDULED_P50("1,000,000 scheduled records: lateness, p50", "ms", 0, ""),
+  SCHEDULED_P99("1,000,000 scheduled records: lateness, p99", "ms", 0, "≤ 1,000 ms"),
+  SCHEDULED_RESIDENT("1,000,000 scheduled records: resident (RSS)", "MB", 0, ""),
   OWN_START(
       "Millrace's client: main to first acknowledged record", "ms", 0, "≤ 0.3 × Kafka's client"),
   OWN_SMALL("Millrace's client: 100 B, throughput", "records/s", 0, "≥ Kafka's client"),

@@ -177,6 +177,21 @@ final class ValidRequests {
               .subscribedTopicNames(List.of(topic))
               .topicPartitions(List.of())
               .build();
+      case SHARE_GROUP_HEARTBEAT,
+          SHARE_GROUP_DESCRIBE,
+          SHARE_FETCH,
+          SHARE_ACKNOWLEDGE,
+          DESCRIBE_SHARE_GROUP_OFFSETS,
+          ALTER_SHARE_GROUP_OFFSETS,
+          DELETE_SHARE_GROUP_OFFSETS,
+          INITIALIZE_SHARE_GROUP_STATE,
+          READ_SHARE_GROUP_STATE,
+          WRITE_SHARE_GROUP_STATE,
+          DELETE_SHARE_GROUP_STATE,
+          READ_SHARE_GROUP_STATE_SUMMARY,
+          DESCRIBE_QUEUE,
+          REDRIVE_RECORDS ->
+          new ShareSamples("sharers-of-" + topic, topic, id).request(api);
       case STREAMS_GROUP_HEARTBEAT -> StreamsSamples.join("streams-of-" + topic, topic);
       case STREAMS_GROUP_DESCRIBE -> StreamsSamples.describe("streams-of-" + topic, version);
       case CONSUMER_GROUP_DESCRIBE ->

@@ -86,12 +86,6 @@ public final class OffsetSet {
     return ranges.isEmpty() ? Long.MAX_VALUE : ranges.firstKey();
   }
 
-  /// The highest offset; -1 if the set is empty.
-  public long last() {
-    Map.Entry<Long, Long> range = ranges.lastEntry();
-    return range == null ? -1 : range.getValue();
-  }
-
   /// Visits the offsets between `first` and `last`. The visitor must not change this set.
   public void forEach(long first, long last, Visitor visitor) {
     if (first > last) {

@@ -15,6 +15,8 @@ import io.millrace.coordinator.group.context.GroupPart;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Rebalances.Reason;
 import io.millrace.coordinator.group.offset.OffsetTimeout;
+import io.millrace.coordinator.group.share.ShareTimeout;
+import io.millrace.coordinator.group.share.StateWork;
 import io.millrace.coordinator.group.streams.StreamsShard;
 import io.millrace.coordinator.group.streams.StreamsTimeout;
 import io.millrace.coordinator.group.streams.task.TaskAssignment;
@@ -28,6 +30,7 @@ import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetDeleteRequest;
 import io.millrace.protocol.message.OffsetFetchRequest;
+import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatResponse;
 import io.millrace.protocol.message.SyncGroupRequest;
@@ -101,6 +104,8 @@ class RefusedCommandTest {
       streams(StreamsShard.beat("a", assignedTasks.memberEpoch()).groupId("tasks"));
       streams(joinStreams("c").groupId("tasks"));
       streams(joinStreams("a").groupId("delayed"));
+      shard.ask(share("sharing", "a", 0));
+      shard.ask(new ShareCommand.BeginAlter("idle", List.of(ClassicShard.TOPIC)));
     }
 
     /// Comes first, because it lets time pass.
@@ -158,6 +163,8 @@ class RefusedCommandTest {
       seen.add(heartbeatOf("preparing", preparing));
       seen.add(streams(StreamsShard.beat("b", 3).groupId("tasks")));
       seen.add(streams(StreamsShard.beat("a", 1).groupId("delayed")));
+      seen.add(shard.ask(share("sharing", "a", 2)));
+      seen.add(shard.ask(share("new", "a", 0)));
       sync("completing", completing, 1);
       waiting.add(join("stable", "c"));
       waiting.add(join("preparing", "a"));
@@ -441,6 +448,49 @@ class RefusedCommandTest {
         });
   }
 
+  private static ShareCommand.Heartbeat share(String group, String member, int epoch) {
+    return new ShareCommand.Heartbeat(
+        ShareGroupHeartbeatRequest.builder()
+            .groupId(group)
+            .memberId(member)
+            .memberEpoch(epoch)
+            .subscribedTopicNames(List.of(ClassicShard.TOPIC))
+            .build(),
+        new Caller((short) 1, "client", "/127.0.0.1", ""));
+  }
+
+  private static Example shareTimeout(ShareTimeout timeout) {
+    return _ -> command((machine, now) -> machine.shares.onTimeout(timeout, now));
+  }
+
+  static {
+    example(
+        ShareCommand.Heartbeat.class,
+        _ -> share("new", "x", 0),
+        _ -> share("sharing", "b", 0),
+        _ -> share("sharing", "a", -1));
+    example(ShareCommand.Describe.class, _ -> new ShareCommand.Describe("sharing"));
+    example(ShareCommand.ListPartitions.class, _ -> new ShareCommand.ListPartitions("sharing"));
+    example(
+        ShareCommand.BeginAlter.class,
+        _ -> new ShareCommand.BeginAlter("new", List.of(ClassicShard.TOPIC)));
+    example(ShareCommand.BeginDelete.class, _ -> new ShareCommand.BeginDelete("idle", null));
+    example(
+        ShareCommand.Finish.class,
+        _ -> new ShareCommand.Finish(new StateWork("sharing", 2, Map.of(), Map.of()), false));
+    example(ShareTimeout.Session.class, shareTimeout(new ShareTimeout.Session("sharing", "a")));
+    example(ShareTimeout.Review.class, shareTimeout(new ShareTimeout.Review("idle")));
+    example(
+        ShareTimeout.Computed.class,
+        s -> {
+          s.shard.advance(Duration.ofSeconds(1));
+          s.cluster.maxCommandSteps = 0;
+          s.shard.finishComputations();
+          s.shard.ask(share("sharing", "b", 0));
+          return s.shard.computed();
+        });
+  }
+
   private static GroupCommand.Sync sync(String group, String member) {
     return new GroupCommand.Sync(Situation.syncing(group, member, 1), (short) 5);
   }
@@ -454,6 +504,7 @@ class RefusedCommandTest {
   private static Set<Class<?>> kinds() {
     Set<Class<?>> kinds = new LinkedHashSet<>(List.of(GroupCommand.class.getPermittedSubclasses()));
     kinds.addAll(List.of(StreamsCommand.class.getPermittedSubclasses()));
+    kinds.addAll(List.of(ShareCommand.class.getPermittedSubclasses()));
     for (Field field : GroupMachine.class.getDeclaredFields()) {
       for (Type type : field.getType().getGenericInterfaces()) {
         if (type instanceof ParameterizedType part

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /// types, defaults, and which of a list of sample values are accepted.
 class ConfigDriftTest {
   /// Defaults that differ on purpose: a broker starts without any settings, on the loopback
-  /// interface only, and a broker that died is noticed soon.
+  /// interface only, a broker that died is noticed soon, and dead letters are copies.
   private static final Map<String, String> OWN_DEFAULTS =
       Map.of(
           "broker.heartbeat.interval.ms", "400",
@@ -33,7 +33,12 @@ class ConfigDriftTest {
           "controller.listener.names", "CONTROLLER",
           "socket.listen.backlog.size", "1024",
           "listeners", "PLAINTEXT://127.0.0.1:9092",
-          "log.dir", "millrace-data");
+          "log.dir", "millrace-data",
+          "errors.deadletterqueue.copy.record.enable", "true");
+
+  /// Kafka allows a record at most 25 deliveries, and by default 10.
+  private static final List<String> WIDER =
+      List.of("group.share.delivery.count.limit", "group.share.max.delivery.count.limit");
 
   private static final List<String> SAMPLES =
       List.of(
@@ -169,7 +174,10 @@ class ConfigDriftTest {
           for (String sample : SAMPLES) {
             String theirs = accepted(name, key, sample);
             String ours = accepted(table.get(name), sample);
-            if (theirs.isEmpty() != ours.isEmpty() && !(sample.equals(",") && isThrottle(name))) {
+            boolean isWider = WIDER.contains(name) && ours.isEmpty();
+            if (theirs.isEmpty() != ours.isEmpty()
+                && !isWider
+                && !(sample.equals(",") && isThrottle(name))) {
               differences.add(
                   name + "='" + sample + "': Kafka [" + theirs + "], Millrace [" + ours + "]");
             }
@@ -206,7 +214,9 @@ class ConfigDriftTest {
   }
 
   private static String defaultOf(ConfigDef.ConfigKey key) {
-    if (OWN_DEFAULTS.containsKey(key.name)) {
+    if (key.name.equals(WIDER.getLast())) {
+      return "10000";
+    } else if (OWN_DEFAULTS.containsKey(key.name)) {
       return OWN_DEFAULTS.get(key.name);
     }
     return key.hasDefault() && key.defaultValue != null

@@ -50,10 +50,13 @@ final class Dispenser {
     BatchReader reader = new BatchReader(log, end);
     // Batches must ascend in a response.
     long from = 0;
+    long charged = window.heapBytes();
     while (acquisition.room() > 0) {
       long ready = window.nextReady(from);
       boolean readsOn =
-          window.nextUnread() < Math.min(ready, end) && window.hasRoom() && !lacksMemory();
+          window.nextUnread() < Math.min(ready, end)
+              && window.hasRoom()
+              && !lacksMemory(window.heapBytes() - charged);
       if (!readsOn && ready >= end) {
         return window.nextReady(0) < end;
       } else if (reader.totalBytes() > MAX_READ_BYTES && (readsOn || acquisition.count() > 0)) {
@@ -80,8 +83,10 @@ final class Dispenser {
   }
 
   /// Whether the broker's limit keeps this window from growing.
-  boolean lacksMemory() {
-    return !memory.hasRoomForLargeWindows()
+  ///
+  /// @param growth what the window has gained since its memory was last charged
+  boolean lacksMemory(long growth) {
+    return !memory.hasRoomForLargeWindows(growth)
         && window.heapBytes() > SMALL_WINDOW_BYTES
         && !window.isStarved();
   }

@@ -24,8 +24,8 @@ public final class QueueMemory {
 
   /// Whether large windows may grow. They leave a quarter to everything else, so that one group
   /// with many waiting records does not stop the others.
-  boolean hasRoomForLargeWindows() {
-    return usedBytes.get() < limitBytes - limitBytes / 4;
+  boolean hasRoomForLargeWindows(long unchargedBytes) {
+    return usedBytes.get() + unchargedBytes < limitBytes - limitBytes / 4;
   }
 
   /// Whether even the smallest responses must wait until others have been sent.

@@ -374,7 +374,7 @@ public final class SharePartition {
     return withWindow(
         (window, now) -> {
           WindowStatus status = window.status(end, findsBlocker, now);
-          boolean lacksMemory = status.unread() > 0 && source != null && source.lacksMemory();
+          boolean lacksMemory = status.unread() > 0 && source != null && source.lacksMemory(0);
           String problem = state.problem();
           return Optional.of(
               new QueueStatus(

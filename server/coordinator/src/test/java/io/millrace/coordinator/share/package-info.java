@@ -1,0 +1,5 @@
+/// Tests of the share coordinator.
+@NullMarked
+package io.millrace.coordinator.share;
+
+import org.jspecify.annotations.NullMarked;
