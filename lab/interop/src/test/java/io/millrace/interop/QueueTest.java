@@ -21,12 +21,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.config.ConfigResource;
-/// What Millrace adds to share groups, with Kafka's unmodified clients.
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// What Millrace adds to share groups, with Kafka's unmodified clients.
 final class QueueTest {
   @RegisterExtension static final BrokerProcessExtension BROKER = ShareQueue.broker();
 

@@ -20,12 +20,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
-/// Share groups as Kafka has them: every test passes with `-Dinterop.broker=kafka` too. Numbers
-// refer
-/// to the pull requests of apache/kafka that fixed such a case.
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/// Share groups as Kafka has them: every test passes with `-Dinterop.broker=kafka` too. Numbers
+/// refer to the pull requests of apache/kafka that fixed such a case.
 final class ShareGroupTest {
   private static final String TOOL = "org.apache.kafka.tools.consumer.group.ShareGroupCommand";
   private static final String NOT_HELD = "INVALID_RECORD_STATE";

@@ -1,7 +1,6 @@
 package io.millrace.interop;
 
 import static java.util.Objects.requireNonNull;
-/// A topic and a share group of the same name that starts at its beginning, for one test.
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
+/// A topic and a share group of the same name that starts at its beginning, for one test.
 record ShareQueue(KafkaClients clients, String name, String group) {
   /// Broker settings that spare tests from waiting.
   static BrokerProcessExtension broker() {

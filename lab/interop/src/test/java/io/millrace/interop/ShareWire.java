@@ -13,10 +13,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
-/// A member of a share group that sends single requests with Kafka's message classes, on a
-// connection
-/// of its own. Results are text: `0-4x1 7x2` are acquired offsets with their delivery counts, and
-/// anything else is the name of an error.
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
@@ -32,6 +28,9 @@ import org.apache.kafka.common.requests.ShareFetchRequest;
 import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 
+/// A member of a share group that sends single requests with Kafka's message classes, on a
+/// connection of its own. Results are text: `0-4x1 7x2` are acquired offsets with their delivery
+/// counts, and anything else is the name of an error.
 final class ShareWire implements AutoCloseable {
   static final byte ACCEPT = 1;
   static final byte RELEASE = 2;
@@ -111,7 +110,12 @@ final class ShareWire implements AutoCloseable {
   /// Fetches until there are records or an error.
   String fetch() throws Exception {
     String[] result = {""};
-    KafkaClients.await("there are records", () -> !(result[0] = fetchOnce()).isEmpty());
+    KafkaClients.await(
+        "there are records",
+        () -> {
+          result[0] = fetchOnce();
+          return !result[0].isEmpty();
+        });
     return result[0];
   }
 
@@ -136,7 +140,7 @@ final class ShareWire implements AutoCloseable {
     if (names) {
       var topic = new ShareFetchRequestData.FetchTopic().setTopicId(topicId());
       assignment
-          .get(topicId())
+          .getOrDefault(topicId(), List.of())
           .forEach(
               index ->
                   topic

@@ -31,9 +31,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
-/// The APIs of share groups with ACLs, quotas and limits. Members on PLAINTEXT are ANONYMOUS, and
-// may
-/// do everything that no ACL denies.
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -51,6 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/// The APIs of share groups with ACLs, quotas and limits. Members on PLAINTEXT are ANONYMOUS, and
+/// may do everything that no ACL denies.
 @Timeout(120)
 final class ShareGroupWireTest {
   private static final int ACCEPT = 1;

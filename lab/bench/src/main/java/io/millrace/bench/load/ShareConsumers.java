@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-/// Kafka's share consumers, each on a thread of its own, which accept all records of a topic.
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -17,6 +16,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
+/// Kafka's share consumers, each on a thread of its own, which accept all records of a topic.
 public final class ShareConsumers implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 

@@ -39,11 +39,12 @@ final class RecordRules {
 
   /// Checks one record. Returns false if no further record has to be checked.
   boolean check(RecordScanner record, long baseTimestamp) {
+    String undeliverable =
+        record.deliverAtMs() == QueueHeaders.NO_TIME ? null : whyUndeliverable(record);
     if (keysRequired && !record.hasKey()) {
       bad.add(new BadRecord(record.index(), "it has no key, which a compacted topic requires"));
-    } else if (record.deliverAtMs() != QueueHeaders.NO_TIME
-        && whyUndeliverable(record) instanceof String reason) {
-      bad.add(new BadRecord(record.index(), reason));
+    } else if (undeliverable != null) {
+      bad.add(new BadRecord(record.index(), undeliverable));
     } else if (keepsTimestamps) {
       checkTimestamp(record, baseTimestamp);
     }

@@ -11,14 +11,13 @@ import io.millrace.metadata.config.GroupKeys;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
-/// Writes dead letters to the topics that allow it (KIP-1191). No ACL applies, because the topic
-// has
-/// agreed by its setting.
 import io.millrace.queue.partition.DeadLetterSink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
+/// Writes dead letters to the topics that allow it (KIP-1191). No ACL applies, because the topic
+/// has agreed by its setting.
 public record ClusterDeadLetters(ClusterProducer producer, BrokerSettings settings)
     implements DeadLetterSink {
   /// The room that a new topic leaves for the headers of a dead letter.

@@ -1,9 +1,6 @@
 package io.millrace.broker.shares;
 
 import io.millrace.broker.metrics.Backlog;
-/// The lag of share partitions: the offsets that are not finished (KIP-1226).
-///
-/// @param peers reaches the leaders of other partitions
 import io.millrace.broker.metrics.Backlogs;
 import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.replicas.PartitionLocator;
@@ -18,6 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
+/// The lag of share partitions: the offsets that are not finished (KIP-1226).
+///
+/// @param peers reaches the leaders of other partitions
 public record ShareLag(
     PartitionLocator partitions, CommittedMetadata metadata, PeerConnections peers, Clock clock) {
   /// Returns the lag for each state with a start offset whose partition leader responds.

@@ -3,7 +3,6 @@ package io.millrace.broker.shares;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateCommand;
 import io.millrace.coordinator.share.ShareStateCommand.Delete;
-/// Converts between [ShareStateCommand]s and the requests of the share coordinator's APIs.
 import io.millrace.coordinator.share.ShareStateCommand.Initialize;
 import io.millrace.coordinator.share.ShareStateCommand.Read;
 import io.millrace.coordinator.share.ShareStateCommand.Summarize;
@@ -26,6 +25,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+/// Converts between [ShareStateCommand]s and the requests of the share coordinator's APIs.
 public final class StateRequests {
   private StateRequests() {}
 

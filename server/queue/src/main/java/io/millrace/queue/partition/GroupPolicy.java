@@ -2,9 +2,9 @@ package io.millrace.queue.partition;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Settings;
-/// The current [QueuePolicy] of a group. Settings are parsed again only after they have changed.
 import io.millrace.queue.window.QueuePolicy;
 
+/// The current [QueuePolicy] of a group. Settings are parsed again only after they have changed.
 public final class GroupPolicy {
   private final QueueServices services;
   private final String groupId;

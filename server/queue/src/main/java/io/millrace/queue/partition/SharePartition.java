@@ -339,6 +339,7 @@ public final class SharePartition {
   /// Makes finished records available to the group again, with a delivery count of 0.
   ///
   /// @param outcomes gets the outcome of each offset, in order
+  @SuppressWarnings("GuardedBy") // withWindow holds the lock
   public Receipt redrive(List<Long> offsets, boolean isDryRun, List<RedriveOutcome> outcomes)
       throws IOException {
     touch();

@@ -1,8 +1,6 @@
 package io.millrace.queue.session;
 
 import static java.util.Objects.requireNonNull;
-/// One fetch of a share session: it looks for records in the session's partitions, and waits if
-/// there are none. Used by one task at a time, except for [#abandon].
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.coordinator.group.context.Refusal;
@@ -25,6 +23,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// One fetch of a share session: it looks for records in the session's partitions, and waits if
+/// there are none. Used by one task at a time, except for [#abandon].
 public final class ShareFetch {
   /// The limits of a fetch.
   ///

@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /// What has happened to records in all share partitions of a broker.
+@SuppressWarnings("EnumOrdinal") // indexes an array that never leaves the process
 public final class QueueCounters {
   /// An event in the life of a record.
   public enum Event {

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The runs of a share partition, indexed by offset and by state.
+@SuppressWarnings("EnumOrdinal") // indexes an array that never leaves the process
 final class Runs {
   /// The heap size of a run with its index entries.
   private static final int RUN_BYTES = 192;

@@ -10,6 +10,13 @@ import io.millrace.host.Entropy;
 import io.millrace.metadata.config.ConfigKey;
 import io.millrace.metadata.config.GroupKeys;
 import io.millrace.queue.window.QueueCounters.Event;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /// The unfinished records of a share partition at its leader.
 ///
 /// ```
@@ -23,13 +30,6 @@ import io.millrace.queue.window.QueueCounters.Event;
 /// A record skips each wait that does not apply to it. The end of a delivery takes effect only when
 /// it is stored ([#takeChanges], [#onStored]). So a new leader never goes back on a key's order, a
 /// delivery count or a backoff. Acquisitions are not stored.
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-
 public final class Window {
   /// The number of unstored ranges at which no more records are read, as happens while the share
   /// coordinator is away.
@@ -411,6 +411,8 @@ public final class Window {
         + 2L * OffsetSet.RANGE_BYTES * unfinished.rangeCount();
   }
 
+  /// Counts the unfinished records by state.
+  ///
   /// @param end the offset after the last record that the group may read
   /// @param findsBlocker whether to search all keys for the record that holds up the most others
   public WindowStatus status(long end, boolean findsBlocker, Now now) {

@@ -160,7 +160,7 @@ final class WindowOracleTest {
         records.subList(first, Math.min(records.size(), first + 1 + random.nextInt(3)));
     String member =
         random.nextInt(8) == 0 ? "a" : Objects.requireNonNull(records.get(first).holder);
-    Acknowledgement.Type type = Acknowledgement.Type.values()[1 + random.nextInt(4)];
+    Acknowledgement.Type type = List.of(Acknowledgement.Type.values()).get(1 + random.nextInt(4));
     boolean isValid = range.stream().allMatch(record -> member.equals(record.holder));
     assertThat(queue.acknowledge(member, first, first + range.size() - 1, type)).isEqualTo(isValid);
     for (Model record : isValid ? range : List.<Model>of()) {

@@ -19,6 +19,8 @@ import java.util.List;
 public final class GroupRoutes {
   private GroupRoutes() {}
 
+  /// Returns the route of FindCoordinator.
+  ///
   /// @param coordinators of groups, transactions and share partitions, in this order
   public static Route<?> findCoordinator(
       ClusterMetadata metadata, StateTopics topics, List<Coordinator<?>> coordinators) {

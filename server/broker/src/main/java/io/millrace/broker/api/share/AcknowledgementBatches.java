@@ -5,13 +5,13 @@ import io.millrace.coordinator.share.OffsetSet;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.queue.session.Outcome;
-/// Validates the acknowledgement batches of one partition, and converts them.
 import io.millrace.queue.session.ShareSession;
 import io.millrace.queue.window.Acknowledgement;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// Validates the acknowledgement batches of one partition, and converts them.
 final class AcknowledgementBatches {
   private static final List<Acknowledgement.Type> TYPES = List.of(Acknowledgement.Type.values());
 

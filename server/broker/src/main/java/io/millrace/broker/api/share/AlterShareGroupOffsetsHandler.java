@@ -16,8 +16,6 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AlterShareGroupOffsetsRequest;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition;
-/// Sets the start offsets of a share group without members, and forgets what it had finished after
-/// them. Creates the group if necessary. The context sees the topics that the client may read.
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -29,6 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
+/// Sets the start offsets of a share group without members, and forgets what it had finished after
+/// them. Creates the group if necessary. The context sees the topics that the client may read.
 record AlterShareGroupOffsetsHandler(OffsetChanges changes, CommittedMetadata metadata)
     implements ApiHandler<AlterShareGroupOffsetsRequest> {
   @Override

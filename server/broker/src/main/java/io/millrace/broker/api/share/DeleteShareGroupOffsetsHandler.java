@@ -14,8 +14,6 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DeleteShareGroupOffsetsRequest;
 import io.millrace.protocol.message.DeleteShareGroupOffsetsResponse;
 import io.millrace.protocol.message.DeleteShareGroupOffsetsResponse.DeleteShareGroupOffsetsResponseTopic;
-/// Deletes the state that a share group without members has for some topics. The context sees the
-/// topics that the client may read.
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +22,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
+/// Deletes the state that a share group without members has for some topics. The context sees the
+/// topics that the client may read.
 record DeleteShareGroupOffsetsHandler(OffsetChanges changes, CommittedMetadata metadata)
     implements ApiHandler<DeleteShareGroupOffsetsRequest> {
   @Override

@@ -11,7 +11,6 @@ import io.millrace.protocol.message.DescribeQueueRequest;
 import io.millrace.protocol.message.DescribeQueueResponse;
 import io.millrace.protocol.message.DescribeQueueResponse.DescribedQueue;
 import io.millrace.protocol.message.DescribeQueueResponse.QueueBlocker;
-/// Reports what the unfinished records of a share group are waiting for. Kafka has no such API.
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.queue.partition.QueueStatus;
 import io.millrace.queue.partition.SharePartition;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
+/// Reports what the unfinished records of a share group are waiting for. Kafka has no such API.
 record DescribeQueueHandler(SharePartitions partitions)
     implements ApiHandler<DescribeQueueRequest> {
   @Override

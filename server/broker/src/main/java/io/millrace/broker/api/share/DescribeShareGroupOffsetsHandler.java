@@ -24,10 +24,6 @@ import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest.DescribeSha
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
-/// Reports the start offsets of share groups. Topics that the client may not describe are left out,
-/// or get an error if it has named them.
-///
-/// Versions: 1 adds the lag (KIP-1226).
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
@@ -39,6 +35,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
+/// Reports the start offsets of share groups. Topics that the client may not describe are left out,
+/// or get an error if it has named them.
+///
+/// Versions: 1 adds the lag (KIP-1226).
 record DescribeShareGroupOffsetsHandler(
     Coordinator<GroupMachine> groups, ShareStateClient states, ShareLag lag)
     implements ApiHandler<DescribeShareGroupOffsetsRequest> {

@@ -29,6 +29,8 @@ record OffsetChanges(Coordinator<GroupMachine> groups, StateWorker worker) {
   /// Builds the response for a change that the group coordinator has accepted.
   @FunctionalInterface
   interface Completion {
+    /// Does the work at the share coordinator, and returns the response.
+    ///
     /// @param topics the ids of the topics that the change applies to, by name
     ApiMessage complete(StateWork work, Map<String, Uuid> topics) throws InterruptedException;
   }

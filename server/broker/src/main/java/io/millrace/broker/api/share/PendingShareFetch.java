@@ -10,8 +10,6 @@ import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.message.ShareFetchResponse;
 import io.millrace.queue.partition.Delivery;
-/// The response to a ShareFetch. It waits for its acknowledgements first, because they may free the
-/// next records.
 import io.millrace.queue.session.ShareFetch;
 import io.millrace.queue.window.Acquired;
 import java.util.ArrayList;
@@ -23,6 +21,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+/// The response to a ShareFetch. It waits for its acknowledgements first, because they may free the
+/// next records.
 final class PendingShareFetch implements Reply.Answer {
   /// The approximate size of a partition's entry in a response, without its records.
   private static final int PARTITION_OVERHEAD_BYTES = 40;

@@ -11,8 +11,6 @@ import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.queue.session.Outcome;
-/// The part that ShareFetch and ShareAcknowledge have in common: a request of a share session, with
-/// acknowledgements that are applied at once, and stored before the response.
 import io.millrace.queue.session.ShareSession;
 import io.millrace.queue.session.ShareSessions;
 import java.time.Duration;
@@ -24,6 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
+/// The part that ShareFetch and ShareAcknowledge have in common: a request of a share session, with
+/// acknowledgements that are applied at once, and stored before the response.
 final class SessionRequest {
   /// How long a response waits for the share coordinator. Clients time out after 30 s.
   private static final Duration STORE_LIMIT = Duration.ofSeconds(15);

@@ -1,10 +1,6 @@
 package io.millrace.broker.api.share;
 
 import static java.util.Objects.requireNonNull;
-/// Acknowledges records without fetching others, and may close the share session. The context sees
-/// the topics that the client may read.
-///
-/// Versions: 1 is the oldest; 2 renews locks (KIP-1222).
 
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
@@ -26,6 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/// Acknowledges records without fetching others, and may close the share session. The context sees
+/// the topics that the client may read.
+///
+/// Versions: 1 is the oldest; 2 renews locks (KIP-1222).
 record ShareAcknowledgeHandler(ShareSessions sessions, CommittedMetadata metadata, Clock clock)
     implements ApiHandler<ShareAcknowledgeRequest> {
   @Override

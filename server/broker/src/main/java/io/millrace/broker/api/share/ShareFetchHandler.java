@@ -4,12 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Caller;
-/// Acknowledges records, and acquires further ones from the partitions of a share session. The
-/// context sees the topics that the client may read.
-///
-/// Versions: 1 is the oldest; 2 adds an exact record limit (KIP-1206), and renews locks (KIP-1222).
-///
-/// @param maxBytes `fetch.max.bytes`
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.broker.request.Usage;
@@ -35,6 +29,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
+/// Acknowledges records, and acquires further ones from the partitions of a share session. The
+/// context sees the topics that the client may read.
+///
+/// Versions: 1 is the oldest; 2 adds an exact record limit (KIP-1206), and renews locks (KIP-1222).
+///
+/// @param maxBytes `fetch.max.bytes`
 record ShareFetchHandler(ShareSessions sessions, QueueServices services, int maxBytes)
     implements ApiHandler<ShareFetchRequest> {
   private static final byte BATCH_OPTIMIZED = 0;

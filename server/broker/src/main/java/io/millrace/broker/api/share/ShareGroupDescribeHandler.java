@@ -13,9 +13,9 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ShareGroupDescribeRequest;
 import io.millrace.protocol.message.ShareGroupDescribeResponse;
 import io.millrace.protocol.message.ShareGroupDescribeResponse.DescribedGroup;
-/// Describes share groups with the assignments of their members.
 import java.util.LinkedHashSet;
 
+/// Describes share groups with the assignments of their members.
 record ShareGroupDescribeHandler(Coordinator<GroupMachine> groups)
     implements ApiHandler<ShareGroupDescribeRequest> {
   @Override

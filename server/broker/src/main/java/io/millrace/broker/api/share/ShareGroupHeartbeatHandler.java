@@ -11,11 +11,6 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.group.ShareCommand;
 import io.millrace.coordinator.group.context.Caller;
-/// Handles the heartbeat of a member of a share group. With it the member joins, subscribes, gets
-// its
-/// partitions, or leaves. The state of new partitions is created meanwhile, and the member's
-// fetches
-/// wait for it.
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
@@ -24,6 +19,9 @@ import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
 import java.util.Optional;
 
+/// Handles the heartbeat of a member of a share group. With it the member joins, subscribes, gets
+/// its partitions, or leaves. The state of new partitions is created meanwhile, and the member's
+/// fetches wait for it.
 record ShareGroupHeartbeatHandler(
     Coordinator<GroupMachine> groups, StateWorker worker, CommittedMetadata metadata)
     implements ApiHandler<ShareGroupHeartbeatRequest> {

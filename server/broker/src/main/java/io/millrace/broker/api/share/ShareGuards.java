@@ -4,7 +4,6 @@ import static io.millrace.broker.access.ResourceType.GROUP;
 import static io.millrace.broker.access.ResourceType.TOPIC;
 
 import io.millrace.broker.access.Operation;
-/// Authorizes the requests of share groups.
 import io.millrace.broker.access.Permissions;
 import io.millrace.broker.api.Guard;
 import io.millrace.broker.api.Split;
@@ -26,6 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// Authorizes the requests of share groups.
 record ShareGuards(TopicIds ids) {
   private static final ErrorCode ERROR = ErrorCode.GROUP_AUTHORIZATION_FAILED;
 

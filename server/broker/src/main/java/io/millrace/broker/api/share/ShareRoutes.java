@@ -1,7 +1,6 @@
 package io.millrace.broker.api.share;
 
 import io.millrace.broker.access.Operation;
-/// The APIs of share groups.
 import io.millrace.broker.api.Route;
 import io.millrace.broker.api.TopicIds;
 import io.millrace.broker.shares.ShareLag;
@@ -21,6 +20,7 @@ import io.millrace.queue.session.ShareSessions;
 import java.util.ArrayList;
 import java.util.List;
 
+/// The APIs of share groups.
 public final class ShareRoutes {
   private static final List<ApiKey> STATE_APIS =
       List.of(

@@ -2,11 +2,6 @@ package io.millrace.coordinator.group.share;
 
 import io.millrace.coordinator.group.record.ShareGroupStatePartitionMetadataValue;
 import io.millrace.coordinator.group.record.ShareGroupStatePartitionMetadataValue.TopicInfo;
-/// The topics for which a share group may have state at the share coordinator. A topic is listed
-/// before its state is created and until it is deleted, so that no state is left behind.
-///
-/// @param listed the topics that the group has consumed, or for which an operator has set offsets
-/// @param deleting the names of topics whose state is being deleted
 import io.millrace.coordinator.group.record.ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
@@ -20,6 +15,11 @@ import java.util.stream.IntStream;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
+/// The topics for which a share group may have state at the share coordinator. A topic is listed
+/// before its state is created and until it is deleted, so that no state is left behind.
+///
+/// @param listed the topics that the group has consumed, or for which an operator has set offsets
+/// @param deleting the names of topics whose state is being deleted
 public record StatefulTopics(PSortedMap<Uuid, Listed> listed, PSortedMap<Uuid, String> deleting) {
   static final StatefulTopics NONE = new StatefulTopics(TreePMap.empty(), TreePMap.empty());
 

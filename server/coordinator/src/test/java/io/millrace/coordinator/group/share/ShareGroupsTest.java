@@ -1,7 +1,6 @@
 package io.millrace.coordinator.group.share;
 
 import static java.util.Objects.requireNonNull;
-/// Share groups in the group coordinator's state machine.
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.TestShard;
@@ -24,6 +23,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/// Share groups in the group coordinator's state machine.
 final class ShareGroupsTest {
   private final ConsumerShard cluster = new ConsumerShard();
   private final TestShard<GroupMachine> shard = cluster.shard;
