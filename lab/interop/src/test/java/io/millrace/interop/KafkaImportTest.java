@@ -1,5 +1,8 @@
 package io.millrace.interop;
 
+import static io.millrace.interop.ShareWire.ACCEPT;
+import static io.millrace.interop.ShareWire.REJECT;
+import static io.millrace.interop.ShareWire.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bench.BrokerKind;
@@ -45,6 +48,7 @@ final class KafkaImportTest {
   private static final ClientQuotaEntity ANN = new ClientQuotaEntity(Map.of("user", "ann"));
 
   private static final String TRANSACTIONAL = "transfers";
+  private static final String QUEUE = "jobs";
   private static final List<String> TOPICS = List.of("plain", "compacted", "transfers");
   private static final List<String> GROUPS = List.of("classic", "modern");
 
@@ -122,7 +126,13 @@ final class KafkaImportTest {
     Path kafkaData;
     try (NodeProcess kafka =
         BrokerKind.KAFKA.create(
-            repository, folder.resolve("kafka"), Map.of("log.cleaner.backoff.ms", "300"))) {
+            repository,
+            folder.resolve("kafka"),
+            Map.of(
+                "log.cleaner.backoff.ms",
+                "300",
+                "share.coordinator.state.topic.num.partitions",
+                "3"))) {
       kafka.start();
       kafkaData = kafka.dataDirectory();
       KafkaClients clients = new KafkaClients(kafka.bootstrap());
@@ -217,7 +227,20 @@ final class KafkaImportTest {
     }
     commit(clients, "classic", "classic");
     commit(clients, "modern", "consumer");
+    work(clients);
     compact(clients);
+  }
+
+  /// Leaves a share group with finished and released records in turn.
+  private static void work(KafkaClients clients) throws Exception {
+    ShareQueue queue = ShareQueue.create(clients, QUEUE);
+    queue.produce(1, 7);
+    try (ShareWire member = queue.join()) {
+      assertThat(member.fetch()).isEqualTo("0-6x1");
+      assertThat(
+              member.acknowledge(0, 6, ACCEPT, RELEASE, REJECT, ACCEPT, RELEASE, RELEASE, ACCEPT))
+          .isEqualTo("NONE");
+    }
   }
 
   private static void transactions(KafkaClients clients) throws Exception {
@@ -281,7 +304,7 @@ final class KafkaImportTest {
         });
   }
 
-  /// The transactional id, a group and the topics work as before.
+  /// The transactional id, the groups and the topics work as before.
   private static void goOn(KafkaClients clients) throws Exception {
     int committed = clients.readAll(TRANSACTIONAL, "isolation.level", "read_committed").size();
     transactions(clients);
@@ -289,6 +312,9 @@ final class KafkaImportTest {
         .hasSize(committed + 30);
     commit(clients, "classic", "classic");
     commit(clients, "modern", "consumer");
+    try (ShareWire member = new ShareQueue(clients, QUEUE, QUEUE).join()) {
+      assertThat(member.fetch()).isEqualTo("1x2 4-5x2");
+    }
     try (Admin admin = clients.admin()) {
       admin
           .deleteRecords(Map.of(new TopicPartition("plain", 1), RecordsToDelete.beforeOffset(-1)))

@@ -99,9 +99,7 @@ final class KafkaMetadataTest {
                 topic("tiered", new Uuid(1, 9)),
                 ConfigResource.topic("tiered").toRecord("remote.storage.enable", "true")));
     assertThat(metadata.leftOut(1))
-        .containsExactlyInAnyOrder(
-            "share groups: their state is in topic __share_group_state, without effect",
-            "records of topic 'tiered' that are in remote storage only");
+        .containsExactly("records of topic 'tiered' that are in remote storage only");
   }
 
   @Test
