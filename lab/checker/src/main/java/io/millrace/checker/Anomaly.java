@@ -39,7 +39,26 @@ public record Anomaly(
     END_WENT_BACK("end-went-back"),
     G1C("G1c"),
     G1C_PROCESS("G1c-process"),
-    G1C_REALTIME("G1c-realtime");
+    G1C_REALTIME("G1c-realtime"),
+
+    // Of queues.
+    LOST_RECORD("lost-record"),
+    LOST_DEAD_LETTER("lost-dead-letter"),
+    LOST_REDRIVE("lost-redrive"),
+    LAG_REMAINS("lag-remains"),
+    PHANTOM_DELIVERY("phantom-delivery"),
+    CORRUPT_DEAD_LETTER("corrupt-dead-letter"),
+    FINISHED_TWICE("finished-twice"),
+    ACCEPTED_AND_DEAD("accepted-and-dead"),
+    UNFOUNDED_DEAD_LETTER("unfounded-dead-letter"),
+    DUPLICATE_DEAD_LETTER("duplicate-dead-letter"),
+    REDELIVERED("redelivered"),
+    COUNT_WENT_BACK("count-went-back"),
+    BEYOND_LIMIT("beyond-limit"),
+    HELD_TWICE("held-twice"),
+    KEY_ORDER("key-order"),
+    EARLY_DELIVERY("early-delivery"),
+    EARLY_RETRY("early-retry");
 
     private final String label;
 

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.checker.queue;
+
+import org.jspecify.annotations.NullMarked;
