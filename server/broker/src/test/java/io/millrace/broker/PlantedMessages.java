@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Alters a node's requests and responses as the bug requires.
-final class PlantedMessages {
+final class PlantedMessages implements PlantedNet.Messages {
   private static final int PRODUCER_ID = 43;
   private static final int PRODUCER_EPOCH = 51;
   private static final int BASE_SEQUENCE = 53;
@@ -76,11 +76,8 @@ final class PlantedMessages {
     };
   }
 
-  boolean isConcerned() {
-    return api() != null;
-  }
-
-  boolean isConcerned(ApiKey key) {
+  @Override
+  public boolean isConcerned(ApiKey key) {
     return api() == key;
   }
 
@@ -88,8 +85,8 @@ final class PlantedMessages {
     return random.nextInt(oneIn) == 0;
   }
 
-  /// Returns the request that the node gets instead of `request`.
-  ApiMessage request(ApiKey api, ApiMessage request) {
+  @Override
+  public ApiMessage request(ApiKey api, ApiMessage request) {
     return switch (request) {
       case ProduceRequest produce -> produce(produce);
       case FetchRequest fetch -> fetch(fetch);
@@ -246,8 +243,8 @@ final class PlantedMessages {
         .build();
   }
 
-  /// Returns the response that is sent instead of `response`.
-  ApiMessage response(ApiKey api, ApiMessage request, ApiMessage response) {
+  @Override
+  public ApiMessage response(ApiKey api, ApiMessage request, ApiMessage response) {
     return switch (response) {
       case ProduceResponse produce when bug == PlantedBug.ACKNOWLEDGES_ERRORS -> cheerful(produce);
       case FetchResponse fetch -> fetch((FetchRequest) request, fetch);

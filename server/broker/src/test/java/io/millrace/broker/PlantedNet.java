@@ -9,16 +9,28 @@ import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.ResponseHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Sits between a node and its clients: parses requests and responses, and lets [PlantedMessages]
+/// Sits between a node and its clients: parses requests and responses, and lets its [Messages]
 /// change them.
 final class PlantedNet implements Net {
   private final Net real;
-  private final PlantedMessages messages;
+  private final Messages messages;
 
-  PlantedNet(Net real, PlantedMessages messages) {
+  /// Alters requests and responses.
+  interface Messages {
+    boolean isConcerned(ApiKey api);
+
+    /// Returns the request that the node gets instead of `request`.
+    ApiMessage request(ApiKey api, ApiMessage request);
+
+    /// Returns the response that is sent instead of `response`.
+    ApiMessage response(ApiKey api, ApiMessage request, ApiMessage response);
+  }
+
+  PlantedNet(Net real, Messages messages) {
     this.real = real;
     this.messages = messages;
   }
@@ -35,7 +47,9 @@ final class PlantedNet implements Net {
       @Override
       public Connection accept() throws IOException {
         Connection accepted = listener.accept();
-        return messages.isConcerned() ? new Tapped(accepted) : accepted;
+        return Arrays.stream(ApiKey.values()).anyMatch(messages::isConcerned)
+            ? new Tapped(accepted)
+            : accepted;
       }
 
       @Override
