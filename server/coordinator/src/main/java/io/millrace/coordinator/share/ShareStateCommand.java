@@ -111,13 +111,16 @@ public sealed interface ShareStateCommand extends Command<ShareStateMachine, Sta
     }
   }
 
-  /// Returns the state without its ranges. A missing state is not an error.
+  /// Returns the state without its ranges, and with the epoch of the last leader that has changed
+  /// it. A missing state is not an error.
   record Summarize(SharePartitionKey key) implements ShareStateCommand {
     @Override
     public Decision<StateResult> decide(ShareStateMachine machine, Now now) {
       ShareStateMachine.Entry entry = machine.entries.get(key);
       return Decision.reply(
-          entry == null ? StateResult.DONE : entry.toResult(entry.epochs, List.of()));
+          entry == null
+              ? StateResult.DONE
+              : entry.toResult(entry.epochs.withLeaderEpoch(entry.writerEpoch), List.of()));
     }
   }
 

@@ -56,6 +56,10 @@ public final class ShareStateMachine implements Machine {
     StateEpochs epochs = StateEpochs.NONE.withGeneration(0);
     DeliveryState state = new DeliveryState();
 
+    /// The epoch of the last partition leader that has changed the state. One that has only read it
+    /// may have failed before it could compare the state with its log.
+    int writerEpoch = -1;
+
     StateResult toResult(StateEpochs shown, List<StateRange> ranges) {
       return new StateResult(
           ErrorCode.NONE, null, shown, state.startOffset(), state.finishedCount(), ranges);
@@ -106,6 +110,7 @@ public final class ShareStateMachine implements Machine {
     entry.epochs =
         new StateEpochs(
             snapshot.stateEpoch(), isUnread ? -1 : snapshot.leaderEpoch(), Math.max(0, generation));
+    entry.writerEpoch = entry.epochs.leaderEpoch();
     if (OwnField.RANGES_IN_UPDATES.in(snapshot.unknownTaggedFields()) == OwnField.ABSENT) {
       entry.state = new DeliveryState();
     }
@@ -125,6 +130,9 @@ public final class ShareStateMachine implements Machine {
     appliedCount += update.stateBatches().size();
     if (update.leaderEpoch() > entry.epochs.leaderEpoch()) {
       entry.epochs = entry.epochs.withLeaderEpoch(update.leaderEpoch());
+    }
+    if (!update.stateBatches().isEmpty() || update.startOffset() > entry.state.startOffset()) {
+      entry.writerEpoch = entry.epochs.leaderEpoch();
     }
     long generation = OwnField.GENERATION.in(update.unknownTaggedFields());
     if (generation != OwnField.ABSENT) {

@@ -59,18 +59,22 @@ final class StoredState {
             MAX_PAUSE);
   }
 
-  /// Reads the state, and gives it a start offset if it has none.
+  /// Waits until the state exists, reads it, and gives it a start offset if it has none.
   StateResult load(Supplier<QueuePolicy> policy) throws FencedException, InterruptedException {
-    int lastLeaderEpoch = retry(this::summarize).epochs().leaderEpoch();
+    long validEnd = validEnd();
     StateResult state = read();
     if (state.startOffset() < 0) {
       long start = retry(() -> chooseStart(policy.get().offsetReset())).startOffset();
       write(start, List.of());
       return read();
     }
-    long validEnd = validEnd(lastLeaderEpoch);
+
     long knownEnd =
         state.ranges().isEmpty() ? state.startOffset() : state.ranges().getLast().last() + 1;
+    if (knownEnd > validEnd) {
+      // A deposed leader may have written between the summary and the read, which has fenced it.
+      validEnd = validEnd();
+    }
     if (knownEnd <= validEnd) {
       return state;
     }
@@ -84,9 +88,11 @@ final class StoredState {
     return read();
   }
 
-  /// The offset up to which the log still has the records that the last leader saw. After an
-  /// unclean election, later offsets belong to other records, which the group must not skip.
-  private long validEnd(int lastLeaderEpoch) {
+  /// The offset up to which the log still has the records that the last writer of the state saw.
+  /// After an unclean election, later offsets belong to other records, which the group must not
+  /// skip.
+  private long validEnd() throws FencedException, InterruptedException {
+    int lastLeaderEpoch = retry(this::summarize).epochs().leaderEpoch();
     long end = lastLeaderEpoch < 0 ? -1 : led.log().endOffsetForEpoch(lastLeaderEpoch).endOffset();
     return Math.max(led.log().logStartOffset(), end < 0 ? led.log().logEndOffset() : end);
   }
