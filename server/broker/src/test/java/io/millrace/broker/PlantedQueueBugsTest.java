@@ -19,7 +19,7 @@ class PlantedQueueBugsTest {
         "DELIVERS_ABORTED",
         "RELEASES_ACCEPTED",
         "LOADS_ONLY_THE_START",
-        "RELEASES_RENEWED",
+        "IGNORES_LOCK_DURATION",
         "IGNORES_KEYS",
         "IGNORES_BACKOFF"
       })

@@ -7,6 +7,7 @@ import io.millrace.checker.queue.QueueChecker;
 import io.millrace.checker.queue.QueueHistory;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.Partition;
+import io.millrace.metadata.Topic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
@@ -150,6 +151,18 @@ final class SimulatedQueuesRun {
     sources.forEach(SimulatedProgram::start);
     members.forEach(SimulatedProgram::start);
     pass(random.nextInt(2_000));
+    // A node without a log is like a new one. It would join controllers that have lost their disks,
+    // and be refused once they have them back.
+    await(
+        "every node has a log",
+        RECOVERY,
+        () ->
+            cluster.nodes().stream()
+                .allMatch(
+                    node ->
+                        ReplicaBatches.find(
+                                node, new TopicPartition(QueueSetup.DEAD_LETTER_TOPIC, 0))
+                            .isPresent()));
 
     long firstFaultMs = witness.wallMs();
     for (int turn = 8 + random.nextInt(10); turn > 0; turn--) {
@@ -268,10 +281,22 @@ final class SimulatedQueuesRun {
     while (!done.getAsBoolean()) {
       if (simulation.nanos() > endNanos) {
         throw failure(
-            "liveness: it takes more than %s until %s\n%s"
-                .formatted(limit, what, simulation.describeTasks()));
+            "liveness: it takes more than %s until %s%s\n%s"
+                .formatted(limit, what, partitions(), simulation.describeTasks()));
       }
       pass(100);
     }
+  }
+
+  private String partitions() {
+    StringBuilder text = new StringBuilder();
+    for (Topic topic : cluster.image().topics().all()) {
+      topic
+          .partitions()
+          .forEach(
+              (index, partition) ->
+                  text.append("\n  %s-%d %s".formatted(topic.name(), index, partition)));
+    }
+    return text.toString();
   }
 }

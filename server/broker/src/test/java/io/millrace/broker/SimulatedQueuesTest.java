@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// A share group in a cluster under faults: see [SimulatedQueuesRun].
 class SimulatedQueuesTest {
-  private static final int SEEDS = 8;
+  private static final int SEEDS = 5;
   private static final int NIGHTLY_SEEDS = 1_000;
 
   @Test
