@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /// The results of a run as text.
 ///
 /// @param skipped requested scenarios that are not possible here, with the reasons
+/// @param queues what each share group has done
 /// @param anomalies all violations that were found
 record ChaosReport(
     ChaosSettings settings,
@@ -24,6 +25,7 @@ record ChaosReport(
     List<String> skipped,
     List<Episode> episodes,
     Session session,
+    List<String> queues,
     double seconds,
     List<String> anomalies) {
   /// A gap is attributed to a fault if it begins at most this long after the fault was healed.
@@ -52,6 +54,7 @@ record ChaosReport(
         recording.failed(),
         recording.indeterminate(),
         recording.readCount());
+    queues.forEach(summary -> line(text, "%s", summary));
     skipped.forEach(reason -> line(text, "skipped: %s", reason));
     text.append("\nUnavailability: the longest time without an acknowledgement, per partition and");
     text.append(" fault, in ms.\n");

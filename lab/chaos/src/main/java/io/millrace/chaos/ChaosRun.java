@@ -8,6 +8,7 @@ import io.millrace.chaos.workload.Clients;
 import io.millrace.chaos.workload.ClusterView;
 import io.millrace.chaos.workload.FinalRead;
 import io.millrace.chaos.workload.Keys;
+import io.millrace.chaos.workload.Queues;
 import io.millrace.chaos.workload.Recording;
 import io.millrace.chaos.workload.Session;
 import io.millrace.chaos.workload.Workload;
@@ -86,6 +87,7 @@ final class ChaosRun {
               reason -> skipped.add(scenario.title() + " " + reason), () -> possible.add(scenario));
     }
     Nemesis nemesis;
+    List<String> queueSummaries;
     try (ClusterView view = new ClusterView(clients, settings.brokers())) {
       view.awaitBrokers(CAUGHT_UP);
       view.createTopics(keys, settings);
@@ -93,11 +95,20 @@ final class ChaosRun {
       nemesis = new Nemesis(stage, session, possible, out);
       Workload workload = new Workload(session, isOwnOnly);
       workload.start(settings.rate(), random.split());
+      Queues queues =
+          new Queues(
+              session,
+              view,
+              possible.contains(Scenario.CLOCK_JUMP) ? Faults.MAX_CLOCK_JUMP : Duration.ZERO);
+      if (!isOwnOnly) {
+        queues.start(settings, random.split());
+      }
       nemesis.run(settings.duration());
       workload.stop();
       out.accept("final phase");
       cluster.healAll();
       finish(cluster, view, session, anomalies);
+      queueSummaries = isOwnOnly ? List.of() : queues.finish();
     }
     out.accept("checking");
     anomalies.addAll(session.recording().anomalies());
@@ -111,6 +122,7 @@ final class ChaosRun {
         skipped,
         nemesis.episodes(),
         session,
+        queueSummaries,
         (System.nanoTime() - startNs) / 1e9,
         anomalies);
   }
@@ -135,14 +147,7 @@ final class ChaosRun {
     }
     behind.forEach(text -> anomalies.add("under-replicated after heal: " + text));
     // The groups have to catch up.
-    Session last =
-        new Session(
-            session.run(),
-            session.clients(),
-            session.keys(),
-            session.recording(),
-            session.availability(),
-            new AtomicBoolean());
+    Session last = session.withOwnEnd();
     Workload members = new Workload(last, isOwnOnly);
     members.startLastMembers(new SplittableRandom(1));
     FinalRead finalRead = new FinalRead(last, members.pipelineOutputs());

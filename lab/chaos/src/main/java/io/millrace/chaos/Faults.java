@@ -18,6 +18,8 @@ import org.apache.kafka.common.Uuid;
 
 /// Injects the faults of the scenarios.
 final class Faults {
+  static final Duration MAX_CLOCK_JUMP = Duration.ofHours(1);
+
   private static final int STORM_KILLS = 6;
   private static final Duration READY = Duration.ofMinutes(1);
   private static final long REASSIGNED_MS = 60_000;
@@ -209,7 +211,7 @@ final class Faults {
     stop(node);
     node.launch(cluster.clocks().environment(id));
     awaitReady(node);
-    long seconds = stage.random().nextLong(-3600, 3600);
+    long seconds = stage.random().nextLong(-MAX_CLOCK_JUMP.toSeconds(), MAX_CLOCK_JUMP.toSeconds());
     cluster.clocks().jump(id, seconds);
     return new Fault(
         "the clock of node %d jumped by %d s".formatted(id, seconds),

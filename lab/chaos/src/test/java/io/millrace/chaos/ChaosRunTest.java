@@ -45,6 +45,9 @@ class ChaosRunTest {
     ChaosReport report = new ChaosRun(settings, isOwnOnly, System.out::println).run();
     assertThat(report.isClean()).as(report.text()).isTrue();
     assertThat(report.episodes()).isNotEmpty();
+    assertThat(report.queues())
+        .hasSize(isOwnOnly ? 0 : 2)
+        .noneMatch(summary -> summary.contains(" 0 dead letters"));
     assertThat(report.session().recording().acknowledged()).isGreaterThan(1_000);
   }
 }

@@ -66,6 +66,12 @@ public final class Cluster implements AutoCloseable {
       node.put("listeners", "PLAINTEXT://" + address.bootstrap());
     }
     node.put("log.durability", settings.durability());
+    // Lets share groups notice a dead consumer in seconds.
+    node.put("group.share.min.heartbeat.interval.ms", "1000");
+    node.put("group.share.min.session.timeout.ms", "1000");
+    node.put("group.share.min.record.lock.duration.ms", "1000");
+    node.put("share.coordinator.state.topic.num.partitions", "3");
+    node.put("share.coordinator.state.topic.prune.interval.ms", "5000");
     return NodeProgram.millrace(settings.repository().launcher(), disk.data(), node)
         .within(network.prefix(address.id()), Map.of("MILLRACE_HEAP", HEAP));
   }

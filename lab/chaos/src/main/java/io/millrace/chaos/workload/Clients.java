@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -63,6 +64,18 @@ public record Clients(String bootstrap) {
     config.put("default.api.timeout.ms", 10_000);
     config.putAll(settings);
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /// A member of a share group that acknowledges each record itself.
+  KafkaShareConsumer<byte[], byte[]> shareConsumer(String group, boolean hasExactLimit) {
+    Map<String, Object> config = common();
+    config.put("group.id", group);
+    config.put("share.acknowledgement.mode", "explicit");
+    config.put("share.acquire.mode", hasExactLimit ? "record_limit" : "batch_optimized");
+    config.put("max.poll.records", 50);
+    config.put("fetch.max.wait.ms", 200);
+    return new KafkaShareConsumer<>(
+        config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
   /// Millrace's own client.

@@ -13,6 +13,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -23,6 +26,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.DuplicateVoterException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
@@ -97,20 +101,48 @@ public final class ClusterView implements AutoCloseable {
   public void createTopics(Keys keys, ChaosSettings settings)
       throws NoAnswer, InterruptedException {
     for (String topic : Keys.TOPICS) {
-      NewTopic wanted =
-          new NewTopic(topic, Keys.PARTITIONS, (short) settings.replicationFactor())
-              .configs(
-                  Map.of("min.insync.replicas", Integer.toString(settings.minInsyncReplicas())));
-      try {
-        get("create " + topic, admin.createTopics(List.of(wanted)).all());
-      } catch (NoAnswer e) {
-        if (!(e.getCause() instanceof TopicExistsException)) {
-          throw e;
-        }
-      }
+      createTopic(topic, Keys.PARTITIONS, Map.of(), settings);
     }
     if (keys.count() != describe().size()) {
       throw new NoAnswer("topics", new IllegalStateException("they are not all there"));
+    }
+  }
+
+  void createTopic(String topic, int partitions, Map<String, String> own, ChaosSettings settings)
+      throws NoAnswer, InterruptedException {
+    Map<String, String> all = new HashMap<>(own);
+    all.put("min.insync.replicas", Integer.toString(settings.minInsyncReplicas()));
+    NewTopic wanted =
+        new NewTopic(topic, partitions, (short) settings.replicationFactor()).configs(all);
+    getOnce(
+        "create " + topic, admin.createTopics(List.of(wanted)).all(), TopicExistsException.class);
+  }
+
+  void configureGroup(String group, Map<String, String> settings)
+      throws NoAnswer, InterruptedException {
+    List<AlterConfigOp> changes = new ArrayList<>();
+    settings.forEach(
+        (name, value) ->
+            changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+    get(
+        "configure " + group,
+        admin
+            .incrementalAlterConfigs(
+                Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), changes))
+            .all());
+  }
+
+  /// The lag of a share group in a partition; -1 if it is unknown.
+  long shareLag(String group, TopicPartition partition) throws InterruptedException {
+    try {
+      var wanted =
+          Map.of(group, new ListShareGroupOffsetsSpec().topicPartitions(List.of(partition)));
+      var found =
+          get("lag of " + group, admin.listShareGroupOffsets(wanted).partitionsToOffsetInfo(group))
+              .get(partition);
+      return found == null ? -1 : found.lag().orElse(-1L);
+    } catch (NoAnswer e) {
+      return -1;
     }
   }
 

@@ -22,4 +22,9 @@ public record Session(
   long nextCrashNs(SplittableRandom random) {
     return System.nanoTime() + random.nextLong(10_000_000_000L, 50_000_000_000L);
   }
+
+  /// A session whose clients go on when those of this one stop.
+  public Session withOwnEnd() {
+    return new Session(run, clients, keys, recording, availability, new AtomicBoolean());
+  }
 }

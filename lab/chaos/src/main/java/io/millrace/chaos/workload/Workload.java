@@ -72,7 +72,7 @@ public final class Workload {
     }
   }
 
-  private void start(String name, Runnable task) {
+  void start(String name, Runnable task) {
     threads.add(
         Thread.ofPlatform()
             .daemon()
