@@ -327,10 +327,15 @@ public final class SharePartition {
   }
 
   /// Releases the records of a member whose share session has ended.
-  public Receipt release(String memberId) {
+  ///
+  /// @param isMemberGone is asked under the lock, because a member that reconnects at once may
+  ///   already hold records of its next session
+  public Receipt release(String memberId, BooleanSupplier isMemberGone) {
     return withWindow(
         (window, now) -> {
-          window.release(memberId, now);
+          if (isMemberGone.getAsBoolean()) {
+            window.release(memberId, now);
+          }
           return receipt(window);
         },
         () -> new Receipt(null, 0));

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /// The share session of one member with this broker. When it ends, the member's records are
 /// released.
@@ -138,10 +139,10 @@ public final class ShareSession {
   }
 
   /// Releases the member's records in all partitions, also in those that have left the session.
-  List<Outcome> release() {
+  List<Outcome> release(BooleanSupplier isMemberGone) {
     List<Outcome> outcomes = new ArrayList<>();
     for (SharePartition partition : partitions.ofGroup(groupId)) {
-      outcomes.add(new Outcome(partition, partition.release(memberId)));
+      outcomes.add(new Outcome(partition, partition.release(memberId, isMemberGone)));
     }
     return outcomes;
   }

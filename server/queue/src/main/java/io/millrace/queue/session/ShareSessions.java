@@ -126,15 +126,25 @@ public final class ShareSessions {
 
   /// Ends a session and releases the member's records, unless another session has replaced it.
   public List<Outcome> close(ShareSession session) {
+    Member member = new Member(session.groupId, session.memberId);
     boolean wasCurrent;
     lock.lock();
     try {
-      wasCurrent = sessions.remove(new Member(session.groupId, session.memberId), session);
+      wasCurrent = sessions.remove(member, session);
       session.end();
     } finally {
       lock.unlock();
     }
-    return wasCurrent ? session.release() : List.of();
+    return wasCurrent ? session.release(() -> !hasSession(member)) : List.of();
+  }
+
+  private boolean hasSession(Member member) {
+    lock.lock();
+    try {
+      return sessions.containsKey(member);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Closes the sessions that a connection has opened.
