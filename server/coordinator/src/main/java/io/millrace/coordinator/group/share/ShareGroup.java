@@ -200,7 +200,7 @@ public record ShareGroup(
 
   @Override
   public ErrorCode checkOffsetFetch(@Nullable String memberId, int memberEpoch) {
-    return ErrorCode.GROUP_ID_NOT_FOUND;
+    return ErrorCode.NONE; // As in Kafka, it has no offsets, like a group that does not exist.
   }
 
   @Override
