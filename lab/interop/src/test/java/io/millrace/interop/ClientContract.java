@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.millrace.client.Client;
 import io.millrace.client.Consumption;
+import io.millrace.client.Delivery;
 import io.millrace.client.Records;
 import io.millrace.client.Subscription;
 import io.millrace.client.Topic;
 import io.millrace.client.Transactions;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.observe.Metric;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.StoredRecord;
@@ -332,5 +334,61 @@ abstract class ClientContract {
       assertThat(found).containsExactlyInAnyOrder("in 0", "in 2");
       assertThat(broker.clients().committed("choosers", "chosen")).isEqualTo(1);
     }
+  }
+
+  /// The log has transaction markers, and batches with more records than a member acquires.
+  @Test
+  void aQueueSharesOnePartition() throws Exception {
+    int records = 600;
+    broker.clients().createTopic("queued", 1);
+    Map<String, Integer> handled = new ConcurrentHashMap<>();
+    Consumption.RecordHandler<String, String> handler =
+        record -> {
+          if (Delivery.attempt() == 1 && record.offset() % 100 == 7) {
+            throw new IllegalStateException("once more");
+          }
+          handled.merge(String.valueOf(record.value()), 1, Integer::sum);
+        };
+    try (Client client = Client.connect(broker.bootstrap());
+        Transactions transactions = client.transactions("queueing")) {
+      Topic<String, String> queued = client.topic("queued");
+      for (int round = 0; round < 3; round++) {
+        List<Integer> values =
+            IntStream.range(round * records / 3, (round + 1) * records / 3).boxed().toList();
+        transactions.run(
+            transaction ->
+                values.forEach(value -> transaction.send(queued, "key", value.toString())));
+      }
+      var partition = new io.millrace.protocol.TopicPartition("queued", 0);
+      client.admin().queues().seek("queuers", Map.of(partition, 0L));
+      try (Subscription _ = queued.queue("queuers").concurrency(3).limit(50).start(handler)) {
+        KafkaClients.await(
+            "the first has had its share",
+            () ->
+                client.metric(Metric.RECORDS_HANDLED) + client.metric(Metric.HANDLER_FAILURES)
+                    == 50);
+      }
+      try (Subscription second = queued.queue("queuers").concurrency(7).start(handler)) {
+        KafkaClients.await(
+            "all is finished",
+            () ->
+                Objects.requireNonNull(client.admin().queues().status("queuers").get(partition))
+                        .lag()
+                    == 0);
+        assertThat(second.failure()).isNull();
+      }
+      assertThat(client.admin().groups().describe("queuers").members()).isEmpty();
+    }
+    assertThat(handled).hasSize(records);
+    assertThat(handled.values()).containsOnly(1);
+  }
+
+  /// Settings that let a share group of Apache Kafka start at once.
+  static Map<String, String> quickQueues() {
+    return Map.of(
+        "share.coordinator.state.topic.num.partitions", "1",
+        "group.share.assignment.interval.ms", "0",
+        "group.share.min.heartbeat.interval.ms", "100",
+        "group.share.heartbeat.interval.ms", "100");
   }
 }

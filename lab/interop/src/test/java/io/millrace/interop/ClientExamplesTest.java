@@ -41,7 +41,8 @@ final class ClientExamplesTest {
   List<DynamicTest> theExamplesPrintWhatThePagesSay() throws Exception {
     List<DynamicTest> tests = new ArrayList<>();
     String imports = "";
-    for (String page : List.of("java.md", "java-groups.md", "java-observability.md")) {
+    for (String page :
+        List.of("java.md", "java-groups.md", "java-queues.md", "java-observability.md")) {
       Matcher examples =
           EXAMPLE.matcher(Files.readString(Repository.find().root().resolve("docs/" + page)));
       while (examples.find()) {
@@ -63,7 +64,7 @@ final class ClientExamplesTest {
                 }));
       }
     }
-    assertThat(tests).hasSize(23);
+    assertThat(tests).hasSize(25);
     return tests;
   }
 

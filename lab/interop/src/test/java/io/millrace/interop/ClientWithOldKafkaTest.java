@@ -1,5 +1,10 @@
 package io.millrace.interop;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.client.Client;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Millrace's own client with Apache Kafka 3.9.
@@ -8,5 +13,15 @@ final class ClientWithOldKafkaTest extends ClientContract {
 
   ClientWithOldKafkaTest() {
     super(BROKER);
+  }
+
+  @Test
+  @Override
+  void aQueueSharesOnePartition() {
+    try (Client client = Client.connect(BROKER.bootstrap())) {
+      assertThatThrownBy(() -> client.queue("queuers", "queued").start(_ -> {}))
+          .hasMessageContaining("the cluster has no share groups");
+      assertThat(client.admin().queues().exists("queuers")).isFalse();
+    }
   }
 }

@@ -128,6 +128,18 @@ public final class Client implements AutoCloseable {
     return consumeMatching(groupId, topics, Format.text(), Format.text());
   }
 
+  /// Consumes a topic as a queue, with UTF-8 strings as keys and values.
+  public QueueConsumption<String, String> queue(String groupId, String topic) {
+    return queue(groupId, List.of(topic(topic)));
+  }
+
+  /// Consumes several topics as one member of a share group. Each topic keeps its own formats. For
+  /// a single topic, use [Topic#queue].
+  public <K, V> QueueConsumption<K, V> queue(String groupId, List<Topic<K, V>> topics) {
+    return new QueueConsumption<>(
+        consuming(), Sources.named(groupId, topics.stream().map(Topic::codec).toList()), groupId);
+  }
+
   /// Returns the current value of a metric.
   public long metric(Metric metric) {
     return cluster.observation().metrics().get(metric);
@@ -146,7 +158,7 @@ public final class Client implements AutoCloseable {
         new TransactionalProducer(cluster, settings.produce(), transactionalId, timeout));
   }
 
-  /// Returns the admin API, which manages topics, settings and consumer groups.
+  /// Returns the admin API, which manages topics, settings, groups and queues.
   public Admin admin() {
     return Admin.of(cluster);
   }

@@ -3,9 +3,9 @@ package io.millrace.client;
 import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.produce.TransactionalProducer;
+import io.millrace.client.internal.work.CallMonitor;
 import io.millrace.client.internal.work.CheckpointHandler;
 import io.millrace.client.internal.work.Handler;
-import io.millrace.client.internal.work.HandlerCalls;
 import io.millrace.client.internal.work.RecordsHandler;
 import io.millrace.client.internal.work.TransactionHandler;
 import io.millrace.client.observe.ClientEvent.Kind;
@@ -114,7 +114,7 @@ record HandlerAdapters<K, V>(
     headers.add(Header.of("dead-letter-group", groupId));
     headers.add(Header.of("dead-letter-reason", why));
     headers.add(Header.of("dead-letter-time", record.time().toString()));
-    headers.add(Header.of("dead-letter-attempts", Integer.toString(HandlerCalls.attempt())));
+    headers.add(Header.of("dead-letter-attempts", Integer.toString(CallMonitor.attempt())));
     // Use a new timestamp: with the original one, retention could delete the dead letter at once.
     client
         .forward()

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
-import io.millrace.client.internal.work.GroupWork;
+import io.millrace.client.internal.work.Work;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.protocol.TopicPartition;
 import java.util.Collection;
@@ -14,7 +14,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A running member of a consumer group. It runs until it is closed or fails.
+/// A running member of a consumer group or of a share group. It runs until it is closed or fails.
+///
+/// A member of a share group ([QueueConsumption]) acknowledges records instead of committing
+/// offsets.
 public final class Subscription implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
@@ -27,7 +30,7 @@ public final class Subscription implements AutoCloseable {
   private boolean isClosed;
 
   @GuardedBy("lock")
-  private @Nullable GroupWork work;
+  private @Nullable Work work;
 
   private final Cluster cluster;
   private final String groupId;
@@ -38,7 +41,7 @@ public final class Subscription implements AutoCloseable {
     this.groupId = groupId;
   }
 
-  void begin(GroupWork group) {
+  void begin(Work group) {
     lock.lock();
     try {
       work = group;
@@ -102,17 +105,17 @@ public final class Subscription implements AutoCloseable {
 
   /// Whether the current thread is running one of this subscription's handlers.
   boolean runsOnThisThread() {
-    GroupWork group = work();
+    Work group = work();
     return group != null && group.runsOnThisThread();
   }
 
   /// Returns the partitions currently assigned to this member.
   public List<TopicPartition> partitions() {
-    GroupWork group = work();
+    Work group = work();
     return group == null ? List.of() : group.partitions();
   }
 
-  private @Nullable GroupWork work() {
+  private @Nullable Work work() {
     lock.lock();
     try {
       return work;
@@ -131,9 +134,9 @@ public final class Subscription implements AutoCloseable {
   }
 
   /// Commits the offsets of finished records now, instead of with the next automatic commit, which
-  /// happens every second.
+  /// happens every second. In a queue, waits for the response to their acknowledgements.
   public void commit() {
-    GroupWork group = work();
+    Work group = work();
     if (group != null) {
       group.commitDone();
     }
@@ -181,19 +184,19 @@ public final class Subscription implements AutoCloseable {
   @Override
   public void close() {
     boolean mayWait = !runsOnThisThread() && !CallbackScope.isInside();
-    GroupWork group = Objects.requireNonNull(work());
+    Work group = Objects.requireNonNull(work());
     if (!mayWait) {
       stopHandingOut();
     }
     closing.close(cluster.host().tasks(), mayWait, () -> finish(group));
   }
 
-  /// Stops dispatching records at once, without waiting for the closing task to start.
+  /// Stops taking records at once, without waiting for the closing task to start.
   void stopHandingOut() {
     Objects.requireNonNull(work()).stopHandingOut();
   }
 
-  private void finish(GroupWork group) {
+  private void finish(Work group) {
     try {
       group.close();
     } finally {

@@ -104,6 +104,11 @@ public final class Topic<K, V> {
     return new Consumption<>(consuming.get(), Sources.named(groupId, List.of(codec)), groupId);
   }
 
+  /// Consumes the topic as a queue, as a member of a share group.
+  public QueueConsumption<K, V> queue(String groupId) {
+    return new QueueConsumption<>(consuming.get(), Sources.named(groupId, List.of(codec)), groupId);
+  }
+
   Codec<K, V> codec() {
     return codec;
   }

@@ -22,4 +22,9 @@ public record Admin(
         new AccessRules(cluster),
         new Offsets(cluster, false));
   }
+
+  /// Returns the calls for share groups. [#groups] lists, describes and deletes them.
+  public Queues queues() {
+    return groups.queues();
+  }
 }

@@ -43,6 +43,10 @@ public final class Groups {
     this.cluster = cluster;
   }
 
+  Queues queues() {
+    return new Queues(cluster);
+  }
+
   /// Returns all groups, sorted by id. Queries every broker for the groups it coordinates.
   public List<GroupSummary> list() {
     Map<String, GroupSummary> groups = new TreeMap<>();
@@ -142,9 +146,12 @@ public final class Groups {
             .getFirst();
     ErrorCode error = ErrorCode.forCode(group.errorCode());
     if (error == ErrorCode.GROUP_ID_NOT_FOUND && !id.isEmpty()) {
-      Optional<GroupDescription> streams = new StreamsGroupLookup(cluster).find(id, what);
-      if (streams.isPresent()) {
-        return streams.get();
+      Optional<GroupDescription> other =
+          new StreamsGroupLookup(cluster)
+              .find(id, what)
+              .or(() -> new ShareGroupLookup(cluster).find(id, what));
+      if (other.isPresent()) {
+        return other.get();
       }
     }
     if (error != ErrorCode.NONE || group.groupState().equals("Dead")) {
@@ -217,12 +224,13 @@ public final class Groups {
             .toList());
   }
 
-  /// Returns a group's committed offsets.
+  /// Returns a group's committed offsets. For a share group, use [Queues#offsets].
   public Map<TopicPartition, Long> offsets(String id) {
     return new GroupOffsets(cluster, id).committed();
   }
 
-  /// Sets a group's committed offsets. The group must have no active members.
+  /// Sets a group's committed offsets. The group must have no active members. For a share group,
+  /// use [Queues#seek].
   public void seek(String id, Map<TopicPartition, Long> offsets) {
     ErrorCode error = new GroupOffsets(cluster, id).commit(offsets, Membership.Member.NONE, null);
     if (error != ErrorCode.NONE) {

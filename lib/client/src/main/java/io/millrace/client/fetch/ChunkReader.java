@@ -2,23 +2,19 @@ package io.millrace.client.fetch;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.record.CodecLibraries;
-import io.millrace.client.record.Header;
+import io.millrace.client.internal.record.StoredRecords;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse.AbortedTransaction;
 import io.millrace.protocol.record.BatchCursor;
-import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.ControlRecordType;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.RecordCursor;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -80,20 +76,13 @@ public final class ChunkReader implements AutoCloseable {
         }
       }
     } catch (InvalidBatchException e) {
-      if (e.errorCode() == ErrorCode.UNSUPPORTED_COMPRESSION_TYPE && isCodecKnown()) {
+      if (e.errorCode() == ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
+          && CodecLibraries.isKnown(batch)) {
         throw missingCodec();
       }
       throw unreadable("has a damaged batch: " + e.getMessage(), e);
     } catch (LinkageError e) {
       throw missingCodec();
-    }
-  }
-
-  private boolean isCodecKnown() {
-    try {
-      return batch.compression() != Compression.NONE;
-    } catch (InvalidBatchException e) {
-      return false;
     }
   }
 
@@ -139,32 +128,9 @@ public final class ChunkReader implements AutoCloseable {
   }
 
   private StoredRecord<byte[], byte[]> record(RecordCursor record) {
-    List<Header> headers = List.of();
-    if (record.headerCount() > 0) {
-      headers = new ArrayList<>(record.headerCount());
-      while (record.nextHeader()) {
-        headers.add(new Header(record.headerKey(), bytes(record.headerValue())));
-      }
-    }
+    StoredRecord<byte[], byte[]> stored = StoredRecords.of(partition, batch, record);
     from = record.offset() + 1;
-    return new StoredRecord<>(
-        partition.topic(),
-        partition.partition(),
-        record.offset(),
-        batch.partitionLeaderEpoch(),
-        record.timestamp(),
-        bytes(record.key()),
-        bytes(record.value()),
-        headers);
-  }
-
-  private static byte @Nullable [] bytes(@Nullable ByteBuffer source) {
-    if (source == null) {
-      return null;
-    }
-    byte[] copy = new byte[source.remaining()];
-    source.get(source.position(), copy);
-    return copy;
+    return stored;
   }
 
   @Override

@@ -51,6 +51,11 @@ public record ClientEvent(
     /// A handler call has not returned for a minute. Records ordered after it wait.
     HANDLER_BLOCKED,
     /// A send callback or a rebalance callback has not returned in time.
-    CALLBACK_BLOCKED
+    CALLBACK_BLOCKED,
+    /// The lock on a record of a queue has ended while its handler runs. Another member may get the
+    /// record.
+    LOCK_LOST,
+    /// An acknowledgement in a queue has failed, so its records may be delivered again.
+    ACKNOWLEDGEMENT_FAILED
   }
 }

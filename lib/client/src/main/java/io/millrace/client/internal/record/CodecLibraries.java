@@ -2,7 +2,9 @@ package io.millrace.client.internal.record;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.Compression;
+import io.millrace.protocol.record.InvalidBatchException;
 
 /// Names the library that a compression codec needs.
 public final class CodecLibraries {
@@ -23,5 +25,14 @@ public final class CodecLibraries {
         ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
         "%s %s, whose library is not on the class path or does not load. Add %s"
             .formatted(use, codec.configName(), artifact));
+  }
+
+  /// Whether a batch is compressed with a codec that exists, whether or not its library does.
+  public static boolean isKnown(BatchCursor batch) {
+    try {
+      return batch.compression() != Compression.NONE;
+    } catch (InvalidBatchException e) {
+      return false;
+    }
   }
 }

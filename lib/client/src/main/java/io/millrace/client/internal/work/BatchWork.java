@@ -170,7 +170,8 @@ final class BatchWork implements PartitionTask {
 
   private boolean handle(List<StoredRecord<byte[], byte[]>> batch) {
     for (int attempt = 1; batch.size() > 1; attempt++) {
-      Throwable failure = calls.call(batch, attempt, () -> batching.handler().handle(batch));
+      Throwable failure =
+          calls.monitor().call(batch, attempt, () -> batching.handler().handle(batch));
       if (failure == null) {
         batch.forEach(record -> noteDone());
         return true;

@@ -1,16 +1,17 @@
 package io.millrace.client.internal.work;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
 
 /// Work on its own task, so that its caller can stop waiting for it.
-final class Errand {
+public final class Errand {
   private final StopSignal ended;
   private final Tasks.Task task;
 
-  Errand(Host host, String name, Tasks.Body body) {
+  public Errand(Host host, String name, Tasks.Body body) {
     StopSignal signal = new StopSignal(host.clock());
     this.ended = signal;
     this.task =
@@ -28,7 +29,8 @@ final class Errand {
 
   /// Returns whether the work has ended by the deadline. Ignores interrupts, because an interrupted
   /// application must still close its subscriptions.
-  boolean await(Deadline deadline) {
+  @CanIgnoreReturnValue
+  public boolean await(Deadline deadline) {
     boolean isInterrupted = false;
     try {
       while (true) {

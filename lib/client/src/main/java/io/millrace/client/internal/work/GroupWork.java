@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Processes the partitions assigned to this member and commits their offsets. Start reading the
 /// package here.
-public final class GroupWork implements Membership.Owner, AutoCloseable {
+public final class GroupWork implements Membership.Owner, Work {
   /// Receives fatal errors.
   public interface Listener {
     /// Reading a partition or joining the group has failed.
@@ -572,7 +572,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     listener.failed(null, reason);
   }
 
-  /// Returns the currently assigned partitions.
+  @Override
   public List<TopicPartition> partitions() {
     lock.lock();
     try {
@@ -591,9 +591,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Pauses or resumes partitions. Running handlers continue.
-  ///
-  /// @param partitions null for all, including those assigned later
+  @Override
   public void setPaused(@Nullable Collection<TopicPartition> partitions, boolean isPaused) {
     lock.lock();
     try {
@@ -609,7 +607,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Returns the assigned partitions that are paused.
+  @Override
   public List<TopicPartition> paused() {
     lock.lock();
     try {
@@ -625,15 +623,16 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// Whether the current thread is running one of the handlers, and so must not wait for the work
-  /// to end.
+  @Override
   public boolean runsOnThisThread() {
-    return calls.isRunningOnThisThread();
+    return calls.monitor().isRunningOnThisThread();
   }
 
   private void watchHandlers() throws InterruptedException {
     while (!stop.await(Duration.ofSeconds(1))) {
-      calls.reportBlocked();
+      calls
+          .monitor()
+          .reportBlocked("Records ordered after it wait, and no later offset is committed");
     }
   }
 
@@ -675,7 +674,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     return again;
   }
 
-  /// Commits the offsets of finished records.
+  @Override
   public void commitDone() {
     if (settings.commitsFirst()) {
       return;
@@ -717,7 +716,7 @@ public final class GroupWork implements Membership.Owner, AutoCloseable {
     }
   }
 
-  /// The non-blocking part of [#close].
+  @Override
   public void stopHandingOut() {
     for (AssignedPartition each : all()) {
       PartitionTask work = each.work;

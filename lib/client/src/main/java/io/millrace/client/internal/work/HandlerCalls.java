@@ -2,39 +2,16 @@ package io.millrace.client.internal.work;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.Failures;
-import io.millrace.client.internal.observe.MetricValues;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.observe.ClientEvent.Kind;
-import io.millrace.client.observe.Metric;
-import io.millrace.client.observe.Tracer;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Retry;
-import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
-/// Calls a subscription's handlers and decides how to proceed after a failure. Counts and traces
-/// every call, and reports every failure.
-public final class HandlerCalls {
-  private static final ThreadLocal<Running> RUNNING = new ThreadLocal<>();
-
-  private static final Duration BLOCKED_AFTER = Duration.ofMinutes(1);
-
-  private record Running(HandlerCalls calls, int attempt) {}
-
-  /// @param warnAt when to report that the call has not returned
-  private record Call(StoredRecord<byte[], byte[]> first, long beginNanos, Deadline warnAt) {}
-
-  /// Application code.
-  interface Body {
-    void run() throws Exception;
-  }
-
+/// Calls a subscription's handlers, reports every failure, and decides how to proceed after it.
+final class HandlerCalls {
   /// Waits between two attempts.
   interface Backoff {
     /// Returns false if the partition is revoked during the wait.
@@ -51,83 +28,17 @@ public final class HandlerCalls {
   }
 
   private final Observation observation;
-  private final String groupId;
   private final WorkSettings settings;
-  private final AtomicLong callCount = new AtomicLong();
-
-  /// The handler calls in progress, by number.
-  private final Map<Long, Call> inProgress = new ConcurrentHashMap<>();
+  private final CallMonitor monitor;
 
   HandlerCalls(Observation observation, String groupId, WorkSettings settings) {
     this.observation = observation;
-    this.groupId = groupId;
     this.settings = settings;
+    this.monitor = new CallMonitor(observation, groupId);
   }
 
-  /// Returns the current thread's attempt number, starting at 1; 0 outside a handler.
-  public static int attempt() {
-    Running running = RUNNING.get();
-    return running == null ? 0 : running.attempt;
-  }
-
-  /// Whether the current thread is running this subscription's code, and so must not wait for it to
-  /// end.
-  boolean isRunningOnThisThread() {
-    Running running = RUNNING.get();
-    return running != null && running.calls.equals(this);
-  }
-
-  /// Runs application code. Returns its exception, or null on success.
-  @Nullable Throwable run(int attempt, Body body) {
-    Running outer = RUNNING.get();
-    RUNNING.set(new Running(this, attempt));
-    try {
-      body.run();
-      return null;
-    } catch (Throwable e) {
-      return e;
-    } finally {
-      // The client never interrupts handlers, so clear an interrupt that the handler caused.
-      Thread.interrupted();
-      RUNNING.set(outer);
-    }
-  }
-
-  /// Calls a handler once. Returns its exception, or null on success.
-  @Nullable Throwable call(List<StoredRecord<byte[], byte[]>> records, int attempt, Body handler) {
-    Tracer.Span span = observation.trace(tracer -> tracer.handling(groupId, records));
-    long begin = observation.clock().nanos();
-    Long number = callCount.incrementAndGet();
-    inProgress.put(
-        number, new Call(records.getFirst(), begin, Deadline.after(begin, BLOCKED_AFTER)));
-    Throwable failure = run(attempt, handler);
-    inProgress.remove(number);
-    MetricValues metrics = observation.metrics();
-    metrics.add(Metric.HANDLER_MICROS, (observation.clock().nanos() - begin) / 1000);
-    if (failure == null) {
-      metrics.add(Metric.RECORDS_HANDLED, records.size());
-    } else {
-      metrics.add(Metric.HANDLER_FAILURES, 1);
-    }
-    span.end(failure);
-    return failure;
-  }
-
-  /// Reports each call that has not returned, once a minute.
-  void reportBlocked() {
-    long now = observation.clock().nanos();
-    inProgress.forEach(
-        (number, call) -> {
-          if (call.warnAt.hasPassed(now)) {
-            inProgress.replace(
-                number, new Call(call.first, call.beginNanos, Deadline.after(now, BLOCKED_AFTER)));
-            String text =
-                "the handler of offset %d has not returned for %d s. Records ordered after it wait, and no later offset is committed"
-                    .formatted(
-                        call.first.offset(), Duration.ofNanos(now - call.beginNanos).toSeconds());
-            observation.events().report(Kind.HANDLER_BLOCKED, subject(call.first), text, null);
-          }
-        });
+  CallMonitor monitor() {
+    return monitor;
   }
 
   /// Reports a failure and decides how to proceed.
@@ -146,7 +57,7 @@ public final class HandlerCalls {
         .events()
         .report(
             Kind.HANDLER_FAILED,
-            subject(first),
+            monitor.subject(first),
             "attempt %d at %s failed with %s. %s"
                 .formatted(attempt, what, Failures.describe(failure), next),
             failure);
@@ -193,7 +104,7 @@ public final class HandlerCalls {
   boolean deliver(StoredRecord<byte[], byte[]> record, Handler handler, Backoff backoff) {
     List<StoredRecord<byte[], byte[]>> one = List.of(record);
     for (int attempt = 1; ; attempt++) {
-      Throwable failure = call(one, attempt, () -> handler.handle(record));
+      Throwable failure = monitor.call(one, attempt, () -> handler.handle(record));
       if (failure == null) {
         return true;
       }
@@ -211,9 +122,12 @@ public final class HandlerCalls {
   /// Dead-letters or skips a record, retrying indefinitely. Returns false if the partition is
   /// revoked first.
   boolean giveUp(
-      StoredRecord<byte[], byte[]> record, int attempts, Body putAside, Backoff backoff) {
+      StoredRecord<byte[], byte[]> record,
+      int attempts,
+      CallMonitor.Body putAside,
+      Backoff backoff) {
     for (int failures = 1; ; failures++) {
-      Throwable failure = run(attempts, putAside);
+      Throwable failure = monitor.run(attempts, putAside);
       if (failure == null) {
         return true;
       }
@@ -221,7 +135,7 @@ public final class HandlerCalls {
           .events()
           .report(
               Kind.DEAD_LETTER_FAILED,
-              subject(record),
+              monitor.subject(record),
               "offset %d cannot be written to the dead-letter topic, and will be retried: %s"
                   .formatted(record.offset(), failure.getMessage()),
               failure);
@@ -236,10 +150,6 @@ public final class HandlerCalls {
   }
 
   String subject() {
-    return "group '" + groupId + "'";
-  }
-
-  private String subject(StoredRecord<?, ?> record) {
-    return subject() + ", " + record.topic() + "-" + record.partition();
+    return monitor.subject();
   }
 }

@@ -7,15 +7,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions that the application has paused. They stay paused across revocation and
-/// reassignment. Guarded by the lock of [GroupWork].
-final class Pauses {
+/// reassignment. Guarded by the lock of its owner.
+public final class Pauses {
   private boolean areAllPaused;
 
   /// The partitions whose state differs from `areAllPaused`.
   private final Set<TopicPartition> exceptions = new HashSet<>();
 
+  /// Pauses or resumes partitions.
+  ///
   /// @param partitions null for all, including those assigned later
-  void set(@Nullable Collection<TopicPartition> partitions, boolean isPaused) {
+  public void set(@Nullable Collection<TopicPartition> partitions, boolean isPaused) {
     if (partitions == null) {
       areAllPaused = isPaused;
       exceptions.clear();
@@ -26,7 +28,12 @@ final class Pauses {
     }
   }
 
-  boolean has(TopicPartition partition) {
+  public boolean has(TopicPartition partition) {
     return areAllPaused != exceptions.contains(partition);
+  }
+
+  /// Whether no partition is paused.
+  public boolean isEmpty() {
+    return !areAllPaused && exceptions.isEmpty();
   }
 }

@@ -127,7 +127,8 @@ final class Rebalances {
     AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
     Set<TopicPartition> argument = Collections.unmodifiableSet(partitions);
     Errand callback =
-        new Errand(host, name, () -> thrown.set(calls.run(0, () -> handler.handle(argument))));
+        new Errand(
+            host, name, () -> thrown.set(calls.monitor().run(0, () -> handler.handle(argument))));
     if (!callback.await(host.clock().deadlineIn(limit))) {
       String text =
           "%s has not returned after %d ms (handOver) for %s. %s"

@@ -383,7 +383,9 @@ final class TransactionWork implements PartitionTask {
       do {
         StoredRecord<byte[], byte[]> record = records.get(handled[0]);
         Throwable failure =
-            calls.call(List.of(record), attempt(record), () -> handler.handle(record, producer));
+            calls
+                .monitor()
+                .call(List.of(record), attempt(record), () -> handler.handle(record, producer));
         if (failure != null) {
           return failure;
         }
