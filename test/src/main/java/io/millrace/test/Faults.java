@@ -79,7 +79,9 @@ final class Faults {
         return new Fault.Refusal(ErrorCode.REBALANCE_IN_PROGRESS);
       }
       if (isRebalancing
-          && (api == ApiKey.CONSUMER_GROUP_HEARTBEAT || api == ApiKey.STREAMS_GROUP_HEARTBEAT)) {
+          && (api == ApiKey.CONSUMER_GROUP_HEARTBEAT
+              || api == ApiKey.SHARE_GROUP_HEARTBEAT
+              || api == ApiKey.STREAMS_GROUP_HEARTBEAT)) {
         isRebalancing = false;
         return new Fault.Refusal(ErrorCode.FENCED_MEMBER_EPOCH);
       }

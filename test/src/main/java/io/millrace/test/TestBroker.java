@@ -3,6 +3,7 @@ package io.millrace.test;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Records;
+import io.millrace.client.admin.Admin;
 import io.millrace.client.admin.Topics;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.RecordStream;
@@ -56,13 +57,20 @@ public final class TestBroker implements AutoCloseable {
       Map.ofEntries(
           Map.entry("group.consumer.heartbeat.interval.ms", "500"),
           Map.entry("group.consumer.min.heartbeat.interval.ms", "100"),
+          Map.entry("group.share.assignment.interval.ms", "0"),
+          Map.entry("group.share.heartbeat.interval.ms", "500"),
+          Map.entry("group.share.min.heartbeat.interval.ms", "100"),
+          Map.entry("group.share.min.record.lock.duration.ms", "1000"),
           Map.entry("group.streams.heartbeat.interval.ms", "500"),
           Map.entry("group.streams.min.heartbeat.interval.ms", "100"),
           Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
           Map.entry("log.durability", "replicated"),
           Map.entry("log.journal.bytes", "0"),
           Map.entry("disk.reserve.bytes", "0"),
+          // Advancing the clock must not close connections: a share consumer would lose its locks.
+          Map.entry("connections.max.idle.ms", "-1"),
           Map.entry("offsets.topic.num.partitions", "1"),
+          Map.entry("share.coordinator.state.topic.num.partitions", "1"),
           Map.entry("transaction.state.log.num.partitions", "1"),
           Map.entry("group.initial.rebalance.delay.ms", "0"),
           Map.entry("controlled.shutdown.enable", "false"));
@@ -268,7 +276,7 @@ public final class TestBroker implements AutoCloseable {
   }
 
   /// Advances the broker's clock. Sessions, transactions and records expire at once if their time
-  /// has passed.
+  /// has passed. In share groups, so do locks, backoffs and the waits for delivery times.
   public void advance(Duration by) {
     clock.advance(by);
   }
@@ -313,7 +321,8 @@ public final class TestBroker implements AutoCloseable {
     return Duration.ofNanos(Math.max(0, deadline.remainingNanos(host.clock().nanos())));
   }
 
-  /// Waits until a group has committed all records that are currently in a topic.
+  /// Waits until a group has committed all records that are currently in a topic. A share group
+  /// must have finished them.
   public void awaitCommitted(String group, String topic) {
     Deadline deadline = observer().in(WAIT_TIMEOUT);
     awaitTopic(topic, deadline);
@@ -372,7 +381,10 @@ public final class TestBroker implements AutoCloseable {
 
   private Map<TopicPartition, Long> committed(String group) {
     try {
-      return observer().admin().groups().offsets(group);
+      Admin admin = observer().admin();
+      return admin.queues().exists(group)
+          ? admin.queues().offsets(group)
+          : admin.groups().offsets(group);
     } catch (ClientException.Refused e) {
       return Map.of();
     }

@@ -130,6 +130,8 @@ final class TestNodes {
     own.put("offsets.topic.replication.factor", replicas);
     own.put("transaction.state.log.replication.factor", replicas);
     own.put("transaction.state.log.min.isr", "1");
+    own.put("share.coordinator.state.topic.replication.factor", replicas);
+    own.put("share.coordinator.state.topic.min.isr", "1");
     // Advancing the clock must not expire broker sessions. A dead broker is detected by its closed
     // connections.
     own.put("broker.session.timeout.ms", "1000000000");
