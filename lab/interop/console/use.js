@@ -1,5 +1,6 @@
 // Uses the console in a headless browser, as a user would. Argument: the address of the
-// console. The topic `orders` and the group `packers`, which lags, must exist.
+// console. The topic `orders`, the group `packers`, which lags, and the share group `mailing`,
+// which has one dead letter, must exist.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -118,6 +119,17 @@ await button('Reset');
 await message('Lag 0: it has caught up.');
 await button('Delete this group');
 await page.getByRole('heading', { name: 'Groups' }).waitFor();
+
+// A dead letter is redriven, but only after a dry run.
+await page.getByRole('link', { name: 'mailing' }).click();
+await message('Share group with a lag of 0.');
+assert.equal(await page.getByRole('button', { name: 'Redrive' }).isDisabled(), true);
+await button('Dry run');
+await message('Records to redrive: 1.');
+await button('Redrive');
+await message('Records redriven: 1.');
+await message('Share group with a lag of 1.');
+await page.getByText('Suggestion: start a consumer.').waitFor();
 
 // Nodes, users and ACLs. A broker without an authorizer keeps no ACLs, and says so.
 await page.getByRole('link', { name: 'Nodes' }).click();

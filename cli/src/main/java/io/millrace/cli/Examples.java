@@ -20,8 +20,10 @@ final class Examples {
       echo hello | millrace produce orders -k customer-7
       millrace produce orders -s : lines.txt
       millrace produce orders -i jsonl orders.jsonl --transaction
+      millrace produce mails --deliver-at +2h reminders.txt
       millrace consume orders --from -1h -o '%d %k %v\\n'
       millrace consume orders -g billing -f
+      millrace consume mails --queue mailing --from start -n 10
       millrace consume orders -o jsonl > orders.jsonl
       millrace tail orders
       millrace tail orders -n 100 --key 'customer-7*'
@@ -34,6 +36,11 @@ final class Examples {
       millrace group seek billing --to earliest --topics orders
       millrace group seek billing --to-file offsets.csv --yes
       millrace group export billing > offsets.txt
+      millrace group set mailing share.order=key share.retry.backoff.ms=1s
+      millrace group set mailing errors.deadletterqueue.topic.name=dlq.mails
+      millrace group unset mailing share.order
+      millrace group redrive mailing --dry-run
+      millrace group redrive mailing --from start --key 'customer-7*'
       millrace group delete billing
       millrace config get 1 'log.*'
       millrace config set all log.retention.ms=3d

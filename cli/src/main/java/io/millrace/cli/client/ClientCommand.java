@@ -280,27 +280,37 @@ public abstract class ClientCommand implements Callable<Integer> {
       return name.toString();
     }
 
+    /// Returns each row as a JSON object.
+    public List<String> objects() {
+      List<String> objects = new ArrayList<>();
+      for (List<Object> row : rows) {
+        JsonLine line = new JsonLine();
+        for (int i = 0; i < titles.size(); i++) {
+          if (row.get(i) instanceof Number number) {
+            line.put(name(titles.get(i)), number.longValue());
+          } else {
+            line.put(name(titles.get(i)), row.get(i).toString());
+          }
+        }
+        objects.add(line.toString());
+      }
+      return objects;
+    }
+
+    /// Prints JSON objects in any format but a table.
+    public static void printObjects(List<String> objects, PrintWriter out, Output how) {
+      if (how == Output.json) {
+        out.println("[" + String.join(",\n", objects) + "]");
+      } else if (how == Output.yaml) {
+        Yaml.list(objects, out);
+      } else {
+        objects.forEach(out::println);
+      }
+    }
+
     public void print(PrintWriter out, Output how) {
       if (how != Output.table) {
-        List<String> objects = new ArrayList<>();
-        for (List<Object> row : rows) {
-          JsonLine line = new JsonLine();
-          for (int i = 0; i < titles.size(); i++) {
-            if (row.get(i) instanceof Number number) {
-              line.put(name(titles.get(i)), number.longValue());
-            } else {
-              line.put(name(titles.get(i)), row.get(i).toString());
-            }
-          }
-          objects.add(line.toString());
-        }
-        if (how == Output.json) {
-          out.println("[" + String.join(",\n", objects) + "]");
-        } else if (how == Output.yaml) {
-          Yaml.list(objects, out);
-        } else {
-          objects.forEach(out::println);
-        }
+        printObjects(objects(), out, how);
         return;
       }
       List<List<String>> table = new ArrayList<>();

@@ -44,7 +44,9 @@ public final class Notices implements ClientListener {
         switch (event.kind()) {
           case RETRYING -> tellsOfRetries && isNews(true);
           case RECOVERED -> tellsOfRetries && isNews(false);
-          case RECORDS_SKIPPED, OFFSET_REWOUND -> true;
+          case RECORDS_SKIPPED, OFFSET_REWOUND, LOCK_LOST, ACKNOWLEDGEMENT_FAILED -> true;
+          // Without a cause it is about corrupt records of a queue, which no handler has seen.
+          case HANDLER_FAILED -> event.cause() == null;
           case COMMIT_FAILED, PARTITIONS_LOST -> tellsOfRetries;
           default -> false;
         };

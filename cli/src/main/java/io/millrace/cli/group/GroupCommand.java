@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `millrace group`: inspects consumer groups and resets their offsets.
+/// `millrace group`: inspects and changes consumer groups and share groups.
 @Command(name = "group", description = Summary.GROUP, mixinStandardHelpOptions = true)
 public final class GroupCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -22,12 +22,16 @@ public final class GroupCommand implements Callable<Integer> {
         .addSubcommand(new GroupLag())
         .addSubcommand(new GroupSeek())
         .addSubcommand(new GroupExport())
+        .addSubcommand(new GroupSet())
+        .addSubcommand(new GroupUnset())
+        .addSubcommand(new GroupRedrive())
         .addSubcommand(new GroupDelete());
   }
 
   @Override
   public Integer call() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "Name a subcommand: list, describe, lag, seek, export or delete");
+        spec.commandLine(),
+        "Name a subcommand: list, describe, lag, seek, export, set, unset, redrive or delete");
   }
 }

@@ -2,6 +2,8 @@ package io.millrace.cli.group;
 
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.client.Client;
+import io.millrace.ops.lag.QueueLag;
+import io.millrace.ops.offset.GroupPosition;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -17,11 +19,9 @@ final class GroupExport extends ClientCommand {
 
   @Override
   public int run(Client client, PrintWriter out) {
-    client.admin().groups().describe(id);
-    client
-        .admin()
-        .groups()
-        .offsets(id)
+    String type = client.admin().groups().describe(id).type();
+    new GroupPosition(client.admin(), id, QueueLag.isQueue(type))
+        .offsets()
         .forEach(
             (partition, offset) ->
                 out.println(partition.topic() + "\t" + partition.partition() + "\t" + offset));

@@ -3,11 +3,12 @@ package io.millrace.cli.group;
 import io.millrace.cli.client.Amounts;
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.client.Client;
-import io.millrace.client.admin.GroupSummary;
 import io.millrace.coordinator.lag.LagVerdict;
 import io.millrace.coordinator.lag.Speed;
 import io.millrace.ops.lag.LagReport;
 import io.millrace.ops.lag.LagSample;
+import io.millrace.ops.lag.QueueLag;
+import io.millrace.ops.lag.QueueReport;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.schema.text.Printable;
 import java.io.PrintWriter;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Parameters;
 /// `millrace group lag`
 @Command(
     name = "lag",
-    description = "Shows the lag of consumer groups, its cause, and the remedy.",
+    description =
+        "Shows the lag of groups, its cause, and the remedy. For a queue, it names the key or record that holds it up.",
     mixinStandardHelpOptions = true)
 public final class GroupLag extends ClientCommand {
   @Parameters(arity = "0..*", paramLabel = "GROUP", description = "Default: all that lag.")
@@ -60,10 +62,16 @@ public final class GroupLag extends ClientCommand {
 
   /// Returns whether the lag of a group exceeds the limit.
   private boolean report(Client client, PrintWriter out) throws InterruptedException {
-    List<String> groups =
-        ids.isEmpty()
-            ? client.admin().groups().list().stream().map(GroupSummary::id).toList()
-            : ids;
+    List<String> groups = new ArrayList<>();
+    List<String> queues = new ArrayList<>();
+    if (ids.isEmpty()) {
+      client
+          .admin()
+          .groups()
+          .list()
+          .forEach(group -> (QueueLag.isQueue(group.type()) ? queues : groups).add(group.id()));
+    }
+    ids.forEach(id -> (client.admin().queues().exists(id) ? queues : groups).add(id));
     Map<String, LagSample> samples = new LinkedHashMap<>();
     Set<TopicPartition> led = LagSample.led(client);
     boolean isLate = false;
@@ -91,12 +99,25 @@ public final class GroupLag extends ClientCommand {
       }
       isLate |= report.now().seconds() > maxSeconds;
     }
+    List<String> objects = new ArrayList<>(all.objects());
+    for (String id : queues) {
+      QueueLag lag = QueueLag.of(client, id, led);
+      if (lag.isNotable() || !ids.isEmpty()) {
+        QueueReport report = new QueueReport(client.admin().groups().describe(id), lag);
+        if (output == Output.table) {
+          QueueTable.print(report, out);
+        }
+        report.json().forEach(line -> objects.add(line.toString()));
+      }
+      isLate |=
+          lag.seconds() > maxSeconds || (maxSeconds != Long.MAX_VALUE && !lag.unknown().isEmpty());
+    }
     if (output == Output.yaml && watch != 0) {
       // Each report is a separate YAML document.
       out.println("---");
     }
     if (output != Output.table) {
-      all.print(out, output);
+      Rows.printObjects(objects, out, output);
     }
     return isLate;
   }

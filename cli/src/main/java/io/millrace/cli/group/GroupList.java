@@ -12,11 +12,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     aliases = "ls",
-    description = "Lists consumer groups with their lag.",
+    description = "Lists groups with their lag.",
     mixinStandardHelpOptions = true)
 public final class GroupList extends ClientCommand {
 
-  @Option(names = "--type", paramLabel = "TYPE", description = "Only classic or consumer groups.")
+  @Option(
+      names = "--type",
+      paramLabel = "TYPE",
+      description = "Only classic, consumer, share or streams groups.")
   private String type = "";
 
   @Option(names = "--lagging", description = "Only groups that lag, or whose lag is unknown.")
@@ -31,7 +34,7 @@ public final class GroupList extends ClientCommand {
     GroupLags lags = new GroupLags(client);
     for (GroupSummary group : client.admin().groups().list()) {
       if (type.isEmpty() || group.type().equalsIgnoreCase(type)) {
-        GroupLags.Total lag = lags.total(group.id());
+        GroupLags.Total lag = lags.total(group);
         if (!isLaggingOnly || lag.records() != 0) {
           rows.add(group.id(), group.type(), group.state(), lag.records(), lag.seconds());
         }

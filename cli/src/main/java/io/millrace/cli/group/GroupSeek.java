@@ -6,6 +6,7 @@ import io.millrace.cli.text.UserFiles;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.fetch.Offsets;
+import io.millrace.ops.offset.GroupPosition;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.offset.Position;
 import io.millrace.protocol.TopicPartition;
@@ -47,6 +48,11 @@ public final class GroupSeek extends ClientCommand {
           "Only these topics. Default: all with offsets in the group, or in the given source.")
   private List<String> topics = new ArrayList<>();
 
+  @Option(
+      names = "--queue",
+      description = "Creates a share group, not a consumer group, if the group does not exist yet.")
+  private boolean isQueue;
+
   @Option(names = "--yes", description = "Skips the confirmation.")
   private boolean isSure;
 
@@ -87,7 +93,11 @@ public final class GroupSeek extends ClientCommand {
 
   @Override
   public int run(Client client, PrintWriter out) throws IOException {
-    Map<TopicPartition, Long> now = client.admin().groups().offsets(id);
+    GroupPosition group =
+        isQueue
+            ? new GroupPosition(client.admin(), id, true)
+            : GroupPosition.of(client.admin(), id);
+    Map<TopicPartition, Long> now = group.offsets();
     Map<TopicPartition, Long> wanted;
     try {
       wanted = wanted(client, now);
@@ -111,17 +121,21 @@ public final class GroupSeek extends ClientCommand {
                 offset));
     rows.print(out, Output.table);
     out.flush();
-    if (!confirm(isSure, "move the offsets of " + id + " like this")) {
+    String consequence =
+        group.isQueue()
+            ? ", and deliver all later records again, even those that it has finished"
+            : "";
+    if (!confirm(isSure, "move the offsets of " + id + " like this" + consequence)) {
       return FAILED;
     }
-    client.admin().groups().seek(id, wanted);
+    group.seek(wanted);
     return OK;
   }
 
   private Map<TopicPartition, Long> wanted(Client client, Map<TopicPartition, Long> now)
       throws IOException {
     if (target.group != null) {
-      return chosen(client, client.admin().groups().offsets(target.group));
+      return chosen(client, GroupPosition.of(client.admin(), target.group).offsets());
     }
     if (target.file != null) {
       return chosen(client, read(target.file));

@@ -77,7 +77,7 @@ final class ConsumerGroupsTool {
       printNotFound(call, id, "not found");
       return;
     }
-    if (group.type().equals("streams")) {
+    if (group.type().matches("share|streams")) {
       printNotFound(call, id, "is not a consumer group");
       return;
     }

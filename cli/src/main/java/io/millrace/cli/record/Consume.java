@@ -67,6 +67,14 @@ public class Consume extends ClientCommand {
   private @Nullable String group;
 
   @Option(
+      names = "--queue",
+      paramLabel = "GROUP",
+      description =
+          "Reads as a member of a share group, and accepts the printed records. A new group starts at"
+              + " the end, unless --from or its share.auto.offset.reset says otherwise.")
+  @Nullable String queue;
+
+  @Option(
       names = "--uncommitted",
       description = "Includes records of open and aborted transactions (read_uncommitted).")
   private boolean isUncommitted;
@@ -76,11 +84,6 @@ public class Consume extends ClientCommand {
       description =
           "Excludes records of open and aborted transactions (read_committed): the default.")
   private boolean isCommitted;
-
-  /// Prints a record if it matches the filters.
-  private interface Sink {
-    void accept(StoredRecord<byte[], byte[]> record) throws IOException;
-  }
 
   @Override
   public ClientSettings settings(ClientSettings usual) {
@@ -102,14 +105,22 @@ public class Consume extends ClientCommand {
           new RecordPrinter(lines, output, isShownOnTerminal() && !isCount, decoding);
       Predicate<StoredRecord<byte[], byte[]>> filter = selection.filter();
       RecordDecoder decoder = registry.decoder(this, decoding);
-      Sink sink =
+      RecordSink sink =
           record -> {
             DecodedRecord decoded = decoder.decode(record);
             if (filter.test(decoded.searched())) {
               print(decoded, printer, printed);
             }
           };
-      if (group == null) {
+      if (queue != null) {
+        new QueueReader(this, client, queue, selection)
+            .run(
+                Glob.topics(client, topics),
+                record -> {
+                  sink.accept(record);
+                  lines.flush();
+                });
+      } else if (group == null) {
         read(client, sink, printed, lines);
       } else {
         join(client, group, sink, printed, lines);
@@ -141,6 +152,9 @@ public class Consume extends ClientCommand {
     if (isEndless && output.equals("json")) {
       throw new IllegalArgumentException("-o json is one array, which would never end: use jsonl");
     }
+    if (queue != null) {
+      checkQueue();
+    }
     boolean isPart =
         selection.from != null || selection.to != null || !selection.partitions.isEmpty();
     if (group != null && (isPart || isCount)) {
@@ -150,7 +164,22 @@ public class Consume extends ClientCommand {
     }
   }
 
-  private void read(Client client, Sink sink, AtomicLong printed, OutputStream lines)
+  private void checkQueue() {
+    if (group != null
+        || isCount
+        || selection.to != null
+        || !selection.partitions.isEmpty()
+        || selection.hasFilters()) {
+      throw new IllegalArgumentException(
+          "--queue prints and accepts every record that it gets: -g, --to, -p, --count, --key, --header and --grep do not go with it");
+    }
+    if (isCommitted || isUncommitted) {
+      throw new IllegalArgumentException(
+          "with --queue, the group decides about transactions: set its share.isolation.level with 'group set'");
+    }
+  }
+
+  private void read(Client client, RecordSink sink, AtomicLong printed, OutputStream lines)
       throws IOException {
     try (RecordStream records = selection.open(client, topics)) {
       Deadline now = new Deadline(System.nanoTime(), false);
@@ -179,7 +208,7 @@ public class Consume extends ClientCommand {
 
   /// Without `--follow`, ends once the records that existed at the start are consumed.
   private void join(
-      Client client, String groupId, Sink sink, AtomicLong printed, OutputStream lines)
+      Client client, String groupId, RecordSink sink, AtomicLong printed, OutputStream lines)
       throws Exception {
     List<TopicPartition> partitions = new ArrayList<>();
     List<Topic<byte[], byte[]>> sources = new ArrayList<>();

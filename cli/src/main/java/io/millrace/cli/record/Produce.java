@@ -96,6 +96,13 @@ public final class Produce extends ClientCommand {
   private @Nullable String time;
 
   @Option(
+      names = "--deliver-at",
+      paramLabel = "TIME",
+      description =
+          "Queues deliver the records no earlier than this: a time, or how long from now (+90s, +2h). Other consumers get them at once.")
+  private @Nullable String deliveryTime;
+
+  @Option(
       names = "--null",
       description =
           "Sends an empty value as a tombstone, which deletes the key from a compacted topic.")
@@ -148,6 +155,11 @@ public final class Produce extends ClientCommand {
   @Override
   public int run(Client client, PrintWriter out) throws Exception {
     check();
+    if (deliveryTime != null && !client.admin().queues().hasExtensions()) {
+      say(
+          "--deliver-at: this cluster would deliver the records at once; only Millrace with share groups waits");
+      return FAILED;
+    }
     RecordEncoder encoder = new RecordEncoder(this, registry, topic);
     if (schema != null) {
       encoder.choose(schema);
@@ -199,6 +211,26 @@ public final class Produce extends ClientCommand {
     }
     commonHeaders();
     commonTime();
+    var _ = scheduled(NewRecord.of(null, null));
+  }
+
+  /// Applies `--deliver-at`. A time from now counts from when the record is sent.
+  private NewRecord<byte[], byte[]> scheduled(NewRecord<byte[], byte[]> record) {
+    if (deliveryTime == null) {
+      return record;
+    }
+    String problem =
+        "--deliver-at: '"
+            + deliveryTime
+            + "' is no time, such as 2026-12-24T18:00, milliseconds since 1970 or +10m";
+    Instant due =
+        Times.parseFuture(deliveryTime, Instant.now(), ZoneId.systemDefault())
+            .orElseThrow(() -> usageError(problem));
+    try {
+      return record.withDeliveryTime(due);
+    } catch (IllegalArgumentException e) {
+      throw usageError("--deliver-at: " + e.getMessage());
+    }
   }
 
   private boolean isJson() {
@@ -308,7 +340,7 @@ public final class Produce extends ClientCommand {
         throw new IOException(place + ": " + e.getMessage(), e);
       }
       pace.await();
-      sent.send(place, () -> target.send(record));
+      sent.send(place, () -> target.send(scheduled(record)));
     }
 
     private NewRecord<byte[], byte[]> json(byte[] line) throws IOException {

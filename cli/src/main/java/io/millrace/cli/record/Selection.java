@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -95,11 +96,24 @@ final class Selection {
     }
   }
 
-  /// Throws `IllegalArgumentException` with a message for the user.
-  RecordStream open(Client client, List<String> topics) {
+  void checkCount() {
     if (count < 0) {
       throw new IllegalArgumentException("-n: " + count + " records cannot be read");
     }
+  }
+
+  /// The position of `--from`, if it is given.
+  Optional<Position> start() {
+    return Optional.ofNullable(from).map(text -> position(text, new Position.Start(), "--from"));
+  }
+
+  boolean hasFilters() {
+    return key != null || grep != null || !headers.isEmpty();
+  }
+
+  /// Throws `IllegalArgumentException` with a message for the user.
+  RecordStream open(Client client, List<String> topics) {
+    checkCount();
     Position first = position(from, new Position.Start(), "--from");
     Position last = position(to, new Position.End(), "--to");
     List<TopicPartition> all = new ArrayList<>();

@@ -15,6 +15,9 @@ public final class Tail extends Consume {
 
   @Override
   public int run(Client client, PrintWriter out) throws Exception {
+    if (queue != null) {
+      throw usageError("a queue has no last records to show: use consume --queue GROUP -f");
+    }
     selection.follows = selection.to == null;
     if (selection.from == null) {
       selection.from = "-" + (selection.count == Long.MAX_VALUE ? 10 : selection.count);

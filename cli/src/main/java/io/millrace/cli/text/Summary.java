@@ -11,7 +11,7 @@ public final class Summary {
   public static final String TAIL =
       "Prints the last ten records of each partition, or as many as -n says, and then follows the topic.";
   public static final String GROUP =
-      "Lists consumer groups, explains their lag, and resets their offsets.";
+      "Lists consumer groups and queues, explains their lag, and changes their offsets and settings.";
   public static final String FIND =
       "Prints the newest record of a key. Searches backwards from the end.";
   public static final String COPY =

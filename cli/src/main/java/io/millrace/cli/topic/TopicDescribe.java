@@ -7,6 +7,7 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.ops.lag.LagSample;
+import io.millrace.ops.lag.QueueLag;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
@@ -14,6 +15,7 @@ import io.millrace.schema.text.Printable;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -64,7 +66,7 @@ public final class TopicDescribe extends ClientCommand {
       out.flush();
       try {
         for (GroupSummary group : client.admin().groups().list()) {
-          printIfReader(client, group.id(), Set.copyOf(partitions), Set.copyOf(led), out);
+          printIfReader(client, group, Set.copyOf(partitions), Set.copyOf(led), out);
         }
       } catch (ClientException.Refused | ClientException.TimedOut e) {
         say("not all groups that read it are known: " + e.getMessage());
@@ -76,24 +78,21 @@ public final class TopicDescribe extends ClientCommand {
   /// A group reads the topic if it has an offset there, or a member with one of its partitions.
   private static void printIfReader(
       Client client,
-      String id,
+      GroupSummary group,
       Set<TopicPartition> partitions,
       Set<TopicPartition> led,
       PrintWriter out) {
+    String id = group.id();
     try {
-      LagSample lag = LagSample.of(client, id, led).only(partitions);
+      Optional<String> lag = lag(client, group, partitions, led);
       long members =
           client.admin().groups().describe(id).members().stream()
               .filter(member -> member.partitions().stream().anyMatch(partitions::contains))
               .count();
-      boolean hasOffsets = !lag.partitions().isEmpty() || !lag.leaderless().isEmpty();
-      if (hasOffsets || members > 0) {
+      if (lag.isPresent() || members > 0) {
         out.printf(
             "read by %s: %d member%s, %s%n",
-            Printable.text(id),
-            members,
-            members == 1 ? "" : "s",
-            hasOffsets ? lag.summary() : "nothing committed");
+            Printable.text(id), members, members == 1 ? "" : "s", lag.orElse("nothing committed"));
       }
     } catch (ClientException.Refused e) {
       // A deleted or unauthorized group must not hide the others.
@@ -103,6 +102,19 @@ public final class TopicDescribe extends ClientCommand {
         throw e;
       }
     }
+  }
+
+  /// Describes a group's lag in these partitions; empty if it has no offset there.
+  private static Optional<String> lag(
+      Client client, GroupSummary group, Set<TopicPartition> partitions, Set<TopicPartition> led) {
+    if (QueueLag.isQueue(group.type())) {
+      return Optional.of(QueueLag.of(client, group.id(), led).only(partitions))
+          .filter(lag -> !lag.partitions().isEmpty())
+          .map(QueueLag::summary);
+    }
+    return Optional.of(LagSample.of(client, group.id(), led).only(partitions))
+        .filter(lag -> !lag.partitions().isEmpty() || !lag.leaderless().isEmpty())
+        .map(LagSample::summary);
   }
 
   private static String join(List<Integer> nodes) {

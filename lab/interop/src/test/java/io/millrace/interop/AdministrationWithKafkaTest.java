@@ -1,6 +1,7 @@
 package io.millrace.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.ClientCommands;
 import io.millrace.cli.Millrace;
@@ -8,6 +9,8 @@ import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
 import io.millrace.client.admin.Admin;
 import io.millrace.client.admin.NewTopic;
+import io.millrace.client.admin.QueueStatus;
+import io.millrace.client.admin.Queues;
 import io.millrace.client.admin.Setting;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.protocol.TopicPartition;
@@ -27,6 +30,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,9 +59,20 @@ final class AdministrationWithKafkaTest {
   static final BrokerProcessExtension BROKER =
       BrokerProcessExtension.kafka(
           Map.of(
-              "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-              "super.users", "User:ANONYMOUS",
-              "group.initial.rebalance.delay.ms", "0"));
+              "authorizer.class.name",
+              "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+              "super.users",
+              "User:ANONYMOUS",
+              "share.coordinator.state.topic.num.partitions",
+              "1",
+              "group.share.assignment.interval.ms",
+              "0",
+              "group.share.min.heartbeat.interval.ms",
+              "100",
+              "group.share.heartbeat.interval.ms",
+              "100",
+              "group.initial.rebalance.delay.ms",
+              "0"));
 
   /// The commands that do not ask a running cluster.
   private static final List<String> LOCAL =
@@ -229,6 +245,38 @@ final class AdministrationWithKafkaTest {
   }
 
   @Test
+  void callsAndCommandsForQueues() throws InterruptedException {
+    run("produce tasks", "1\n2\n3");
+    run("group set doers share.auto.offset.reset=earliest share.record.lock.duration.ms=20s");
+    await(() -> run("group describe doers --settings").contains("20000"));
+    assertThat(run("consume tasks --queue doers -n 1")).isEqualTo("1\n");
+    await(() -> run("group lag doers").contains("doers has a lag of 2 records"));
+    assertThat(run("group list --lagging --type share")).contains("doers");
+    assertThat(run("group describe doers"))
+        .contains("share protocol", "share.auto.offset.reset=earliest");
+    assertThat(run("consume tasks --queue doers")).isEqualTo("2\n3\n");
+    run("group seek doers --to 2 --yes");
+    assertThat(run("consume tasks --queue doers")).isEqualTo("3\n");
+    assertThat(run("consume tasks --queue latecomers")).isEmpty();
+    assertThat(refusal("group redrive doers")).contains("this cluster cannot redrive");
+    assertThat(refusal("produce tasks --deliver-at +1h"))
+        .contains("would deliver the records at once");
+    run("group unset doers share.auto.offset.reset");
+
+    Queues queues = admin.queues();
+    TopicPartition tasks = new TopicPartition("tasks", 0);
+    assertThat(queues.exists("doers")).isTrue();
+    assertThat(queues.hasExtensions()).isFalse();
+    queues.seek("doers", Map.of(tasks, 1L));
+    assertThat(queues.offsets("doers")).isEqualTo(Map.of(tasks, 1L));
+    assertThat(queues.status("doers").values()).extracting(QueueStatus::lag).containsExactly(2L);
+    assertThatThrownBy(
+            () -> queues.redrive("doers", client.describe("tasks"), 0, List.of(0L), true))
+        .hasMessageContaining("does not support");
+    run("group delete doers --yes");
+  }
+
+  @Test
   void commandsForUsersAclsAndSettings() throws InterruptedException {
     run("user add bob", "secret");
     await(() -> run("user list").matches("(?s).*bob +SCRAM-SHA-\\d+, SCRAM-SHA-\\d+.*"));
@@ -313,12 +361,16 @@ final class AdministrationWithKafkaTest {
       }
     }
     Set<String> offered = new TreeSet<>();
-    for (RecordComponent part : Admin.class.getRecordComponents()) {
-      for (Method method : part.getType().getDeclaredMethods()) {
+    List<Class<?>> parts = new ArrayList<>(List.of(Queues.class));
+    Arrays.stream(Admin.class.getRecordComponents())
+        .map(RecordComponent::getType)
+        .forEach(parts::add);
+    for (Class<?> part : parts) {
+      for (Method method : part.getDeclaredMethods()) {
         if (Modifier.isPublic(method.getModifiers())) {
           MethodType type =
               MethodType.methodType(method.getReturnType(), method.getParameterTypes());
-          offered.add(part.getType().getName() + "." + method.getName() + type.descriptorString());
+          offered.add(part.getName() + "." + method.getName() + type.descriptorString());
         }
       }
     }

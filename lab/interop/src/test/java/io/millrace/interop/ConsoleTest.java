@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
+import io.millrace.client.Client;
 import io.millrace.nodes.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,6 +53,7 @@ final class ConsoleTest {
           .all()
           .get();
     }
+    rejectAMail();
     Path interop = Repository.find().root().resolve("lab/interop");
     Path folder = Files.createDirectories(interop.resolve("target/console"));
     for (String file : List.of("package.json", "package-lock.json", "use.js")) {
@@ -72,6 +74,25 @@ final class ConsoleTest {
         .orFail();
     Tool.run(List.of("node", folder.resolve("use.js").toString(), "http://127.0.0.1:" + PORT))
         .orFail();
+  }
+
+  /// Leaves the share group `mailing` with one dead letter.
+  private static void rejectAMail() throws Exception {
+    ShareQueue queue =
+        ShareQueue.create(BROKER.clients(), "mailing", "share.order", "key").withDeadLetters();
+    try (Client client = Client.connect(BROKER.bootstrap())) {
+      client.topic("mailing").send("ann", "hello");
+      client
+          .queue("mailing", "mailing")
+          .limit(1)
+          .rejectIf(_ -> true)
+          .start(
+              _ -> {
+                throw new IllegalStateException("on purpose");
+              });
+      queue.awaitLag(0);
+      var _ = queue.awaitDeadLetters(1);
+    }
   }
 
   /// Another site in the same browser can address the console, but cannot send the header that a

@@ -117,6 +117,8 @@ public final class Console implements Pages {
         case "history" -> GroupPages.history(cluster, given.text("group"), lines);
         case "group" -> GroupPages.describe(cluster, given.text("group"), lines);
         case "lag" -> GroupPages.explain(cluster, given.text("group"), lines);
+        case "queue" -> QueuePages.describe(cluster, given.text("group"), lines);
+        case "dead-letters" -> QueuePages.redrive(cluster, given.text("group"), true, lines);
         default -> throw new IllegalArgumentException("there is nothing named " + name);
       }
       return;
@@ -138,6 +140,7 @@ public final class Console implements Pages {
       case "add-rule" -> cluster.admin().accessRules().add(AccessPages.named(given));
       case "delete-rule" -> cluster.admin().accessRules().remove(AccessPages.named(given));
       case "seek" -> GroupPages.seek(cluster, given, lines);
+      case "redrive" -> QueuePages.redrive(cluster, given.text("group"), false, lines);
       default -> throw new IllegalArgumentException("nothing named " + name + " can be done");
     }
     lines.add(new JsonLine().put("done", true));

@@ -8,6 +8,7 @@ import io.millrace.coordinator.lag.PartitionLag;
 import io.millrace.ops.lag.GroupLags;
 import io.millrace.ops.lag.LagReport;
 import io.millrace.ops.lag.LagSample;
+import io.millrace.ops.offset.GroupPosition;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.offset.Position;
 import io.millrace.protocol.TopicPartition;
@@ -32,7 +33,7 @@ final class GroupPages {
               .put("group", group.id())
               .put("type", group.type())
               .put("state", group.state())
-              .put("behind", lags.total(group.id()).records()));
+              .put("behind", lags.total(group).records()));
     }
   }
 
@@ -98,7 +99,8 @@ final class GroupPages {
   /// Resets the offsets of a group, in all its partitions or in those of one topic.
   static void seek(Client client, Parameters given, Lines lines) throws IOException {
     String id = given.text("group");
-    Set<TopicPartition> partitions = new TreeSet<>(client.admin().groups().offsets(id).keySet());
+    GroupPosition group = GroupPosition.of(client.admin(), id);
+    Set<TopicPartition> partitions = new TreeSet<>(group.offsets().keySet());
     String topic = given.text("topic", "");
     if (!topic.isEmpty()) {
       partitions.clear();
@@ -110,7 +112,7 @@ final class GroupPages {
     Map<TopicPartition, Long> wanted =
         Position.parse(given.text("to"), Instant.now(), ZoneId.systemDefault())
             .in(client, client.admin().offsets(), partitions);
-    client.admin().groups().seek(id, wanted);
+    group.seek(wanted);
     lines.add(new JsonLine().put("partitions", wanted.size()));
   }
 }

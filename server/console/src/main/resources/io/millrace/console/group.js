@@ -1,6 +1,7 @@
-// The page of one consumer group.
+// The page of one group.
 import { all, change } from './api.js';
 import { attempt, element, field, form, main, number, say, showCommand, table } from './dom.js';
+import { deadLetters, queueLag } from './queue.js';
 
 export async function showGroup(group) {
   showCommand('group', 'lag', group);
@@ -15,7 +16,14 @@ export async function showGroup(group) {
   ]);
   const [toLabel, to] = field('Reset offsets to', { value: 'end', list: 'positions', required: true, autocomplete: 'off' });
   const [topicLabel, topic] = field('Topic', { placeholder: 'all with offsets', autocomplete: 'off' });
-  const load = async () => {
+  const isQueue = (await all('queue', { group })).length > 0;
+  const queue = queueLag();
+  const loadQueue = async () => {
+    const found = await all('queue', { group });
+    queue.show(found);
+    cause.textContent = `Share group with a lag of ${number.format(found[0].total)}.`;
+  };
+  const load = isQueue ? loadQueue : async () => {
     const offsets = await all('group', { group });
     list.clear();
     offsets.forEach(list.add);
@@ -44,7 +52,8 @@ export async function showGroup(group) {
       : 'It has not rebalanced.';
     departures.replace(history.filter((line) => line.gone).reverse());
   };
-  main.replaceChildren(element('h1', {}, group || '(no name)'), cause, list.node,
+  main.replaceChildren(element('h1', {}, group || '(no name)'), cause,
+    ...(isQueue ? [queue.node, deadLetters(group, load)] : [list.node]),
     element('details', {}, element('summary', {}, 'Members and rebalances'), members.node, rebalances, departures.node),
     element('datalist', { id: 'positions' },
       ...['start', 'end', '-100', '-1h', '-1d'].map((option) => element('option', { value: option }))),

@@ -1,4 +1,4 @@
-// The list of consumer groups.
+// The list of groups.
 import { all } from './api.js';
 import { MAX_ROWS, element, main, number, showCommand, table } from './dom.js';
 
@@ -6,6 +6,7 @@ export async function showGroups() {
   showCommand('group', 'lag');
   const list = table('Groups', [
     ['Group', (line) => element('a', { href: `#/group/${encodeURIComponent(line.group)}` }, line.group || '(no name)')],
+    ['Type', (line) => line.type],
     ['State', (line) => line.state],
     ['Lag', (line) => (line.behind < 0 ? 'unknown' : number.format(line.behind)), 'number'],
   ]);

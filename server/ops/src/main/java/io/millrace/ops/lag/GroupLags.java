@@ -1,10 +1,12 @@
 package io.millrace.ops.lag;
 
 import io.millrace.client.Client;
+import io.millrace.client.admin.GroupSummary;
 import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Measures lag for commands and pages that must still work if it is unknown.
 public final class GroupLags {
@@ -26,8 +28,17 @@ public final class GroupLags {
   /// Empty if permission is denied, or a node does not respond. After a timeout no more groups are
   /// tried, since each would take as long.
   public Optional<LagSample> of(String group) {
+    return attempt(() -> LagSample.of(client, group, led));
+  }
+
+  /// The same for a share group.
+  public Optional<QueueLag> ofQueue(String group) {
+    return attempt(() -> QueueLag.of(client, group, led));
+  }
+
+  private <T> Optional<T> attempt(Supplier<T> measurement) {
     try {
-      return hasTimedOut ? Optional.empty() : Optional.of(LagSample.of(client, group, led));
+      return hasTimedOut ? Optional.empty() : Optional.of(measurement.get());
     } catch (ClientException.Refused | ClientException.TimedOut e) {
       hasTimedOut = e instanceof ClientException.TimedOut;
       return Optional.empty();
@@ -41,5 +52,15 @@ public final class GroupLags {
         .filter(sample -> sample.leaderless().isEmpty())
         .map(sample -> new Total(sample.records(), sample.seconds()))
         .orElse(new Total(UNKNOWN, UNKNOWN));
+  }
+
+  /// The same for a group of any type.
+  public Total total(GroupSummary group) {
+    return QueueLag.isQueue(group.type())
+        ? ofQueue(group.id())
+            .filter(lag -> lag.unknown().isEmpty())
+            .map(lag -> new Total(lag.records(), lag.seconds()))
+            .orElse(new Total(UNKNOWN, UNKNOWN))
+        : total(group.id());
   }
 }

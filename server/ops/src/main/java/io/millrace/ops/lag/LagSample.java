@@ -37,8 +37,12 @@ public record LagSample(
   }
 
   public static LagSample of(Client client, String groupId, Set<TopicPartition> led) {
-    SortedMap<TopicPartition, Long> committed =
-        new TreeMap<>(client.admin().groups().offsets(groupId));
+    return at(client, client.admin().groups().offsets(groupId), led);
+  }
+
+  /// Measures the lag of a group whose next records have these offsets.
+  static LagSample at(Client client, Map<TopicPartition, Long> positions, Set<TopicPartition> led) {
+    SortedMap<TopicPartition, Long> committed = new TreeMap<>(positions);
     List<TopicPartition> leaderless =
         committed.keySet().stream().filter(partition -> !led.contains(partition)).toList();
     committed.keySet().retainAll(led);

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 /// Parses the time formats of users and programs.
 public final class Times {
   private static final Pattern AGO = Pattern.compile("-(\\d{1,9})([smhdw])");
+  private static final Pattern AHEAD = Pattern.compile("\\+?(\\d{1,9})([smhdw])");
 
   /// A date and a time of day, then an offset or UTC if there is one.
   private static final Pattern WRITTEN =
@@ -59,6 +60,14 @@ public final class Times {
       }
     }
     return Optional.empty();
+  }
+
+  /// Like [#parse], and also takes a time from now: `+10m`, or just `10m`.
+  public static Optional<Instant> parseFuture(String text, Instant now, ZoneId zone) {
+    Matcher ahead = AHEAD.matcher(text);
+    return ahead.matches()
+        ? Optional.of(now.plus(unit(ahead.group(2)).multipliedBy(Long.parseLong(ahead.group(1)))))
+        : parse(text, now, zone);
   }
 
   private static Duration unit(String letter) {

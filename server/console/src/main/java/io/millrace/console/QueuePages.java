@@ -1,0 +1,45 @@
+package io.millrace.console;
+
+import io.millrace.client.Client;
+import io.millrace.ops.lag.LagSample;
+import io.millrace.ops.lag.QueueReport;
+import io.millrace.ops.queue.Redrive;
+import io.millrace.ops.queue.RedriveOptions;
+import io.millrace.ops.queue.RedriveTally;
+import io.millrace.schema.text.JsonLine;
+import java.io.IOException;
+
+/// Share groups: their lag, what holds them up, and their dead letters.
+final class QueuePages {
+  private QueuePages() {}
+
+  /// Sends the total, the partitions and the findings. Sends nothing for another type of group.
+  static void describe(Client client, String id, Lines lines) throws IOException {
+    if (!client.admin().queues().exists(id)) {
+      return;
+    }
+    QueueReport report = QueueReport.of(client, id, LagSample.led(client));
+    lines.add(new JsonLine().put("total", report.lag().records()));
+    for (JsonLine partition : report.json()) {
+      lines.add(partition);
+    }
+    for (QueueReport.Finding finding : report.findings()) {
+      lines.add(new JsonLine().put("what", finding.what()).put("cure", finding.cure()));
+    }
+  }
+
+  /// Redrives the letters since the last redrive, and sends a line for each result.
+  static void redrive(Client client, String id, boolean isDryRun, Lines lines)
+      throws IOException, InterruptedException {
+    RedriveTally tally = new RedriveTally();
+    new Redrive(client, RedriveOptions.ofNew(id, isDryRun), tally).run();
+    for (RedriveTally.Result result : tally.results()) {
+      lines.add(
+          new JsonLine()
+              .put("result", result.label())
+              .put("letters", tally.count(result))
+              .put("first", tally.example(result))
+              .put("meaning", result.meaning()));
+    }
+  }
+}
