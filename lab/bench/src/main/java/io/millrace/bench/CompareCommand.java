@@ -45,6 +45,7 @@ final class CompareCommand implements Callable<Integer> {
     IDLE_GROUPS,
     CLIENTS,
     HANDLERS,
+    QUEUE_HANDLERS,
     FAILOVER,
     FAILOVER_TUNED,
     CONTROLLER,
@@ -304,6 +305,7 @@ final class CompareCommand implements Callable<Integer> {
       case TRANSACTIONS -> alone(new TransactionsPart(repository, warmUp, measured));
       case CLIENTS -> alone(new ClientsPart(warmUp));
       case HANDLERS -> alone(new HandlersPart());
+      case QUEUE_HANDLERS -> alone(new QueueHandlersPart());
       case IDLE_GROUPS -> alone(new IdleGroupsPart(idleGroups, idle, measured));
       case FAILOVER -> clustered(FailoverPart.withDefaults(kills));
       case FAILOVER_TUNED -> clustered(FailoverPart.tuned(kills));

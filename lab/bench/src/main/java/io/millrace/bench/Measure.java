@@ -70,6 +70,9 @@ public enum Measure {
   KAFKAS_P50("Kafka's client: 3,000 records/s, p50", "ms", 2, ""),
   KAFKAS_P99("Kafka's client: 3,000 records/s, p99", "ms", 2, ""),
   HANDLERS_TIME("Millrace's client: 1,000,000 records of 10 ms, 500 handlers", "s", 1, "≤ 24 s"),
+  QUEUE_HANDLERS_TIME(
+      "Queue ordered by key: 100,000 records of 10 ms, 500 handlers", "s", 2, "≤ 3 s"),
+  QUEUE_HANDLERS_COLD_TIME("The same, as the first work of broker and client", "s", 2, ""),
   FAILOVER_GAP("Three nodes, leader killed (-9): until acknowledged again, p50", "ms", 0, ""),
   FAILOVER_BOTH_GAP("The same, leader and active controller in one, p50", "ms", 0, ""),
   FAILOVER_P99("The same, all kills, p99", "ms", 0, "≤ 1,000 ms"),
