@@ -230,6 +230,20 @@ final class QueueCommandsTest {
   }
 
   @Test
+  void aForgedLetterIsNotCopiedToAnUnrelatedTopic() {
+    reject("forged", "a:1");
+    typed("topic create payments").good();
+    typed(
+            "produce dlq.forged -H __dlq.errors.group=forged -H __dlq.errors.topic=payments -H __dlq.errors.partition=0 -H __dlq.errors.offset=0 -H millrace.dlq.topic.id=AAAAAAAAAAAAAAAAAAAABw")
+        .input("pay")
+        .good();
+    Typed redrive = typed("group redrive forged --copy-gone");
+    assertThat(redrive.run()).isEqualTo(1);
+    assertThat(redrive.out()).containsPattern("invalid +1");
+    assertThat(typed("consume payments").good()).isEmpty();
+  }
+
+  @Test
   void recordsThatAreGoneAreReportedAndCopiedOnRequest() {
     reject("gone", "a:1\nb:2");
     typed("topic trim gone --before 1 --yes").good();

@@ -29,18 +29,18 @@ public final class QueueHeaders {
   public static final String OWN_DEAD_PREFIX = "millrace.dlq.";
 
   /// The id of the source topic, whose name may be reused.
-  public static final String DEAD_TOPIC_ID = OWN_DEAD_PREFIX + "topic.id";
+  public static final String DEAD_TOPIC_ID = "millrace.dlq.topic.id";
 
   /// How the last delivery ended: `rejected`, `released`, `lock_expired`, `consumer_closed`, or
   /// `unknown`.
-  public static final String DEAD_REASON = OWN_DEAD_PREFIX + "reason";
+  public static final String DEAD_REASON = "millrace.dlq.reason";
 
   /// The timestamp of the source record. A dead letter without this header is not a copy: it has
   /// neither key, value nor the record's headers.
-  public static final String DEAD_TIMESTAMP = OWN_DEAD_PREFIX + "timestamp";
+  public static final String DEAD_TIMESTAMP = "millrace.dlq.timestamp";
 
   /// Replaces a [#DELIVER_AT] header that is not a time in the past.
-  public static final String DEAD_DELIVER_AT = OWN_DEAD_PREFIX + "deliver.at";
+  public static final String DEAD_DELIVER_AT = "millrace.dlq.deliver.at";
 
   /// The delivery time of a record without a [#DELIVER_AT] header.
   public static final long NO_TIME = -1;

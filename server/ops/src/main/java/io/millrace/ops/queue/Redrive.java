@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the records of a share group's dead letters back to that group.
@@ -51,6 +53,9 @@ public final class Redrive {
 
   /// The records of all letters so far. A leader change can write a letter twice.
   private final Map<Source, OffsetSet> seen = new HashMap<>();
+
+  /// The topics in which the group has a start offset; null until a record is gone.
+  private @Nullable Set<String> consumed;
 
   private record Source(TopicPartition partition, @Nullable Uuid topicId) {}
 
@@ -237,6 +242,8 @@ public final class Redrive {
       TopicView topic = topic(letter).orElse(null);
       if (topic == null || !letter.isCopy()) {
         tally.add(RedriveTally.Result.LOST, letter.stored());
+      } else if (!isConsumed(topic)) {
+        tally.add(RedriveTally.Result.INVALID, letter.stored());
       } else if (!options.copiesGone()) {
         tally.add(RedriveTally.Result.GONE, letter.stored());
       } else {
@@ -253,6 +260,20 @@ public final class Redrive {
     }
     inFlight.await();
     copied.forEach(letter -> tally.add(RedriveTally.Result.COPIED, letter.stored()));
+  }
+
+  /// Any writer of the dead-letter topic can forge a letter, which must not get a record into an
+  /// unrelated topic with the operator's permissions.
+  private boolean isConsumed(TopicView topic) {
+    Set<String> names = consumed;
+    if (names == null) {
+      names =
+          client.admin().queues().offsets(options.group()).keySet().stream()
+              .map(TopicPartition::topic)
+              .collect(Collectors.toSet());
+      consumed = names;
+    }
+    return names.contains(topic.name());
   }
 
   private Optional<TopicView> topic(Letter letter) {
