@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -33,6 +34,23 @@ final class ShareGroupTest {
 
   private static ShareQueue queue(String name, String... settings) throws Exception {
     return ShareQueue.create(BROKER.clients(), name, settings);
+  }
+
+  @Test
+  void anAddedPartitionIsReadFromItsBeginning() throws Exception {
+    ShareQueue queue = queue("grown");
+    queue.produce(1, 1);
+    assertThat(receive(queue)).containsExactly(0L);
+    queue.with("share.auto.offset.reset", "latest");
+    try (Admin admin = BROKER.clients().admin()) {
+      admin.createPartitions(Map.of("grown", NewPartitions.increaseTo(2))).all().get();
+    }
+    queue.produce(List.of(new ProducerRecord<>("grown", 1, null, "early")), "none");
+    try (var consumer = queue.consumer()) {
+      assertThat(ShareQueue.poll(consumer))
+          .extracting(ConsumerRecord::value)
+          .containsExactly("early");
+    }
   }
 
   @Test

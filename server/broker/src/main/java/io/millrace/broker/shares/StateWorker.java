@@ -71,8 +71,7 @@ public final class StateWorker {
             work.keysOf(work.deletions()).stream().map(ShareStateCommand.Delete::new).toList(),
             deadline);
     List<ShareStateCommand.Initialize> initializations = new ArrayList<>(resets);
-    work.keysOf(work.initializations())
-        .forEach(key -> initializations.add(new ShareStateCommand.Initialize(key, 0, -1)));
+    initializations.addAll(work.initializeCommands());
     if (!initializations.isEmpty()) {
       // If the topic is missing, the commands fail.
       var _ = topics.ensure(StateTopics.SHARE_STATE);

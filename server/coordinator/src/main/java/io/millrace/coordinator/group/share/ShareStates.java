@@ -7,6 +7,7 @@ import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Groups;
 import io.millrace.coordinator.group.context.Refusal;
 import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareStateCommand;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
@@ -198,8 +199,9 @@ public final class ShareStates {
     if (group == null) {
       return List.of();
     }
-    StateWork all = StateWork.of(group, context.image(), true);
-    return all.keysOf(all.initializations());
+    return StateWork.of(group, context.image(), true).initializeCommands().stream()
+        .map(ShareStateCommand::key)
+        .toList();
   }
 
   void forget(String groupId) {

@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.share;
 
 import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareStateCommand.Initialize;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
@@ -15,12 +16,12 @@ import java.util.stream.IntStream;
 ///
 /// @param groupEpoch at which the work was decided
 /// @param deletions the number of partitions of each topic whose state is to be deleted
-/// @param initializations the same for topics that must have a state
+/// @param initializations the topics that must have a state
 public record StateWork(
     String groupId,
     int groupEpoch,
     Map<Uuid, Integer> deletions,
-    Map<Uuid, Integer> initializations) {
+    Map<Uuid, StatefulTopics.Listed> initializations) {
 
   /// Returns the deletions that the group has begun, and optionally its listed topics.
   static StateWork of(ShareGroup group, ClusterImage image, boolean initializes) {
@@ -28,14 +29,25 @@ public record StateWork(
     for (Uuid id : group.topics().deleting().keySet()) {
       deletions.put(id, image.topic(id).map(Topic::partitionCount).orElse(0));
     }
-    Map<Uuid, Integer> initializations = new TreeMap<>();
-    if (initializes) {
-      group
-          .topics()
-          .listed()
-          .forEach((id, topic) -> initializations.put(id, topic.partitionCount()));
-    }
-    return new StateWork(group.id(), group.epoch(), deletions, initializations);
+    return new StateWork(
+        group.id(), group.epoch(), deletions, initializes ? group.topics().listed() : Map.of());
+  }
+
+  /// Returns the commands that create missing state. A partition that was added to a topic of the
+  /// group starts at its beginning, because `latest` would skip the records that came first.
+  public List<Initialize> initializeCommands() {
+    List<Initialize> commands = new ArrayList<>();
+    initializations.forEach(
+        (id, topic) -> {
+          for (int index = 0; index < topic.partitionCount(); index++) {
+            commands.add(
+                new Initialize(
+                    new SharePartitionKey(groupId, id, index),
+                    0,
+                    index < topic.firstCount() ? -1 : 0));
+          }
+        });
+    return commands;
   }
 
   /// Returns the share partitions of this group for the given topics.

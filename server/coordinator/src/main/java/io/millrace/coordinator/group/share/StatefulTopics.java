@@ -25,18 +25,32 @@ public record StatefulTopics(PSortedMap<Uuid, Listed> listed, PSortedMap<Uuid, S
 
   private static final int TOPIC_BYTES = 640;
 
-  /// A topic, with the number of partitions that it had when it was listed.
-  public record Listed(String name, int partitionCount) {}
+  /// A listed topic.
+  ///
+  /// @param partitionCount the number of partitions when it was last listed
+  /// @param firstCount the same when it was first listed. Later partitions are stored as Kafka's
+  ///   "initializing" ones, which it also starts at offset 0
+  public record Listed(String name, int partitionCount, int firstCount) {
+    /// Returns a topic that was listed as this one first, and then as `later`.
+    Listed then(Listed later) {
+      return new Listed(name, Math.max(partitionCount, later.partitionCount), firstCount);
+    }
+
+    TopicPartitionsInfo toInfo(Uuid id, int from, int to) {
+      return TopicPartitionsInfo.builder()
+          .topicId(id)
+          .topicName(name)
+          .partitions(IntStream.range(from, to).boxed().toList())
+          .build();
+    }
+  }
 
   static StatefulTopics of(ShareGroupStatePartitionMetadataValue value) {
     TreeMap<Uuid, Listed> listed = new TreeMap<>();
     for (var topics : List.of(value.initializedTopics(), value.initializingTopics())) {
       for (TopicPartitionsInfo topic : topics) {
         int count = topic.partitions().stream().mapToInt(index -> index + 1).max().orElse(0);
-        listed.merge(
-            topic.topicId(),
-            new Listed(topic.topicName(), count),
-            (one, other) -> one.partitionCount >= other.partitionCount ? one : other);
+        listed.merge(topic.topicId(), new Listed(topic.topicName(), count, count), Listed::then);
       }
     }
     TreeMap<Uuid, String> deleting = new TreeMap<>();
@@ -46,29 +60,31 @@ public record StatefulTopics(PSortedMap<Uuid, Listed> listed, PSortedMap<Uuid, S
 
   ShareGroupStatePartitionMetadataValue toValue() {
     List<TopicPartitionsInfo> initialized = new ArrayList<>();
+    List<TopicPartitionsInfo> added = new ArrayList<>();
     listed.forEach(
-        (id, topic) ->
-            initialized.add(
-                TopicPartitionsInfo.builder()
-                    .topicId(id)
-                    .topicName(topic.name)
-                    .partitions(IntStream.range(0, topic.partitionCount).boxed().toList())
-                    .build()));
+        (id, topic) -> {
+          initialized.add(topic.toInfo(id, 0, topic.firstCount));
+          if (topic.partitionCount > topic.firstCount) {
+            added.add(topic.toInfo(id, topic.firstCount, topic.partitionCount));
+          }
+        });
     List<TopicInfo> deleted = new ArrayList<>();
     deleting.forEach(
         (id, name) -> deleted.add(TopicInfo.builder().topicId(id).topicName(name).build()));
     return ShareGroupStatePartitionMetadataValue.builder()
         .initializedTopics(initialized)
+        .initializingTopics(added)
         .deletingTopics(deleted)
         .build();
   }
 
   /// Lists all partitions of a topic, unless its state is being deleted.
   StatefulTopics plus(Topic topic) {
+    Listed now = new Listed(topic.name(), topic.partitionCount(), topic.partitionCount());
     return deleting.containsKey(topic.id())
         ? this
         : new StatefulTopics(
-            listed.plus(topic.id(), new Listed(topic.name(), topic.partitionCount())), deleting);
+            listed.plus(topic.id(), listed.getOrDefault(topic.id(), now).then(now)), deleting);
   }
 
   /// Marks the state of a listed topic for deletion.

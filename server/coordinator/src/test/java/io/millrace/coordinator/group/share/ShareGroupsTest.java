@@ -115,7 +115,7 @@ final class ShareGroupsTest {
   void oneHeartbeatAtATimeCreatesTheStateUntilItHasSucceeded() {
     var first = beat("a", 0, "t");
     assertThat(requireNonNull(first.work()).initializations())
-        .isEqualTo(Map.of(cluster.topicId("t"), 2));
+        .isEqualTo(Map.of(cluster.topicId("t"), new StatefulTopics.Listed("t", 2, 2)));
     assertThat(beat("a", 2).work()).isNull();
     assertThat(finish(first, false)).isEmpty();
     var second = beat("a", 2);
