@@ -4,6 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The record headers that queues read and write. All values are UTF-8 text.
@@ -59,6 +63,16 @@ public final class QueueHeaders {
 
   private static final int MAX_DIGITS = 15;
 
+  /// Also takes offsets without a colon, as `date +%z` prints them.
+  private static final DateTimeFormatter ISO_TIME =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+          .parseLenient()
+          .appendOffset("+HH", "Z")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
+
   private QueueHeaders() {}
 
   /// Parses the value of a [#DELIVER_AT] header. Returns [#INVALID_TIME] if it is not a time.
@@ -80,7 +94,8 @@ public final class QueueHeaders {
   private static long parseIso(String text) {
     try {
       // Rounds up, because a record must not be delivered early.
-      return inRange(OffsetDateTime.parse(text).toInstant().plusNanos(999_999).toEpochMilli());
+      return inRange(
+          OffsetDateTime.parse(text, ISO_TIME).toInstant().plusNanos(999_999).toEpochMilli());
     } catch (DateTimeException | ArithmeticException e) {
       return INVALID_TIME;
     }

@@ -57,8 +57,8 @@ final class RecordRules {
     if (dueMs == QueueHeaders.INVALID_TIME) {
       return "its header "
           + QueueHeaders.DELIVER_AT
-          + " is not a time; write milliseconds since 1970 as decimal text, or a time such as"
-          + " 2030-01-31T12:00:00Z";
+          + " is not a time; write milliseconds (not seconds) since 1970 as decimal text, or a time such as "
+          + Instant.ofEpochSecond(nowMs / 1_000);
     }
     if (dueMs <= nowMs) {
       return null;
