@@ -26,6 +26,7 @@ final class QueueTable {
             "start",
             "lag",
             "seconds",
+            "unread",
             "ready",
             "held",
             "on key",
@@ -64,12 +65,12 @@ final class QueueTable {
     return number < 0 ? UNKNOWN : number;
   }
 
-  /// Unread records count as ready: the leader reads them when a consumer asks.
   private static List<Object> counts(QueueStatus.@Nullable Counts counts) {
     return counts == null
-        ? Collections.nCopies(6, UNKNOWN)
+        ? Collections.nCopies(7, UNKNOWN)
         : List.of(
-            counts.unread() + counts.ready(),
+            counts.unread(),
+            counts.ready(),
             counts.acquired(),
             counts.waitingForKey(),
             counts.waitingForRetry(),

@@ -159,6 +159,9 @@ final class QueueCommandsTest {
     Typed describe = typed("group describe new");
     assertThat(describe.fails()).contains("has settings, but does not exist");
     assertThat(describe.out()).contains("share.retry.backoff.ms=2000", "topic set dlq.new errors");
+    typed("topic create dlq.compacted -c cleanup.policy=compact").good();
+    assertThat(typed("group set another errors.deadletterqueue.topic.name=dlq.compacted").notices())
+        .contains("is compacted");
     typed("group unset new share.retry.backoff.ms").good();
     typed("group seek new --queue --topics dlq.new --to end --yes").good();
     assertThat(typed("group describe new").good())

@@ -170,6 +170,19 @@ final class QueueTest {
     assertThat(BROKER.clients().readAll("refused")).isEmpty();
   }
 
+  @Test
+  void aLetterThatDiesAgainNamesOnlyItsLastDeath() throws Exception {
+    ShareQueue queue = queue("twice").withDeadLetters();
+    queue.produce(List.of(withHeader("twice", "value", QueueHeaders.DEAD_TOPIC, "first")), "none");
+    try (ShareWire member = queue.join()) {
+      assertThat(member.fetch()).isEqualTo("0x1");
+      assertThat(member.acknowledge(0, 0, REJECT)).isEqualTo("NONE");
+    }
+    assertThat(ShareQueue.headers(queue.awaitDeadLetters(1).getFirst()))
+        .filteredOn(header -> header.startsWith(QueueHeaders.DEAD_TOPIC))
+        .containsExactly("__dlq.errors.topic=twice");
+  }
+
   /// Kafka drops such letters, or writes them without their content (#22905).
   @Test
   void deadLettersWaitUntilTheirTopicTakesThem() throws Exception {

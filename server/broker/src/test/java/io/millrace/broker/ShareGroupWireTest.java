@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -256,6 +257,19 @@ final class ShareGroupWireTest {
     assertThat(redrive(false, 1L)).containsExactly(UNFINISHED);
     assertThat(fetch()).containsExactly("1-1x1");
     assertThat(client.logEndOffset("t", 0)).as("other groups see nothing").isEqualTo(4);
+  }
+
+  @Test
+  void aCompactedTopicGetsNoDeadLetters() throws Exception {
+    var settings =
+        Map.of("cleanup.policy", "compact", "errors.deadletterqueue.group.enable", "true");
+    admin.createTopics(List.of(new NewTopic("dlq.t", 1, (short) 1).configs(settings))).all().get();
+    set("errors.deadletterqueue.topic.name", "dlq.t");
+    append(List.of("a"), -1);
+    assertThat(fetch()).containsExactly("0-0x1");
+    assertThat(acknowledge(0, 0, REJECT)).isEqualTo(ErrorCode.NONE);
+    await(() -> queue().problem() != null || queue().startOffset() > 0);
+    assertThat(queue().problem()).contains("dlq.t is compacted");
   }
 
   @Test

@@ -50,6 +50,11 @@ public record ClusterDeadLetters(ClusterProducer producer, BrokerSettings settin
           "topic %s takes no dead letters; set %s=true for it"
               .formatted(topic, TopicKeys.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE));
     }
+    if (config.get(TopicKeys.CLEANUP_POLICY).contains("compact")) {
+      throw new IOException(
+          "topic %s is compacted, which would delete dead letters; set cleanup.policy=delete for it"
+              .formatted(topic));
+    }
     return config.get(TopicKeys.MAX_MESSAGE_BYTES);
   }
 

@@ -64,7 +64,7 @@ public record QueueReport(GroupDescription group, QueueLag lag) {
     if (status.expired() > 0) {
       add.accept(
           "%,d records were deleted before the group finished them".formatted(status.expired()),
-          "raise the retention of the topic, or add consumers");
+          "unless that was intended, raise the retention of the topic, or add consumers");
     }
     QueueStatus.Counts counts = status.counts();
     if (counts != null && counts.waitingForDeadLetterTopic() > 0 && status.problem() == null) {

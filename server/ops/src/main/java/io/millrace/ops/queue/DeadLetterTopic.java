@@ -39,7 +39,13 @@ public final class DeadLetterTopic {
               .formatted(prefix, PREFIX, topic));
     }
     try {
-      return isOn(client.admin().settings().of(SettingsOf.TOPIC, topic), ENABLE)
+      List<Setting> settings = client.admin().settings().of(SettingsOf.TOPIC, topic);
+      if (value(settings, TopicKeys.CLEANUP_POLICY.name()).orElse("").contains("compact")) {
+        return Optional.of(
+            "topic '%s' is compacted, and takes no dead letters until you run: millrace topic set %s cleanup.policy=delete"
+                .formatted(topic, topic));
+      }
+      return isOn(settings, ENABLE)
           ? Optional.empty()
           : Optional.of(
               "topic '%s' takes no dead letters until you run: millrace topic set %s %s=true"

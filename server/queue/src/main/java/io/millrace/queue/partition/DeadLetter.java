@@ -36,13 +36,20 @@ record DeadLetter(SharePartitionKey key, String topic, long nowMs) {
       if (name.equals(QueueHeaders.DELIVER_AT) && !isPastTime(value)) {
         // The dead-letter topic might refuse it.
         headers.add(new RecordHeader(QueueHeaders.DEAD_DELIVER_AT, value));
-      } else if (!name.equals(QueueHeaders.ONLY_GROUP)) {
+      } else if (!name.equals(QueueHeaders.ONLY_GROUP) && !isOfEarlierDeath(name)) {
         headers.add(new RecordHeader(name, value));
       }
     }
     headers.addAll(origin(state, record.offset()));
     headers.add(header(QueueHeaders.DEAD_TIMESTAMP, record.timestamp()));
     batch.append(nowMs, record.key(), record.value(), headers);
+  }
+
+  /// A letter that dies again would otherwise grow with each death.
+  private static boolean isOfEarlierDeath(String header) {
+    return header.startsWith(QueueHeaders.DEAD_PREFIX)
+        || (header.startsWith(QueueHeaders.OWN_DEAD_PREFIX)
+            && !header.equals(QueueHeaders.DEAD_DELIVER_AT));
   }
 
   private boolean isPastTime(@Nullable ByteBuffer value) {
