@@ -54,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class ShareGroupWireTest {
   private static final int ACCEPT = 1;
+  private static final int RELEASE = 2;
   private static final int REJECT = 3;
 
   @TempDir Path directory;
@@ -270,6 +271,19 @@ final class ShareGroupWireTest {
     assertThat(acknowledge(0, 0, REJECT)).isEqualTo(ErrorCode.NONE);
     await(() -> queue().problem() != null || queue().startOffset() > 0);
     assertThat(queue().problem()).contains("dlq.t is compacted");
+  }
+
+  @Test
+  void fetchesSweepOverAPartitionWithScheduledRecords() throws Exception {
+    append(List.of("later"), System.currentTimeMillis() + 3_600_000);
+    append(List.of("a"), -1);
+    append(List.of("b"), -1);
+    assertThat(fetch()).containsExactly("1-2x1");
+    assertThat(acknowledge(1, 2, RELEASE)).isEqualTo(ErrorCode.NONE);
+    assertThat(acquired(send(samples.fetch(epoch++).maxRecords(1)))).containsExactly("1-1x2");
+    assertThat(acknowledge(1, 1, RELEASE)).isEqualTo(ErrorCode.NONE);
+    assertThat(acquired(send(samples.fetch(epoch++).maxRecords(1)))).containsExactly("2-2x2");
+    assertThat(fetch()).containsExactly("1-1x3");
   }
 
   @Test

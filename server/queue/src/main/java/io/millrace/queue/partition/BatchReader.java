@@ -37,6 +37,10 @@ final class BatchReader {
 
   private int readBytes = MIN_READ_BYTES;
   private long totalBytes;
+
+  /// The buffer of the last read, unless a caller keeps it.
+  private @Nullable ByteBuffer reusable;
+
   private @Nullable List<AbortedTransaction> aborted;
 
   /// @param bound no batch at or beyond this offset is read
@@ -46,7 +50,7 @@ final class BatchReader {
   }
 
   /// Returns a cursor at the first batch that ends at or after `offset`; null if there is none. The
-  /// cursor is valid until the next call, and its buffer for good.
+  /// cursor and its buffer are valid until the next call.
   ///
   /// @param expectedBytes how much the caller is likely to need from there on
   @Nullable BatchCursor find(long offset, long expectedBytes) throws IOException {
@@ -71,11 +75,11 @@ final class BatchReader {
       if (slice.sizeInBytes() == 0) {
         return false;
       }
-      bytes = ByteBuffer.allocate(slice.sizeInBytes());
+      bufferEnd = -1;
+      bytes = bufferFor(slice.sizeInBytes());
       slice.file().read(bytes, slice.position());
     }
     totalBytes += bytes.position();
-    bufferEnd = -1;
     for (batch.wrap(bytes.flip()); batch.next(); ) {
       bufferEnd = batch.nextOffset();
     }
@@ -87,6 +91,19 @@ final class BatchReader {
     batchFrom = offset;
     aborted = null;
     return true;
+  }
+
+  private ByteBuffer bufferFor(int size) {
+    // A buffer that is kept must not be much larger than what its keeper is charged for.
+    if (reusable == null || reusable.capacity() < size || reusable.capacity() / 2 > size) {
+      reusable = ByteBuffer.allocate(size);
+    }
+    return reusable.clear().limit(size);
+  }
+
+  /// Keeps later reads from overwriting the current buffer.
+  void keepBuffer() {
+    reusable = null;
   }
 
   /// Whether the current batch belongs to an aborted transaction.

@@ -12,6 +12,7 @@ import io.millrace.queue.window.Window;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,11 @@ final class Dispenser {
   private int bytesPerRecord;
   private boolean isInvalidTimeLogged;
 
+  /// The offsets that the current sweep has yet to visit.
+  private long sweepFrom;
+
+  private long sweepEnd;
+
   Dispenser(String groupId, PartitionLog log, Window window, QueueMemory memory) {
     this.groupId = groupId;
     this.groupHash = RecordScanner.hashOf(groupId);
@@ -49,7 +55,7 @@ final class Dispenser {
       throws IOException {
     BatchReader reader = new BatchReader(log, end);
     // Batches must ascend in a response.
-    long from = 0;
+    long from = continueSweep();
     long charged = window.heapBytes();
     while (acquisition.room() > 0) {
       long ready = window.nextReady(from);
@@ -75,11 +81,25 @@ final class Dispenser {
       } else if (!fits(batch, batches, demand)) {
         return true;
       } else {
-        add(batch, acquisition.take(ready, batch.lastOffset()), batches);
+        if (add(batch, acquisition.take(ready, batch.lastOffset()), batches)) {
+          reader.keepBuffer();
+        }
         from = batch.nextOffset();
+        sweepFrom = from;
       }
     }
     return acquisition.count() > 0;
+  }
+
+  /// Returns the offset at which a fetch begins: normally the lowest. Scheduled records become due
+  /// all over the log, so fetches then sweep over it in turn. Otherwise a busy partition would read
+  /// its first batches again for each record, and never reach the last ones.
+  private long continueSweep() {
+    if (!window.hasScheduledRecords() || window.nextReady(sweepFrom) >= sweepEnd) {
+      sweepFrom = 0;
+      sweepEnd = window.nextUnread();
+    }
+    return sweepFrom;
   }
 
   /// Whether the broker's limit keeps this window from growing.
@@ -117,25 +137,31 @@ final class Dispenser {
     window.admit(scan.records(), scan.end(), bytesPerRecord, now);
   }
 
-  /// Sends a batch whole, unless less than half of it is acquired.
-  private static void add(BatchCursor batch, List<Acquired> acquired, Batches batches) {
+  /// Sends a batch whole, unless less than half of it is acquired. Returns whether the response
+  /// refers to the batch's buffer.
+  private static boolean add(BatchCursor batch, List<Acquired> acquired, Batches batches) {
     long count = 0;
     for (Acquired range : acquired) {
       count += range.last() - range.first() + 1;
     }
-    if (count > 0 && 2 * count >= batch.recordCount()) {
+    if (count == 0) {
+      return false;
+    } else if (2 * count >= batch.recordCount()) {
       batches.add(batch);
-    } else if (count > 0) {
-      int[] next = {0};
-      BatchFilter.Choice isAcquired =
-          record -> {
-            while (acquired.get(next[0]).last() < record.offset()) {
-              next[0]++;
-            }
-            return record.offset() >= acquired.get(next[0]).first();
-          };
-      batches.add(BatchFilter.excerpt(batch, isAcquired, acquired.getLast().last()));
+      return true;
     }
+    int[] next = {0};
+    BatchFilter.Choice isAcquired =
+        record -> {
+          while (acquired.get(next[0]).last() < record.offset()) {
+            next[0]++;
+          }
+          return record.offset() >= acquired.get(next[0]).first();
+        };
+    ByteBuffer excerpt = BatchFilter.excerpt(batch, isAcquired, acquired.getLast().last());
+    batches.add(excerpt);
+    // An excerpt that would not be smaller is the batch itself.
+    return excerpt.remaining() >= batch.sizeInBytes();
   }
 
   /// Estimates the bytes that a fetch could get, up to `enough`.

@@ -110,6 +110,10 @@ public final class Window {
     return runs.count() == 0 && intake.scheduledCount() == 0;
   }
 
+  public boolean hasScheduledRecords() {
+    return intake.scheduledCount() > 0;
+  }
+
   /// Takes the records for this group from [#nextUnread] up to `end`. All other unread offsets
   /// below `end` are finished: they are gaps, markers, aborted, or meant for another group.
   public void admit(List<Found> records, long end, int bytesPerRecord, Now now) {
