@@ -30,22 +30,15 @@ final class ShareGroupLookup {
     if (id.isEmpty() || !cluster.versions().has(ApiKey.SHARE_GROUP_DESCRIBE)) {
       return Optional.empty();
     }
-    try {
-      ShareGroupDescribeResponse.DescribedGroup group = ask(id, what);
-      return Optional.of(
-          new GroupDescription(
-              id,
-              "share",
-              group.groupState(),
-              group.assignorName(),
-              group.members().stream().map(ShareGroupLookup::member).toList()));
-    } catch (ClientException.Refused e) {
-      // The coordinator may run an older version, or have the protocol switched off.
-      if (e.code() == ErrorCode.GROUP_ID_NOT_FOUND || e.code() == ErrorCode.UNSUPPORTED_VERSION) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return GroupKindProbe.ask(() -> ask(id, what))
+        .map(
+            group ->
+                new GroupDescription(
+                    id,
+                    "share",
+                    group.groupState(),
+                    group.assignorName(),
+                    group.members().stream().map(ShareGroupLookup::member).toList()));
   }
 
   private ShareGroupDescribeResponse.DescribedGroup ask(String id, String what) {

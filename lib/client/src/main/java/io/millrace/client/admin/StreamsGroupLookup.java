@@ -35,16 +35,10 @@ final class StreamsGroupLookup {
     if (!cluster.versions().has(ApiKey.STREAMS_GROUP_DESCRIBE)) {
       return Optional.empty();
     }
-    DescribedGroup group;
-    try {
-      group = ask(id, what);
-    } catch (ClientException.Refused e) {
-      // The coordinator may run an older version, or have the protocol switched off.
-      if (e.code() == ErrorCode.GROUP_ID_NOT_FOUND || e.code() == ErrorCode.UNSUPPORTED_VERSION) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return GroupKindProbe.ask(() -> ask(id, what)).map(group -> describe(id, group));
+  }
+
+  private GroupDescription describe(String id, DescribedGroup group) {
     Map<String, List<String>> inputs = inputs(group);
     Map<String, Integer> sizes = new HashMap<>();
     // A subtopology has as many tasks as its largest input has partitions.
@@ -69,13 +63,12 @@ final class StreamsGroupLookup {
               awaited));
     }
     // Version 0 has only one assignor, and does not name it.
-    return Optional.of(
-        new GroupDescription(
-            id,
-            "streams",
-            group.groupState(),
-            Objects.requireNonNullElse(group.assignorName(), "sticky"),
-            List.copyOf(members)));
+    return new GroupDescription(
+        id,
+        "streams",
+        group.groupState(),
+        Objects.requireNonNullElse(group.assignorName(), "sticky"),
+        List.copyOf(members));
   }
 
   private DescribedGroup ask(String id, String what) {
