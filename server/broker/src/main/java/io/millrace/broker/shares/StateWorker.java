@@ -66,10 +66,7 @@ public final class StateWorker {
   public Map<SharePartitionKey, StateResult> run(
       StateWork work, List<ShareStateCommand.Initialize> resets) throws InterruptedException {
     Deadline deadline = host.clock().deadlineIn(LIMIT);
-    Map<SharePartitionKey, StateResult> failures =
-        states.run(
-            work.keysOf(work.deletions()).stream().map(ShareStateCommand.Delete::new).toList(),
-            deadline);
+    Map<SharePartitionKey, StateResult> failures = states.run(work.deleteCommands(), deadline);
     List<ShareStateCommand.Initialize> initializations = new ArrayList<>(resets);
     initializations.addAll(work.initializeCommands());
     if (!initializations.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.share;
 
 import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareStateCommand.Delete;
 import io.millrace.coordinator.share.ShareStateCommand.Initialize;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /// What the share coordinator must do for a share group. The group coordinator decides it, and the
 /// handler of the request carries it out.
@@ -50,13 +50,15 @@ public record StateWork(
     return commands;
   }
 
-  /// Returns the share partitions of this group for the given topics.
-  public List<SharePartitionKey> keysOf(Map<Uuid, Integer> partitionCounts) {
-    List<SharePartitionKey> keys = new ArrayList<>();
-    partitionCounts.forEach(
-        (topic, count) ->
-            IntStream.range(0, count)
-                .forEach(index -> keys.add(new SharePartitionKey(groupId, topic, index))));
-    return keys;
+  /// Returns the commands that delete state.
+  public List<Delete> deleteCommands() {
+    List<Delete> commands = new ArrayList<>();
+    deletions.forEach(
+        (id, count) -> {
+          for (int index = 0; index < count; index++) {
+            commands.add(new Delete(new SharePartitionKey(groupId, id, index)));
+          }
+        });
+    return commands;
   }
 }
