@@ -150,7 +150,7 @@ public final class SharePartition {
     return services.host().clock().nanos() - usedNanos > MAX_IDLE.toNanos();
   }
 
-  /// Loading ends when nobody asks any more. Storing goes on, because changes would be lost.
+  /// An idle partition stops retrying its load, but keeps retrying a write, which would be lost.
   private boolean isWanted() {
     return !core.isClosed() && (dispenser != null || !isIdle());
   }

@@ -36,7 +36,7 @@ final class StoredState {
   static final class FencedException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /// Whether another leader has taken over, as opposed to an operator who has changed the state.
+    /// True if a newer leader epoch fenced this leader; false if the state was reset or deleted.
     final boolean isLeaderFenced;
 
     FencedException(boolean isLeaderFenced) {
