@@ -26,6 +26,8 @@
     <module>lib/security</module>
     <module>lib/connection</module>
     <module>lib/client</module>
+    <module>lib/schema</module>
+    <module>lib/formats</module>
     <module>server/storage</module>
     <module>server/metadata</module>
     <module>server/quorum</module>
@@ -33,13 +35,14 @@
     <module>server/coordinator</module>
     <module>server/queue</module>
     <module>server/http</module>
+    <module>server/registry</module>
     <module>lab/checker</module>
     <module>server/broker</module>
     <module>test</module>
     <module>test/spring</module>
     <module>server/nodes</module>
-    <module>server/schema</module>
     <module>server/ops</module>
+    <module>server/rest</module>
     <module>server/console</module>
     <module>cli</module>
     <module>build/archive</module>
@@ -66,6 +69,12 @@
     <google-java-format.version>1.37.0</google-java-format.version>
     <jackson.version>2.22.3</jackson.version>
     <avro.version>1.12.2</avro.version>
+    <httpcore.version>5.4.4</httpcore.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <wire.version>7.2.2</wire.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <common-protos.version>2.85.0</common-protos.version>
+    <gson.version>2.13.2</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <re2j.version>1.8</re2j.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -220,6 +229,21 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-registry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-rest</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
@@ -248,6 +272,41 @@
         <groupId>org.apache.avro</groupId>
         <artifactId>avro</artifactId>
         <version>${avro.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java-util</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.api.grpc</groupId>
+        <artifactId>proto-google-common-protos</artifactId>
+        <version>${common-protos.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.wire</groupId>
+        <artifactId>wire-schema-jvm</artifactId>
+        <version>${wire.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

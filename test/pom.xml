@@ -20,6 +20,11 @@
           <groupId>org.apache.ratis</groupId>
           <artifactId>*</artifactId>
         </exclusion>
+        <!-- Avro, Protobuf and their kin could clash with a program's own. millrace-formats brings them. -->
+        <exclusion>
+          <groupId>io.millrace</groupId>
+          <artifactId>millrace-schema</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>

@@ -64,13 +64,17 @@ enum Doors {
           "io.millrace.generator.",
           "io.millrace.cli.",
           "io.millrace.console.",
+          "io.millrace.formats.",
           "io.millrace.ops.",
+          "io.millrace.rest.",
           "io.millrace.schema.",
           "io.millrace.bench.",
           "io.millrace.chaos.",
           "io.millrace.nodes.",
           "io.millrace.simulator.",
           "io.millrace.test.",
+          // Wraps a connection of Net in the type that the HTTP library takes.
+          "io.millrace.http.PeerSocket",
           // The JVM loads native libraries from real files only.
           "io.millrace.protocol.record.NativeCodecs");
 

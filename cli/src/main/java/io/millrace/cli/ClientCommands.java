@@ -29,6 +29,7 @@ public final class ClientCommands {
               "group",
               "find",
               "copy",
+              "schema",
               "config",
               "user",
               "kafka",

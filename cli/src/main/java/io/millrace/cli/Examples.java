@@ -42,6 +42,12 @@ final class Examples {
       millrace group redrive mailing --dry-run
       millrace group redrive mailing --from start --key 'customer-7*'
       millrace group delete billing
+      millrace schema list 'orders-*' --versions
+      millrace schema get orders-value 2
+      millrace schema add orders-value order.proto -r money.proto=money
+      millrace schema check orders-value order.avsc
+      millrace schema set orders-value compatibility=FULL_TRANSITIVE
+      millrace schema delete orders-value 2 --yes
       millrace config get 1 'log.*'
       millrace config set all log.retention.ms=3d
       millrace user list

@@ -13,6 +13,7 @@ import io.millrace.cli.record.Copy;
 import io.millrace.cli.record.Find;
 import io.millrace.cli.record.Produce;
 import io.millrace.cli.record.Tail;
+import io.millrace.cli.schema.SchemaCommand;
 import io.millrace.cli.stored.ImportCommand;
 import io.millrace.cli.stored.LogCommand;
 import io.millrace.cli.text.Summary;
@@ -62,6 +63,7 @@ final class MillraceCommand implements Callable<Integer> {
           new Listed("group", Summary.GROUP, GroupCommand.class),
           new Listed("find", Summary.FIND, Find.class),
           new Listed("copy", Summary.COPY, Copy.class),
+          new Listed("schema", Summary.SCHEMA, SchemaCommand.class),
           new Listed("config", Summary.CONFIG, ConfigCommand.class),
           new Listed("user", Summary.USER, UserCommand.class),
           new Listed("acl", Summary.ACL, AclCommand.class),
@@ -127,6 +129,7 @@ final class MillraceCommand implements Callable<Integer> {
       case GroupCommand _ -> GroupCommand.addSubcommands(to);
       case ConfigCommand _ -> ConfigCommand.addSubcommands(to);
       case UserCommand _ -> UserCommand.addSubcommands(to);
+      case SchemaCommand _ -> SchemaCommand.addSubcommands(to);
       case AclCommand _ -> AclCommand.addSubcommands(to);
       case ProfileCommand _ -> ProfileCommand.addSubcommands(to, System.getenv());
       default -> {} // the others have none

@@ -3,11 +3,9 @@ package io.millrace.cli;
 import io.millrace.broker.BrokerServer;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Listener;
-import io.millrace.cli.console.OwnCluster;
+import io.millrace.cli.console.NodeApplication;
 import io.millrace.cli.environment.ImageVariables;
-import io.millrace.console.Console;
 import io.millrace.host.Host;
-import io.millrace.host.Net;
 import io.millrace.host.Tasks;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.LaterRecordException;
@@ -62,10 +60,7 @@ final class ServerProcess {
     this.host = new JdkHost(ServerProcess::taskFailed, backlog);
     this.broker =
         new BrokerServer(
-            host,
-            config,
-            new ProcessMetrics(),
-            new Console(new OwnCluster(config, this::endpoints)));
+            host, config, new ProcessMetrics(), users -> NodeApplication.of(host, users));
   }
 
   /// Runs a server until a signal ends the process. Returns only if it could not be started.
@@ -164,10 +159,6 @@ final class ServerProcess {
   /// codec earlier loads it on demand.
   private static void loadCodecs() {
     NativeCodecs.load().ifPresent(LOG::warn);
-  }
-
-  private List<Net.Endpoint> endpoints() {
-    return broker.endpoints();
   }
 
   private String data() {

@@ -1,14 +1,11 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.client.internal.admin.ClusterOperations;
-import io.millrace.protocol.BrokerMode;
-import io.millrace.protocol.Placement;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,7 +17,6 @@ import picocli.CommandLine.Parameters;
         "Moves a partition to other brokers, and waits until it is there. The balancer then leaves it alone.",
     mixinStandardHelpOptions = true)
 final class MovePartition extends AdminCommand {
-  private static final Placement PINNED_AND_THROTTLED = new Placement(true, false, true);
 
   @SuppressWarnings("NullAway.Init") // required
   @Parameters(index = "0", paramLabel = "TOPIC")
@@ -49,8 +45,7 @@ final class MovePartition extends AdminCommand {
     if (isCancel && !client.reassignments().containsKey(partition)) {
       throw new IOException(partition + " is not being moved");
     }
-    refuseDrainingTargets(client, partition);
-    client.reassign(Map.of(partition, brokers), true, PINNED_AND_THROTTLED);
+    client.move(partition, brokers);
     if (isCancel) {
       out.printf("the move of %s is cancelled%n", partition);
       return;
@@ -64,20 +59,6 @@ final class MovePartition extends AdminCommand {
     awaitReplicas(client, partition);
     client.electPreferred(partition);
     out.printf("%s is on brokers %s%n", partition, brokers);
-  }
-
-  private void refuseDrainingTargets(ClusterOperations client, TopicPartition partition)
-      throws IOException {
-    for (var broker : client.cluster().brokers()) {
-      int id = broker.brokerId();
-      if (BrokerMode.in(broker.unknownTaggedFields(), BrokerMode.NORMAL) == BrokerMode.DRAINING
-          && brokers.contains(id)
-          && !client.replicas(partition).contains(id)) {
-        throw new IOException(
-            "broker %d is draining: end that with 'millrace cluster drain %d --cancel'"
-                .formatted(id, id));
-      }
-    }
   }
 
   /// The broker that is asked may not have seen the end of the move yet.

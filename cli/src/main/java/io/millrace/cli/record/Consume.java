@@ -2,6 +2,7 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.cli.client.Glob;
+import io.millrace.cli.client.RegistryOptions;
 import io.millrace.cli.text.Summary;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
@@ -104,7 +105,7 @@ public class Consume extends ClientCommand {
       RecordPrinter printer =
           new RecordPrinter(lines, output, isShownOnTerminal() && !isCount, decoding);
       Predicate<StoredRecord<byte[], byte[]>> filter = selection.filter();
-      RecordDecoder decoder = registry.decoder(this, decoding);
+      RecordDecoder decoder = RecordDecoder.of(this, client, registry, decoding);
       RecordSink sink =
           record -> {
             DecodedRecord decoded = decoder.decode(record);

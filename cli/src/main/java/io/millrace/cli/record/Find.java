@@ -1,6 +1,7 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.client.ClientCommand;
+import io.millrace.cli.client.RegistryOptions;
 import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
 import io.millrace.client.Client;
@@ -50,7 +51,7 @@ public final class Find extends ClientCommand {
     } catch (IllegalArgumentException e) {
       throw usageError(String.valueOf(e.getMessage()));
     }
-    RecordDecoder decoder = registry.decoder(this, decoding);
+    RecordDecoder decoder = RecordDecoder.of(this, client, registry, decoding);
     Optional<StoredRecord<byte[], byte[]>> found;
     AtomicLong searched = new AtomicLong();
     try (var _ =

@@ -4,6 +4,7 @@ import io.millrace.cli.client.Amounts;
 import io.millrace.cli.client.ByteLines;
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.cli.client.KeyValues;
+import io.millrace.cli.client.RegistryOptions;
 import io.millrace.cli.record.SentLines.Place;
 import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
@@ -128,11 +129,23 @@ public final class Produce extends ClientCommand {
 
   @Option(
       names = "--schema",
-      paramLabel = "latest|ID",
+      paramLabel = "latest|ID|none",
       description =
           "Values are JSON, and are encoded with this schema of a registry. latest is the newest of"
-              + " the subject TOPIC-value.")
+              + " the subject TOPIC-value, and the default for lines if the cluster's own registry has it.")
   private @Nullable String schema;
+
+  @Option(
+      names = "--key-schema",
+      paramLabel = "latest|ID",
+      description = "The same for keys, with the subject TOPIC-key.")
+  private @Nullable String keySchema;
+
+  @Option(
+      names = "--message",
+      paramLabel = "NAME",
+      description = "The full name of the Protobuf message of values. Default: the first.")
+  private String message = "";
 
   @Mixin private final RegistryOptions registry = new RegistryOptions();
 
@@ -160,10 +173,7 @@ public final class Produce extends ClientCommand {
           "--deliver-at: this cluster would deliver the records at once; only Millrace with share groups waits");
       return FAILED;
     }
-    RecordEncoder encoder = new RecordEncoder(this, registry, topic);
-    if (schema != null) {
-      encoder.choose(schema);
-    }
+    RecordEncoder encoder = encoder(client);
     Topic<byte[], byte[]> target = client.topic(topic, Format.bytes(), Format.bytes());
     SentLines sent = new SentLines(isVerbose ? out::println : _ -> {});
     Sending sending = new Sending(client, encoder, sent);
@@ -203,15 +213,35 @@ public final class Produce extends ClientCommand {
     if (rate < 1) {
       throw usageError("--rate: " + rate + " records a second would never end");
     }
-    if (schema != null && !schema.equals("latest") && !isId(schema)) {
+    if (keySchema != null && !keySchema.equals("latest") && !isId(keySchema)) {
+      throw usageError(
+          "--key-schema: '" + keySchema + "' is neither latest nor the ID of a schema");
+    }
+    if (schema != null && !List.of("latest", "none").contains(schema) && !isId(schema)) {
       throw usageError("--schema: '" + schema + "' is neither latest nor the ID of a schema");
     }
-    if (schema == null && !isJson() && registry.isGiven()) {
+    if (schema == null && keySchema == null && !isJson() && registry.isGiven()) {
       throw usageError(registry.given() + " is for --schema: add --schema latest, or an ID");
     }
     commonHeaders();
     commonTime();
     var _ = scheduled(NewRecord.of(null, null));
+  }
+
+  private RecordEncoder encoder(Client client) throws IOException {
+    RecordEncoder encoder = new RecordEncoder(this, client, registry, topic);
+    if (keySchema != null) {
+      encoder.choose(false, keySchema, "");
+    }
+    if (schema == null && !isJson() && input != Input.raw) {
+      encoder.chooseAutomatically(message);
+    } else if (schema != null && !schema.equals("none")) {
+      encoder.choose(true, schema, message);
+    }
+    if (!message.isEmpty() && !encoder.encodesValues()) {
+      throw usageError("--message is for --schema: add --schema latest, or an ID");
+    }
+    return encoder;
   }
 
   /// Applies `--deliver-at`. A time from now counts from when the record is sent.
@@ -319,7 +349,7 @@ public final class Produce extends ClientCommand {
         }
       } else {
         // An empty line is no JSON, but it may be a tombstone.
-        boolean takesEmpty = schema == null || hasTombstones;
+        boolean takesEmpty = !encoder.encodesValues() || hasTombstones;
         ByteLines lines = new ByteLines(in);
         int number = 0;
         for (byte[] line = lines.next(); line != null; line = lines.next()) {

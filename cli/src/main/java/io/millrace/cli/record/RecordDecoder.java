@@ -1,15 +1,18 @@
 package io.millrace.cli.record;
 
-import io.millrace.client.record.Header;
+import io.millrace.cli.client.ClientCommand;
+import io.millrace.cli.client.RegistryOptions;
+import io.millrace.client.Client;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.ops.record.DecodedRecord;
 import io.millrace.ops.record.RecordPrinter.Decoding;
+import io.millrace.ops.record.SchemaCoding;
 import io.millrace.schema.Decoded;
-import io.millrace.schema.SchemaException;
+import io.millrace.schema.Registry;
 import io.millrace.schema.SchemaId;
 import io.millrace.schema.Schemas;
+import io.millrace.schema.model.SchemaException;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,8 +32,31 @@ final class RecordDecoder {
   private final Consumer<String> warnings;
   private final Set<Optional<SchemaId>> warnedOf = ConcurrentHashMap.newKeySet();
 
+  /// Returns the decoder for the options of a command. On a terminal, the schemas of the cluster's
+  /// own registry are used without being asked for.
+  static RecordDecoder of(
+      ClientCommand command, Client client, RegistryOptions registry, @Nullable Decoding given) {
+    Decoding decoding =
+        given == null && command.isShownOnTerminal() && registry.usesBuiltIn(command, client)
+            ? Decoding.auto
+            : given;
+    if (decoding == null || !decoding.usesSchemas()) {
+      if (registry.isGiven()) {
+        throw command.usageError(
+            registry.given() + " is for --decode auto or avro: add one of them");
+      }
+      return new RecordDecoder(decoding, null, registry, command::say);
+    }
+    Optional<Registry> found =
+        decoding == Decoding.avro
+            ? Optional.of(registry.required(command, client, "--decode avro"))
+            : registry.inUse(command, client);
+    return new RecordDecoder(
+        decoding, found.map(Schemas::new).orElse(null), registry, command::say);
+  }
+
   /// @param schemas null if there is no registry
-  RecordDecoder(
+  private RecordDecoder(
       @Nullable Decoding decoding,
       @Nullable Schemas schemas,
       RegistryOptions registry,
@@ -55,8 +81,7 @@ final class RecordDecoder {
     if (bytes == null || decoding == null || !decoding.usesSchemas()) {
       return null;
     }
-    Optional<SchemaId> inHeader = inHeaders(record.headers(), isValue);
-    Optional<SchemaId> id = inHeader.or(() -> SchemaId.inFrontOf(bytes));
+    Optional<SchemaId> id = SchemaCoding.idOf(record, isValue);
     boolean isRequired = isValue && decoding == Decoding.avro;
     if (id.isEmpty() && !isRequired) {
       return null;
@@ -67,10 +92,11 @@ final class RecordDecoder {
       return null;
     }
     try {
-      String subject = registry.subject(record.topic(), isValue);
-      return inHeader.isPresent()
-          ? schemas.decodeBody(subject, inHeader.get(), bytes)
-          : schemas.decode(subject, bytes);
+      return SchemaCoding.decode(
+          schemas,
+          SchemaCoding.subject(registry.inContext(record.topic()), isValue),
+          record,
+          isValue);
     } catch (SchemaException e) {
       String problem = what + " cannot be decoded: " + e.getMessage();
       if (isValue && e instanceof SchemaException.Unsupported) {
@@ -82,16 +108,6 @@ final class RecordDecoder {
       warn(id, problem + ". It is shown as it is, as are others like it");
       return null;
     }
-  }
-
-  /// Returns the schema ID in the last matching header, as deserializers do.
-  static Optional<SchemaId> inHeaders(List<Header> headers, boolean isValue) {
-    for (Header header : headers.reversed()) {
-      if (header.name().equals(SchemaId.header(isValue))) {
-        return Optional.ofNullable(header.value()).flatMap(SchemaId::inHeader);
-      }
-    }
-    return Optional.empty();
   }
 
   private void warn(Optional<SchemaId> schemaId, String what) {

@@ -1,94 +1,118 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.client.ClientCommand;
-import io.millrace.client.record.Header;
+import io.millrace.cli.client.RegistryOptions;
+import io.millrace.client.Client;
 import io.millrace.client.record.NewRecord;
-import io.millrace.schema.SchemaException;
+import io.millrace.ops.record.SchemaCoding;
+import io.millrace.schema.Registry;
 import io.millrace.schema.SchemaId;
 import io.millrace.schema.Schemas;
+import io.millrace.schema.model.SchemaException;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes the JSON that `produce` reads with the schema that `--schema` or a line names. Opens the
 /// registry on first need.
 final class RecordEncoder {
   private final ClientCommand command;
+  private final Client client;
   private final RegistryOptions registry;
+
+  /// With its context.
   private final String topic;
+
   private @Nullable Schemas schemas;
 
-  /// The schema of all values.
-  private @Nullable SchemaId chosen;
+  /// The schemas of all keys and of all values.
+  private SchemaCoding.@Nullable Choice keys;
 
-  RecordEncoder(ClientCommand command, RegistryOptions registry, String topic) {
+  private SchemaCoding.@Nullable Choice values;
+
+  /// Whether the user has not asked for `values`.
+  private boolean isAutomatic;
+
+  RecordEncoder(ClientCommand command, Client client, RegistryOptions registry, String topic) {
     this.command = command;
+    this.client = client;
     this.registry = registry;
-    this.topic = topic;
+    this.topic = registry.inContext(topic);
   }
 
-  /// Fetches the schema of `--schema`, so that a wrong one is reported before any input is read.
-  void choose(String schema) throws IOException {
-    Schemas known = schemas("--schema");
-    String subject = registry.subject(topic, true);
+  /// Fetches the schema of `--schema` or `--key-schema`, so that a wrong one is reported before any
+  /// input is read.
+  void choose(boolean isValue, String schema, String message) throws IOException {
+    String option = isValue ? "--schema" : "--key-schema";
     try {
-      SchemaId id =
-          SchemaId.of(schema.equals("latest") ? known.latest(subject) : Integer.parseInt(schema));
-      known.check(subject, id);
-      chosen = id;
+      SchemaCoding.Choice choice = fetch(schemas(option), isValue, schema, message);
+      keys = isValue ? keys : choice;
+      values = isValue ? choice : values;
     } catch (SchemaException e) {
       throw new IOException(
-          "--schema " + schema + ": " + e.getMessage() + ". Register a schema, or name another ID",
+          option + " " + schema + ": " + e.getMessage() + ". Register a schema, or name another ID",
           e);
     }
+  }
+
+  /// Takes the latest schema of the topic's values, if the cluster's own registry has one.
+  void chooseAutomatically(String message) throws IOException {
+    if (registry.usesBuiltIn(command, client)) {
+      try {
+        values = fetch(schemas("produce"), true, "latest", message);
+        isAutomatic = true;
+      } catch (Registry.Refused e) {
+        // The topic has no schema.
+      }
+    }
+  }
+
+  boolean encodesValues() {
+    return values != null;
+  }
+
+  private SchemaCoding.Choice fetch(Schemas known, boolean isValue, String schema, String message)
+      throws IOException {
+    String subject = SchemaCoding.subject(topic, isValue);
+    SchemaId id =
+        SchemaId.of(
+            schema.equals("latest")
+                ? known.registry().version(subject, schema).id()
+                : Integer.parseInt(schema));
+    var _ = known.schema(subject, id).select(message);
+    return new SchemaCoding.Choice(id, message);
   }
 
   /// Returns the record with its key and value encoded, where they have a schema.
   NewRecord<byte[], byte[]> encode(
       NewRecord<byte[], byte[]> record,
-      @Nullable SchemaId keySchema,
-      @Nullable SchemaId valueSchema)
+      SchemaCoding.@Nullable Choice keySchema,
+      SchemaCoding.@Nullable Choice valueSchema)
       throws IOException {
-    if (keySchema == null && valueSchema == null && chosen == null) {
+    SchemaCoding.Choice key = keys == null ? keySchema : keys;
+    SchemaCoding.Choice value = values == null ? valueSchema : values;
+    if (key == null && value == null) {
       return record;
     }
-    List<Header> headers = new ArrayList<>(record.headers());
-    byte[] key = encode(false, record.key(), keySchema, headers);
-    byte[] value = encode(true, record.value(), chosen == null ? valueSchema : chosen, headers);
-    return new NewRecord<>(key, value, headers, record.partition(), record.time());
-  }
-
-  /// The ID is prefixed, unless a header has it or it is a GUID. A header with a different ID is
-  /// removed, because consumers would use it.
-  private byte @Nullable [] encode(
-      boolean isValue, byte @Nullable [] json, @Nullable SchemaId id, List<Header> headers)
-      throws IOException {
-    if (json == null || id == null) {
-      return json;
-    }
-    boolean isInHeader = RecordDecoder.inHeaders(headers, isValue).equals(Optional.of(id));
-    if (!isInHeader) {
-      headers.removeIf(header -> header.name().equals(SchemaId.header(isValue)));
-      if (id.guid() != null) {
-        headers.add(new Header(SchemaId.header(isValue), id.bytes()));
-        isInHeader = true;
-      }
-    }
-    String part = isValue ? "value" : "key";
-    Schemas known = schemas("a line with " + part + "Schema");
-    String subject = registry.subject(topic, isValue);
     try {
-      return isInHeader ? known.encodeBody(subject, id, json) : known.encode(subject, id, json);
+      return SchemaCoding.encode(
+          schemas("a line with " + (key == null ? "valueSchema" : "keySchema")),
+          topic,
+          record,
+          key,
+          value);
     } catch (SchemaException e) {
-      throw new IOException("the " + part + " cannot be encoded: " + e.getMessage(), e);
+      throw isAutomatic
+          ? new IOException(
+              e.getMessage()
+                  + ". The topic has this schema; --schema none sends values as they are",
+              e)
+          : e;
     }
   }
 
   private Schemas schemas(String need) {
     if (schemas == null) {
-      schemas = registry.required(command, need);
+      schemas = new Schemas(registry.required(command, client, need));
     }
     return schemas;
   }

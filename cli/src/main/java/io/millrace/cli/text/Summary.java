@@ -17,6 +17,8 @@ public final class Summary {
   public static final String COPY =
       "Copies records to another topic, with their keys, headers and times: to another"
           + " cluster, or from dead letters back to where they came from.";
+  public static final String SCHEMA =
+      "Lists, shows, adds, checks and deletes the schemas of a registry.";
   public static final String CONFIG = "Shows and changes the settings of brokers while they run.";
   public static final String USER = "Lists, adds and deletes SCRAM users.";
   public static final String ACL = "Lists, adds, deletes and checks ACLs.";

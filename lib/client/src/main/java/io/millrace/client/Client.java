@@ -163,6 +163,11 @@ public final class Client implements AutoCloseable {
     return Admin.of(cluster);
   }
 
+  /// Returns the routing of single requests, for tools that need an API without a method here.
+  public Cluster cluster() {
+    return cluster;
+  }
+
   /// Returns a topic's partitions and their leaders.
   ///
   /// @throws ClientException.Refused if the topic does not exist

@@ -7,6 +7,7 @@ import io.millrace.broker.listeners.Listeners;
 import io.millrace.broker.login.ListenerAuthenticator;
 import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.login.TokenSecrets;
+import io.millrace.broker.login.Users;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
@@ -26,10 +27,12 @@ final class Authentication {
 
   private final Node node;
   private final NetworkConfig network;
+  private final CommittedMetadata metadata;
   private final Map<String, ListenerAuthenticator> byListener = new TreeMap<>();
 
   Authentication(Node node, CommittedMetadata metadata, Listeners listeners) {
     this.node = node;
+    this.metadata = metadata;
     this.network = node.config().network();
     Optional<TokenSecrets> secrets =
         TokenSecrets.of(node.config().settings().find(BrokerKeys.DELEGATION_TOKEN_SECRET_KEY));
@@ -58,6 +61,19 @@ final class Authentication {
 
   ListenerAuthenticator at(String listener) {
     return Objects.requireNonNull(byListener.get(listener));
+  }
+
+  /// Whether a listener for clients takes this password. If none takes passwords, stored users
+  /// count.
+  boolean verifyPassword(String user, String password) {
+    List<Users> known =
+        network.listeners().stream()
+            .map(listener -> at(listener.name()))
+            .filter(ListenerAuthenticator::takesPasswords)
+            .map(ListenerAuthenticator::users)
+            .toList();
+    return (known.isEmpty() ? List.of(Users.ofCluster(metadata, node.host())) : known)
+        .stream().anyMatch(users -> users.verifyPassword(user, password));
   }
 
   /// The passwords with which nodes authenticate to each other, by user.

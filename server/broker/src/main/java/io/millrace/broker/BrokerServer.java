@@ -20,15 +20,20 @@ import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataLogFactory;
 import io.millrace.broker.metadata.QuorumLogs;
 import io.millrace.broker.metrics.MetricSource;
+import io.millrace.broker.metrics.Observer;
 import io.millrace.broker.pages.NodePages;
+import io.millrace.broker.pages.UserPages;
 import io.millrace.broker.peer.BrokerPeers;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.schemas.LazyRegistry;
 import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.broker.telemetry.MetricPusher;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.http.Authenticator;
+import io.millrace.http.HttpRequest;
 import io.millrace.http.Pages;
 import io.millrace.http.WebServer;
 import io.millrace.metadata.Broker;
@@ -45,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,7 +69,7 @@ public final class BrokerServer {
   private final MetadataLogFactory logs;
   private final UnaryOperator<ApiHandler<?>> gate;
   private final NodePages pages;
-  private final Pages console;
+  private final UserPages userPages;
   private final BrokerSettings settings;
   private final NodeResources resources;
   private final Partitions partitions = new Partitions();
@@ -90,9 +96,13 @@ public final class BrokerServer {
   /// A node that serves additional HTTP pages.
   ///
   /// @param process the metrics of the process
-  /// @param console pages that only this machine may see
-  public BrokerServer(Host host, BrokerConfig config, MetricSource process, Pages console) {
-    this(host, config, new QuorumLogs(), handler -> handler, process, console);
+  /// @param application creates the pages, which act as the users that the node authenticates
+  public BrokerServer(
+      Host host,
+      BrokerConfig config,
+      MetricSource process,
+      Function<Authenticator, Pages> application) {
+    this(host, config, new QuorumLogs(), handler -> handler, process, Optional.of(application));
   }
 
   /// A node whose metadata log is opened by `logs`.
@@ -105,7 +115,7 @@ public final class BrokerServer {
   /// @param gate wraps each real handler in one that intercepts client requests
   public BrokerServer(
       Host host, BrokerConfig config, MetadataLogFactory logs, UnaryOperator<ApiHandler<?>> gate) {
-    this(host, config, logs, gate, _ -> {}, Pages.NONE);
+    this(host, config, logs, gate, _ -> {}, Optional.empty());
   }
 
   private BrokerServer(
@@ -114,13 +124,13 @@ public final class BrokerServer {
       MetadataLogFactory logs,
       UnaryOperator<ApiHandler<?>> gate,
       MetricSource process,
-      Pages console) {
+      Optional<Function<Authenticator, Pages>> application) {
     this.pages =
         new NodePages(
             process,
             config.settings().get(BrokerKeys.METRICS_NAMES).equals("grafana"),
             config.settings().get(BrokerKeys.METRICS_MAX_SERIES));
-    this.console = console;
+    this.userPages = new UserPages(application.orElse(_ -> pages), config.node().isBroker());
     this.resources = new NodeResources(config.node().budgets());
     this.host =
         host.with(new DescriptorRetryDisk(host.disk(), host.clock(), resources.openFiles()));
@@ -183,6 +193,7 @@ public final class BrokerServer {
     List<Part> parts = new ArrayList<>(List.of(controller, security));
     BrokerDisks disks = new BrokerDisks(directories, config, controller.metadata(), host.clock());
     Optional<BrokerLifecycle> broker = Optional.empty();
+    Optional<LazyRegistry> registry = Optional.empty();
     if (config.node().isBroker()) {
       BrokerLifecycle self = lifecycle(node, controller, disks);
       closings.push(() -> closeUnder(self.lastEpoch(), directories));
@@ -197,12 +208,26 @@ public final class BrokerServer {
               peers,
               connectToBrokers(controller.metadata()),
               connectToBrokers(controller.metadata()));
+      SchemasPart schemas =
+          new SchemasPart(node, controller, security, coordinators.topics(), locator, peers);
+      registry = Optional.of(schemas.registry());
+      Observer observer = connections.observer();
       ReplicasPart replicas =
           new ReplicasPart(
-              node, controller, self, peers, partitions, coordinators, connections.traffic());
-      parts.add(replicas);
-      parts.add(coordinators);
-      parts.add(new QueuesPart(node, metadata, locator, coordinators, replicas.producer(), peers));
+              node,
+              controller,
+              self,
+              peers,
+              partitions,
+              coordinators,
+              observer.traffic(),
+              schemas.checks());
+      QueuesPart queues =
+          new QueuesPart(node, metadata, locator, coordinators, replicas.producer(), peers);
+      parts.addAll(List.of(replicas, coordinators, queues, schemas));
+      parts.add(
+          new WebPart(
+              node, security, observer, partitions, List.of(coordinators.lags(), queues.lags())));
       parts.add(new ClusterPart(node, controller));
       parts.add(new StreamsPart(coordinators, connections));
       parts.add(new TelemetryPart(node, controller));
@@ -231,6 +256,13 @@ public final class BrokerServer {
     parts.forEach(part -> metrics.addAll(part.metrics()));
     pages.begin(metrics, security.pageAccess(), this::obstacle, () -> backlog(controller));
     closings.push(pages::end);
+    if (registry.isPresent() && !web.isEmpty()) {
+      userPages.begin(
+          WebPart.users(node, net, metadata, connections, security),
+          registry.get(),
+          security.authorizer());
+      closings.push(userPages::end);
+    }
     config.push().ifPresent(this::push);
   }
 
@@ -241,18 +273,21 @@ public final class BrokerServer {
     }
   }
 
-  /// Opens the listeners for metrics and health. If an address is taken, the node starts without it
-  /// and logs a warning.
+  /// Opens the HTTP listeners. If an address is taken, the node starts without it and logs a
+  /// warning.
   private List<Net.Endpoint> serveWeb() {
     List<Net.Endpoint> bound = new ArrayList<>();
-    WebServer server = new WebServer(host);
+    WebServer server = new WebServer(host, config.node().budgets().http(config.settings()));
+    server.onCount(resources::noteWebConnections);
     closings.push(server::close);
     for (Listener listener : config.network().web()) {
       try {
         Net.Listener socket =
             net.of(listener.security(), BrokerKeys.HTTP_LISTENERS.name()).listen(listener.bind());
-        boolean isPrivate = listener.isLoopback() && !console.equals(Pages.NONE);
-        server.serve(socket, isPrivate ? pages.and(console) : pages);
+        server.serve(
+            socket,
+            new HttpRequest.Entrance(listener.isLoopback(), listener.security().tls().isPresent()),
+            pages.and(userPages));
         bound.add(socket.endpoint());
       } catch (IOException e) {
         LOG.warn(
@@ -295,7 +330,7 @@ public final class BrokerServer {
         : Optional.of("The controller does not let this broker serve clients.");
   }
 
-  /// The addresses for metrics and health over HTTP.
+  /// The addresses for HTTP.
   public List<Net.Endpoint> webEndpoints() {
     return web;
   }

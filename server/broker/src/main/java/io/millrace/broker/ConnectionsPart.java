@@ -10,6 +10,7 @@ import io.millrace.broker.api.setting.CheckedSettings;
 import io.millrace.broker.api.setting.NodeSecurityChecks;
 import io.millrace.broker.config.Budgets;
 import io.millrace.broker.listeners.Listeners;
+import io.millrace.broker.login.Principal;
 import io.millrace.broker.metrics.Exposition;
 import io.millrace.broker.metrics.Labels;
 import io.millrace.broker.metrics.MetricSource;
@@ -25,6 +26,7 @@ import io.millrace.broker.quota.Metering;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.settings.ConnectionSettings;
+import io.millrace.host.Net;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.ImageDelta;
@@ -113,8 +115,31 @@ final class ConnectionsPart implements Part {
         budgets.descriptors().maxConnections(), budgets.connectionBytes(), encrypted);
   }
 
-  Traffic traffic() {
-    return observer.traffic();
+  Observer observer() {
+    return observer;
+  }
+
+  /// The address of this broker for other brokers.
+  Net.Endpoint interBrokerEndpoint() {
+    Listeners.Bound bound =
+        listeners.clients().stream()
+            .filter(each -> each.name().equals(node.config().network().interBroker()))
+            .findFirst()
+            .orElseThrow();
+    return bound.settings().advertisedAt(bound.socket().endpoint().port());
+  }
+
+  /// Serves a connection within this process. It gets the addresses of the inter-broker listener.
+  void adopt(Net.Connection connection, Principal user) throws IOException {
+    server.adopt(
+        node.config().network().interBroker(),
+        connection,
+        user,
+        Objects.requireNonNull(clientApis));
+  }
+
+  boolean verifyPassword(String user, String password) {
+    return authentication.verifyPassword(user, password);
   }
 
   /// Connections from other nodes do not count against the node-wide limit if clients have a

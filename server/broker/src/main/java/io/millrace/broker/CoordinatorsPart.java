@@ -10,6 +10,7 @@ import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metrics.Backlogs;
 import io.millrace.broker.metrics.BudgetMetrics;
+import io.millrace.broker.metrics.DetailedSource;
 import io.millrace.broker.metrics.GroupMetrics;
 import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.peer.PeerConnections;
@@ -47,6 +48,8 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   private final StateWorker shareWorker;
   private final List<Coordinator<?>> all;
   private final GroupMetrics metrics;
+  private final GroupMetrics lags;
+  private final StateTopics topics;
   private final List<Route<?>> routes = new ArrayList<>();
 
   /// @param self the registration of this broker
@@ -72,11 +75,9 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
             metadata,
             context ->
                 new GroupMachine(context, groupSettings(node.settings(), metadata), metadata));
-    metrics =
-        new GroupMetrics(
-            groups,
-            new Backlogs(partitions::findHosted, metadata, peers, host.clock()),
-            host.clock());
+    Backlogs backlogs = new Backlogs(partitions::findHosted, metadata, peers, host.clock());
+    metrics = new GroupMetrics(groups, backlogs, host.clock());
+    lags = new GroupMetrics(groups, backlogs, host.clock());
     ProducerIds producerIds =
         new ProducerIds(
             new ControllerProducerIds(
@@ -94,7 +95,7 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
     shareStates = new ShareStateClient(shares, metadata, statePeers, host.clock(), node.settings());
     all = List.of(groups, transactions.coordinator(), shares);
     limitTo(node.config().node().budgets().coordinators());
-    StateTopics topics =
+    topics =
         new StateTopics(
             new TopicRequests(controller.channel(), metadata, host.clock()),
             metadata,
@@ -150,6 +151,16 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
 
   ShareStateClient shareStates() {
     return shareStates;
+  }
+
+  StateTopics topics() {
+    return topics;
+  }
+
+  /// The metrics of groups for the history, whose smaller surveys must not replace those of
+  /// scrapes.
+  DetailedSource lags() {
+    return lags;
   }
 
   Transactions transactions() {

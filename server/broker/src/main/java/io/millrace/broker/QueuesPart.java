@@ -4,6 +4,7 @@ import io.millrace.broker.api.Route;
 import io.millrace.broker.api.TopicIds;
 import io.millrace.broker.api.share.ShareRoutes;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metrics.DetailedSource;
 import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.producer.ClusterProducer;
@@ -72,6 +73,10 @@ final class QueuesPart implements Part {
             metadata,
             node.withSelf(routes, peers),
             settings.get(BrokerKeys.SHARE_COORDINATOR_STATE_TOPIC_PRUNE_INTERVAL_MS));
+  }
+
+  DetailedSource lags() {
+    return metrics;
   }
 
   @Override

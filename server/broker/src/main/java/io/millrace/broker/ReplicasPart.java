@@ -23,6 +23,7 @@ import io.millrace.broker.replicas.ReplicaMoves;
 import io.millrace.broker.replicas.ReplicaRoles;
 import io.millrace.broker.replicas.Replication;
 import io.millrace.broker.replicas.UnopenedReview;
+import io.millrace.broker.request.BatchCheck;
 import io.millrace.broker.topics.TopicRequests;
 import io.millrace.host.Host;
 import io.millrace.metadata.ImageDelta;
@@ -63,7 +64,8 @@ final class ReplicasPart implements Part {
       BrokerPeers peers,
       Partitions partitions,
       CoordinatorsPart coordinators,
-      Traffic traffic) {
+      Traffic traffic,
+      BatchCheck check) {
     this.partitions = partitions;
     Host host = node.host();
     ClusterMetadata metadata = controller.metadata();
@@ -113,6 +115,7 @@ final class ReplicasPart implements Part {
         RecordRoutes.all(
             locator,
             verification,
+            check,
             sessions,
             node.config().fetch().maxBytes(),
             metadata,

@@ -6,6 +6,7 @@ import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.broker.audit.AuditQueue;
 import io.millrace.broker.config.ListenerSecurity;
 import io.millrace.broker.config.NetworkConfig;
+import io.millrace.broker.config.PrincipalMappingRules;
 import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.pages.PageAccess;
 import io.millrace.broker.request.ApiHandler;
@@ -22,6 +23,7 @@ final class SecurityPart implements Part {
   private final Optional<AuditQueue> audit;
   private final Optional<Authorizer> authorizer;
   private final PageAccess pageAccess;
+  private final PrincipalMappingRules webNames;
   private final List<Route<?>> routes = new ArrayList<>();
 
   SecurityPart(Node node, ControllerPart controller) {
@@ -38,16 +40,18 @@ final class SecurityPart implements Part {
             controller.metadata(),
             refusal -> audit.ifPresent(queue -> queue.offer(refusal)),
             node.host().clock());
+    webNames =
+        network.web().stream()
+            .filter(listener -> listener.security().tls().isPresent())
+            .map(listener -> listener.security().names())
+            .reduce(ListenerSecurity.NONE.names(), (_, last) -> last);
     pageAccess =
         new PageAccess(
             node.host(),
             authorizer,
             controller.metadata(),
             NodeCredentials.of(network.nodes()),
-            network.web().stream()
-                .filter(listener -> listener.security().tls().isPresent())
-                .map(listener -> listener.security().names())
-                .reduce(ListenerSecurity.NONE.names(), (_, last) -> last),
+            webNames,
             settings.get(BrokerKeys.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
     if (node.config().node().isBroker()) {
       AccessRoutes access = controller.subjects().access();
@@ -64,6 +68,15 @@ final class SecurityPart implements Part {
   /// The denied requests for the audit topic, if there is one.
   Optional<AuditQueue> audit() {
     return audit;
+  }
+
+  Optional<Authorizer> authorizer() {
+    return authorizer;
+  }
+
+  /// Maps the certificate of an HTTP client to a user.
+  PrincipalMappingRules webNames() {
+    return webNames;
   }
 
   /// Controls access to the metrics.

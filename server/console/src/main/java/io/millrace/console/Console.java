@@ -1,148 +1,112 @@
 package io.millrace.console;
 
-import io.millrace.client.Client;
-import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.error.ClientException;
+import io.millrace.http.Authenticator;
+import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
 import io.millrace.http.Pages;
+import io.millrace.rest.UserClients;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.List;
+import java.util.Optional;
 
 /// Serves the console: static files, and their data under `/api/`.
 ///
-/// Every visitor has the permissions of the console's `Client`, so it is served to this machine
-/// only. Other web sites in the same browser can neither read nor change anything: a request must
-/// name this machine as its host, and a change must carry a header that browsers do not let other
-/// sites send.
+/// Each request for data acts as its user. Other web sites in the same browser can neither read nor
+/// change anything: their requests are refused, the session cookie is not sent with them, and a
+/// change must carry a header that browsers do not let other sites send.
 public final class Console implements Pages {
-  static final String GUARD = "x-millrace-console";
+  private static final String GUARD = "x-millrace-console";
+  private static final String LINES = "application/x-ndjson; charset=utf-8";
 
-  private static final String LOCAL = "(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?";
+  /// The data that may take as long as its visitor waits.
+  private static final List<String> LONG_LIVED =
+      List.of("records", "page", "newest", "copy", "redrive", "dead-letters");
 
-  /// The names of static files. They have no directory, so no other resource can be requested.
-  private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(css|js|svg)");
+  private final Authenticator users;
+  private final UserClients clients;
+  private final Sessions sessions = new Sessions(System::nanoTime);
+  private final StaticFiles files = new StaticFiles();
 
-  private static final Map<String, String> CONTENT_TYPES =
-      Map.of(
-          "css",
-          "text/css; charset=utf-8",
-          "js",
-          "text/javascript; charset=utf-8",
-          "svg",
-          "image/svg+xml");
-
-  private final Supplier<Client> client;
-
-  /// @param client supplies the connection to the cluster on demand
-  public Console(Supplier<Client> client) {
-    this.client = client;
+  public Console(Authenticator users, UserClients clients) {
+    this.users = users;
+    this.clients = clients;
   }
 
   @Override
-  public void answer(HttpRequest request, HttpReply reply)
+  public HttpReply answer(HttpRequest request) throws IOException, InterruptedException {
+    List<String> path = request.target().segments();
+    if (path.size() != 2 || !path.getFirst().equals("api")) {
+      return files.answer(request);
+    }
+    request.refuseCrossSite();
+    if (!request.isReadOnly() && !request.headers().containsKey(GUARD)) {
+      throw new HttpError(HttpReply.FORBIDDEN, "A change needs the header " + GUARD + ".");
+    }
+    try {
+      return answer(path.getLast(), request);
+    } catch (HttpError e) {
+      // With the challenge, the browser would show a dialog of its own.
+      throw e.status() == HttpReply.UNAUTHORIZED
+          ? sessions.end(request, new HttpError(e.code(), String.valueOf(e.getMessage())))
+          : e;
+    }
+  }
+
+  private HttpReply answer(String name, HttpRequest request)
       throws IOException, InterruptedException {
-    String path = request.path();
-    Matcher file = FILE.matcher(path);
-    if (!isFromHere(request)) {
-      reply.text(HttpReply.FORBIDDEN, "The console is for the browsers of this machine only.\n");
-    } else if (path.startsWith("/api/")) {
-      answerData(path.substring("/api/".length()), request, reply);
-    } else if (path.equals("/")) {
-      reply.file("text/html; charset=utf-8", file("/console.html"));
-    } else if (file.matches() && Console.class.getResource(path.substring(1)) != null) {
-      reply.file(CONTENT_TYPES.getOrDefault(file.group(1), ""), file(path));
-    } else {
-      reply.text(HttpReply.NOT_FOUND, "There is no such page.\n");
+    if (!request.isReadOnly() && name.equals("sign-in")) {
+      return signIn(request);
+    } else if (!request.isReadOnly() && name.equals("sign-out")) {
+      return line(new JsonLine().put("done", true)).with("Set-Cookie", sessions.close(request));
     }
+    Optional<Authenticator.Identity> signedIn = sessions.find(request);
+    Authenticator.Identity user = signedIn.isPresent() ? signedIn.get() : users.identify(request);
+    if (name.equals("session")) {
+      return line(
+          new JsonLine()
+              .put("user", user.user().orElse(null))
+              .put("isSignedIn", signedIn.isPresent()));
+    }
+    Parameters given = Parameters.of(request.target());
+    if (name.equals("export") && request.isReadOnly()) {
+      return Export.of(given, () -> clients.lease(user, request.sender().host()));
+    }
+    String body = request.isReadOnly() ? "" : request.text();
+    HttpReply.Content content =
+        out -> {
+          Lines lines = new Lines(out);
+          try (UserClients.Lease lease = clients.lease(user, request.sender().host())) {
+            if (request.isReadOnly()) {
+              Data.read(name, lease, given, lines);
+            } else {
+              Data.change(name, lease, given, body, lines);
+              lines.add(new JsonLine().put("done", true));
+            }
+          } catch (ClientException | IllegalArgumentException | HttpError | IOException e) {
+            lines.add(new JsonLine().put("error", String.valueOf(e.getMessage())));
+          }
+        };
+    return LONG_LIVED.contains(name)
+        ? HttpReply.longLived(LINES, content)
+        : HttpReply.stream(LINES, content);
   }
 
-  private static boolean isFromHere(HttpRequest request) {
-    Map<String, String> headers = request.headers();
-    return headers.getOrDefault("host", "localhost").matches(LOCAL)
-        && !headers.getOrDefault("sec-fetch-site", "none").equals("cross-site")
-        && (request.isReadOnly() || headers.containsKey(GUARD));
+  /// The body is the user's name, a line feed and the password.
+  private HttpReply signIn(HttpRequest request) throws IOException, InterruptedException {
+    // Anybody may send this, so little of it is read.
+    String[] parts =
+        new String(request.body().stream().readNBytes(4096), StandardCharsets.UTF_8).split("\n", 2);
+    Authenticator.Identity user =
+        users.signIn(request, parts[0], parts.length == 2 ? parts[1] : "");
+    return line(new JsonLine().put("user", parts[0]))
+        .with("Set-Cookie", sessions.open(request, user));
   }
 
-  private static byte[] file(String name) throws IOException {
-    try (InputStream in = Console.class.getResourceAsStream(name.substring(1))) {
-      if (in == null) {
-        throw new IOException("the console has no file " + name);
-      }
-      return in.readAllBytes();
-    }
-  }
-
-  /// Sends lines of JSON. An error is reported in the last line.
-  private void answerData(String name, HttpRequest request, HttpReply reply)
-      throws IOException, InterruptedException {
-    try (OutputStream out = reply.stream("application/x-ndjson; charset=utf-8")) {
-      Lines lines = new Lines(out);
-      try {
-        answerData(name, request, lines);
-      } catch (ClientException | IllegalArgumentException e) {
-        lines.add(new JsonLine().put("error", String.valueOf(e.getMessage())));
-      }
-    }
-  }
-
-  private void answerData(String name, HttpRequest request, Lines lines)
-      throws IOException, InterruptedException {
-    Parameters given = new Parameters(request.query());
-    Client cluster = client.get();
-    if (request.isReadOnly()) {
-      switch (name) {
-        case "topics" -> TopicPages.list(cluster, lines);
-        case "partitions" -> TopicPages.partitions(cluster, given.text("topic"), lines);
-        case "settings" ->
-            TopicPages.settings(cluster, SettingsOf.TOPIC, given.text("topic"), lines);
-        case "records" -> RecordPages.read(cluster, given, lines);
-        case "newest" -> RecordPages.newest(cluster, given, lines);
-        case "node-settings" ->
-            TopicPages.settings(cluster, SettingsOf.BROKER, given.text("node"), lines);
-        case "nodes" -> ClusterPages.list(cluster, lines);
-        case "lacking" -> ClusterPages.unhealthy(cluster, lines);
-        case "users" -> AccessPages.users(cluster, lines);
-        case "rules" -> AccessPages.acls(cluster, lines);
-        case "groups" -> GroupPages.list(cluster, lines);
-        case "allowed" -> AccessPages.decide(cluster, given, lines);
-        case "members" -> GroupPages.members(cluster, given.text("group"), lines);
-        case "history" -> GroupPages.history(cluster, given.text("group"), lines);
-        case "group" -> GroupPages.describe(cluster, given.text("group"), lines);
-        case "lag" -> GroupPages.explain(cluster, given.text("group"), lines);
-        case "queue" -> QueuePages.describe(cluster, given.text("group"), lines);
-        case "dead-letters" -> QueuePages.redrive(cluster, given.text("group"), true, lines);
-        default -> throw new IllegalArgumentException("there is nothing named " + name);
-      }
-      return;
-    }
-    String body = StandardCharsets.UTF_8.decode(request.body()).toString();
-    switch (name) {
-      case "create-topic" -> TopicPages.create(cluster, given);
-      case "delete-topic" -> cluster.admin().topics().delete(given.text("topic"));
-      case "set" -> TopicPages.set(cluster, SettingsOf.TOPIC, given.text("topic"), given);
-      case "set-node" -> TopicPages.set(cluster, SettingsOf.BROKER, given.text("node"), given);
-      case "grow" ->
-          cluster.admin().topics().grow(given.text("topic"), given.number("partitions", -1));
-      case "trim" -> TopicPages.trim(cluster, given, lines);
-      case "copy" -> RecordPages.copy(cluster, given, lines);
-      case "delete-group" -> cluster.admin().groups().delete(given.text("group"));
-      case "send" -> RecordPages.send(cluster, given.text("topic"), body, lines);
-      case "set-user" -> cluster.admin().users().set(given.text("user"), body);
-      case "delete-user" -> cluster.admin().users().delete(given.text("user"));
-      case "add-rule" -> cluster.admin().accessRules().add(AccessPages.named(given));
-      case "delete-rule" -> cluster.admin().accessRules().remove(AccessPages.named(given));
-      case "seek" -> GroupPages.seek(cluster, given, lines);
-      case "redrive" -> QueuePages.redrive(cluster, given.text("group"), false, lines);
-      default -> throw new IllegalArgumentException("nothing named " + name + " can be done");
-    }
-    lines.add(new JsonLine().put("done", true));
+  private static HttpReply line(JsonLine line) {
+    return HttpReply.of(HttpReply.OK, LINES, line + "\n");
   }
 }

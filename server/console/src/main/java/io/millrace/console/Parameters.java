@@ -1,9 +1,17 @@
 package io.millrace.console;
 
+import io.millrace.http.Target;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The query parameters of a request.
 record Parameters(Map<String, String> given) {
+  static Parameters of(Target target) {
+    Map<String, String> given = new TreeMap<>();
+    target.query().keySet().forEach(name -> given.put(name, target.text(name, "")));
+    return new Parameters(given);
+  }
+
   /// Throws `IllegalArgumentException` if it is missing.
   String text(String name) {
     String value = given.getOrDefault(name, "");

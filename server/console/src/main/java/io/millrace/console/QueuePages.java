@@ -3,11 +3,13 @@ package io.millrace.console;
 import io.millrace.client.Client;
 import io.millrace.ops.lag.LagSample;
 import io.millrace.ops.lag.QueueReport;
+import io.millrace.ops.queue.DeadLetterTopic;
 import io.millrace.ops.queue.Redrive;
 import io.millrace.ops.queue.RedriveOptions;
 import io.millrace.ops.queue.RedriveTally;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
+import java.util.Optional;
 
 /// Share groups: their lag, what holds them up, and their dead letters.
 final class QueuePages {
@@ -25,6 +27,14 @@ final class QueuePages {
     }
     for (QueueReport.Finding finding : report.findings()) {
       lines.add(new JsonLine().put("what", finding.what()).put("cure", finding.cure()));
+    }
+  }
+
+  /// Sends the dead-letter topic of a group, if it has one.
+  static void deadLetterTopic(Client client, String id, Lines lines) throws IOException {
+    Optional<String> topic = DeadLetterTopic.of(client, id);
+    if (topic.isPresent()) {
+      lines.add(new JsonLine().put("topic", topic.get()));
     }
   }
 

@@ -5,24 +5,25 @@ import io.millrace.client.cluster.TopicView;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.Format;
-import io.millrace.client.record.Header;
+import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.offset.Position;
 import io.millrace.ops.record.CopiedRecords;
 import io.millrace.ops.record.JsonRecords;
 import io.millrace.ops.record.NewestRecord;
+import io.millrace.ops.record.RecordFilter;
 import io.millrace.ops.record.RecordPrinter;
 import io.millrace.ops.record.RetentionWarning;
+import io.millrace.ops.record.SchemaCoding;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.schema.Schemas;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ final class RecordPages {
             .in(client, offsets, partitions);
     boolean follows = given.text("follow", "no").equals("yes");
     Map<TopicPartition, Long> ends = follows ? Map.of() : offsets.end(partitions);
-    String wanted = given.text("find", "").toLowerCase(Locale.ROOT);
+    RecordFilter wanted = new RecordFilter(given.text("find", ""), "");
     RecordPrinter printer = new RecordPrinter(lines.out(), "jsonl", false);
     long seen = 0;
     long found = 0;
@@ -70,7 +71,7 @@ final class RecordPages {
         }
         if (record != null) {
           seen++;
-          if (contains(record, wanted)) {
+          if (wanted.containsText(record)) {
             found++;
             bytes += length(record.key()) + length(record.value());
             printer.print(record);
@@ -114,7 +115,7 @@ final class RecordPages {
     Map<TopicPartition, Long> from =
         Position.parse(given.text("from", "start"), Instant.now(), ZoneId.systemDefault())
             .in(client, offsets, partitions);
-    String wanted = given.text("find", "").toLowerCase(Locale.ROOT);
+    RecordFilter wanted = new RecordFilter(given.text("find", ""), "");
     try (RecordStream records = client.stream(from, offsets.end(partitions))) {
       JsonLine answer = new JsonLine();
       var retention =
@@ -125,44 +126,27 @@ final class RecordPages {
               warning -> answer.put("warning", warning));
       long copied =
           new CopiedRecords(client, target, false, retention)
-              .copy(records, record -> contains(record, wanted), Long.MAX_VALUE);
+              .copy(records, record -> wanted.containsText(record), Long.MAX_VALUE);
       lines.add(answer.put("records", copied));
     }
   }
 
-  /// Whether the key, the value or a header contains a text, ignoring case.
-  private static boolean contains(StoredRecord<byte[], byte[]> record, String wanted) {
-    if (wanted.isEmpty() || contains(record.key(), wanted) || contains(record.value(), wanted)) {
-      return true;
-    }
-    for (Header header : record.headers()) {
-      if (header.name().toLowerCase(Locale.ROOT).contains(wanted)
-          || contains(header.value(), wanted)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean contains(byte @Nullable [] bytes, String wanted) {
-    return bytes != null
-        && new String(bytes, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT).contains(wanted);
-  }
-
   /// Sends a record, which is written as `consume -o jsonl` prints it.
-  static void send(Client client, String topic, String json, Lines lines) throws IOException {
+  static void send(Client client, Schemas schemas, Parameters given, String json, Lines lines)
+      throws IOException {
+    String topic = client.describe(given.text("topic")).name();
+    JsonRecords.Line line;
     try {
-      client.describe(topic); // fails at once if the topic does not exist
-      lines.add(
-          new JsonLine()
-              .put(
-                  "place",
-                  client
-                      .topic(topic, Format.bytes(), Format.bytes())
-                      .send(JsonRecords.parse(json))
-                      .toString()));
+      line = JsonRecords.parseWithSchemas(json);
     } catch (IOException e) {
       throw new IllegalArgumentException("the record cannot be read: " + e.getMessage(), e);
     }
+    NewRecord<byte[], byte[]> record =
+        SchemaCoding.encode(schemas, topic, line.record(), line.keySchema(), line.valueSchema());
+    lines.add(
+        new JsonLine()
+            .put(
+                "place",
+                client.topic(topic, Format.bytes(), Format.bytes()).send(record).toString()));
   }
 }

@@ -1,158 +1,108 @@
 package io.millrace.http;
 
-import io.millrace.host.Net;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// The response to one request. The connection is closed afterwards.
+/// A response, with either its `bytes` or a `stream` that writes them.
 public final class HttpReply {
   public static final int OK = 200;
+  public static final int NO_CONTENT = 204;
+  public static final int NOT_MODIFIED = 304;
+  public static final int BAD_REQUEST = 400;
   public static final int UNAUTHORIZED = 401;
   public static final int FORBIDDEN = 403;
   public static final int NOT_FOUND = 404;
+  public static final int METHOD_NOT_ALLOWED = 405;
+  public static final int CONFLICT = 409;
+  public static final int TOO_LARGE = 413;
+  public static final int UNSUPPORTED_TYPE = 415;
+  public static final int UNPROCESSABLE = 422;
+  public static final int TOO_MANY_REQUESTS = 429;
+  public static final int SERVER_ERROR = 500;
   public static final int UNAVAILABLE = 503;
 
-  private static final int BAD_REQUEST = 400;
-  private static final int METHOD_NOT_ALLOWED = 405;
+  public static final String JSON = "application/json";
 
-  /// Pages may only load resources from this server, and must not be framed by other pages.
-  private static final String ALWAYS =
-      """
-      X-Content-Type-Options: nosniff\r
-      Content-Security-Policy: default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'\r
-      Referrer-Policy: no-referrer\r
-      Cache-Control: no-store\r
-      Connection: close\r
-      """;
-
-  private final Net.Connection socket;
-  private final HttpRequest request;
-
-  HttpReply(Net.Connection socket, HttpRequest request) {
-    this.socket = socket;
-    this.request = request;
+  /// Writes a body of unknown length. If it throws, the response stays unterminated, which clients
+  /// treat as a failure.
+  @FunctionalInterface
+  public interface Content {
+    void writeTo(OutputStream out) throws IOException, InterruptedException;
   }
 
-  /// Sends a short text.
-  public void text(int status, String text) throws IOException {
-    send(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+  private final int status;
+  private final String contentType;
+  private final byte[] bytes;
+  private final @Nullable Content stream;
+  private final Map<String, String> headers = new TreeMap<>();
+  private boolean isLongLived;
+
+  private HttpReply(int status, String contentType, byte[] bytes, @Nullable Content stream) {
+    this.status = status;
+    this.contentType = contentType;
+    this.bytes = bytes;
+    this.stream = stream;
   }
 
-  /// Sends a file that a browser may show.
-  public void file(String contentType, byte[] content) throws IOException {
-    send(OK, contentType, content);
+  public static HttpReply of(int status, String contentType, byte[] bytes) {
+    return new HttpReply(status, contentType, bytes, null);
   }
 
-  private void send(int status, String contentType, byte[] body) throws IOException {
-    ByteBuffer head = head(status, contentType, "Content-Length: " + body.length + "\r\n");
-    if (request.isHead()) {
-      socket.write(head);
-    } else {
-      socket.write(head, ByteBuffer.wrap(body));
-    }
+  public static HttpReply of(int status, String contentType, String text) {
+    return of(status, contentType, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Begins a successful response of unknown length. The caller closes the stream only when the
-  /// body is complete, because a client treats an unterminated response as a failure.
-  public OutputStream stream(String contentType) throws IOException {
-    socket.write(
-        head(OK, contentType, request.acceptsChunked() ? "Transfer-Encoding: chunked\r\n" : ""));
-    return new Body(socket, request);
+  public static HttpReply text(int status, String text) {
+    return of(status, "text/plain; charset=utf-8", text);
   }
 
-  void refuseMalformed() throws IOException {
-    text(BAD_REQUEST, "The request is malformed or too large.\n");
+  /// A successful response that is written in chunks, so that a long one needs little memory.
+  public static HttpReply stream(String contentType, Content content) {
+    return new HttpReply(OK, contentType, new byte[0], content);
   }
 
-  /// Rejects the request method, for a read-only page.
-  public void refuseMethod() throws IOException {
-    text(METHOD_NOT_ALLOWED, "This page is read-only: use GET.\n");
+  /// Like [#stream], for a response that may last until its client leaves. Only half of the
+  /// connections may have one, so that other requests still get through.
+  public static HttpReply longLived(String contentType, Content content) {
+    HttpReply reply = stream(contentType, content);
+    reply.isLongLived = true;
+    return reply;
   }
 
-  private static ByteBuffer head(int status, String contentType, String more) {
-    String reason =
-        switch (status) {
-          case OK -> "OK";
-          case BAD_REQUEST -> "Bad Request";
-          case UNAUTHORIZED ->
-              "Unauthorized\r\nWWW-Authenticate: Basic realm=\"millrace\", charset=\"UTF-8\"";
-          case FORBIDDEN -> "Forbidden";
-          case NOT_FOUND -> "Not Found";
-          case METHOD_NOT_ALLOWED -> "Method Not Allowed\r\nAllow: GET, HEAD";
-          case UNAVAILABLE -> "Service Unavailable";
-          default -> throw new IllegalArgumentException("no reason for status " + status);
-        };
-    String head =
-        "HTTP/1.1 %d %s\r\nContent-Type: %s\r\n%s%s\r\n"
-            .formatted(status, reason, contentType, more, ALWAYS);
-    return ByteBuffer.wrap(head.getBytes(StandardCharsets.ISO_8859_1));
+  /// Sets a header, and returns this reply.
+  @CanIgnoreReturnValue
+  public HttpReply with(String header, String value) {
+    headers.put(header, value);
+    return this;
   }
 
-  /// Sends the body in chunks, so that a long page needs little memory.
-  private static final class Body extends OutputStream {
-    private static final byte[] LINE_END = {'\r', '\n'};
+  public int status() {
+    return status;
+  }
 
-    private final Net.Connection socket;
-    private final HttpRequest request;
-    private final ByteBuffer piece = ByteBuffer.allocate(32 << 10);
-    private boolean isClosed;
+  /// The body; empty for a stream.
+  public byte[] bytes() {
+    return bytes;
+  }
 
-    Body(Net.Connection socket, HttpRequest request) {
-      this.socket = socket;
-      this.request = request;
-    }
+  String contentType() {
+    return contentType;
+  }
 
-    @Override
-    public void write(int value) throws IOException {
-      if (!piece.hasRemaining()) {
-        flush();
-      }
-      piece.put((byte) value);
-    }
+  @Nullable Content content() {
+    return stream;
+  }
 
-    @Override
-    public void write(byte[] bytes, int from, int length) throws IOException {
-      int done = 0;
-      while (done < length) {
-        if (!piece.hasRemaining()) {
-          flush();
-        }
-        int count = Math.min(length - done, piece.remaining());
-        piece.put(bytes, from + done, count);
-        done += count;
-      }
-    }
+  Map<String, String> headers() {
+    return headers;
+  }
 
-    @Override
-    public void flush() throws IOException {
-      piece.flip();
-      if (piece.hasRemaining() && !request.isHead()) {
-        if (request.acceptsChunked()) {
-          socket.write(size(piece.remaining()), piece, ByteBuffer.wrap(LINE_END));
-        } else {
-          socket.write(piece);
-        }
-      }
-      piece.clear();
-    }
-
-    private static ByteBuffer size(int bytes) {
-      return ByteBuffer.wrap(
-          (Integer.toHexString(bytes) + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
-    }
-
-    @Override
-    public void close() throws IOException {
-      if (isClosed) {
-        return;
-      }
-      isClosed = true;
-      flush();
-      if (request.acceptsChunked() && !request.isHead()) {
-        socket.write(size(0), ByteBuffer.wrap(LINE_END));
-      }
-    }
+  boolean isLongLived() {
+    return isLongLived;
   }
 }

@@ -10,45 +10,72 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves [Pages] over HTTP, one request per connection.
+/// Serves [Pages] over HTTP/1.1, with a task for each connection. The HTTP library is loaded when
+/// the first client connects.
 ///
-/// There are at most [#MAX_CONNECTIONS] connections. At the limit, a new connection closes the
-/// oldest, so clients that neither send nor read cannot lock others out.
+/// At the limit of connections, a new one closes the one that has waited longest for its client, so
+/// clients that neither send nor read cannot lock others out.
 public final class WebServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
-
-  static final int MAX_CONNECTIONS = 64;
 
   /// The pause before the next accept when the process has no file descriptors left.
   private static final Duration ACCEPT_RETRY = Duration.ofMillis(100);
 
+  private static final Duration INSPECTION = Duration.ofSeconds(1);
+
+  /// How many connections beyond the limit may be open while they are told so.
+  private static final int MAX_REFUSED = 16;
+
   private final Host host;
+  private final HttpLimits limits;
+  private final Allowances allowances;
   private final List<Net.Listener> listeners = new ArrayList<>();
-  private final List<Tasks.Task> acceptors = new ArrayList<>();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final Map<Visit, Tasks.Task> visits = new LinkedHashMap<>();
+  private final List<Tasks.Task> ownTasks = new ArrayList<>();
+
+  @GuardedBy("lock")
+  private final Map<PeerSocket, Tasks.Task> connections = new LinkedHashMap<>();
+
+  @GuardedBy("lock")
+  private boolean isInspecting;
 
   @GuardedBy("lock")
   private boolean isClosed;
 
-  public WebServer(Host host) {
+  private volatile IntConsumer onCount = _ -> {};
+
+  public WebServer(Host host, HttpLimits limits) {
     this.host = host;
+    this.limits = limits;
+    this.allowances = new Allowances(host.clock(), limits);
+  }
+
+  /// Sets who is told the number of connections whenever it changes.
+  public void onCount(IntConsumer listener) {
+    onCount = listener;
   }
 
   /// Starts to accept connections. Called before [#close], by the same task.
-  public void serve(Net.Listener listener, Pages pages) {
+  public void serve(Net.Listener listener, HttpRequest.Entrance entrance, Pages pages) {
     listeners.add(listener);
-    acceptors.add(host.tasks().start("web acceptor", () -> accept(listener, pages)));
+    lock.lock();
+    try {
+      ownTasks.add(host.tasks().start("web acceptor", () -> accept(listener, entrance, pages)));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Closes all connections, and waits for their tasks.
@@ -61,22 +88,23 @@ public final class WebServer implements Closeable {
     lock.lock();
     try {
       isClosed = true;
-      visits.keySet().forEach(Visit::close);
-      tasks = new ArrayList<>(visits.values());
+      connections.keySet().forEach(PeerSocket::close);
+      tasks = new ArrayList<>(connections.values());
+      tasks.addAll(ownTasks);
     } finally {
       lock.unlock();
     }
     tasks.forEach(Tasks.Task::cancel); // a task may wait for a stopped component
-    tasks.addAll(acceptors);
     for (Tasks.Task task : tasks) {
       task.joinOnClose();
     }
   }
 
-  private void accept(Net.Listener listener, Pages pages) throws InterruptedException {
+  private void accept(Net.Listener listener, HttpRequest.Entrance entrance, Pages pages)
+      throws InterruptedException {
     while (true) {
       try {
-        admit(listener.accept(), pages);
+        admit(new PeerSocket(listener.accept(), host.clock()), entrance, pages);
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException | OutOfMemoryError e) {
@@ -86,71 +114,78 @@ public final class WebServer implements Closeable {
     }
   }
 
-  private void admit(Net.Connection socket, Pages pages) {
-    Visit visit = new Visit(socket, pages);
+  private void admit(PeerSocket socket, HttpRequest.Entrance entrance, Pages pages) {
     lock.lock();
     try {
-      if (isClosed) {
-        visit.close();
+      boolean hasRoom = connections.size() < limits.maxConnections() || closeLongestWaiting();
+      if (isClosed || (!hasRoom && connections.size() >= limits.maxConnections() + MAX_REFUSED)) {
+        socket.close();
         return;
       }
-      if (visits.size() >= MAX_CONNECTIONS) {
-        visits.keySet().iterator().next().close();
+      Pages served = hasRoom ? pages : this::refuse;
+      connections.put(
+          socket,
+          host.tasks()
+              .start("web client " + socket.remote(), () -> serve(socket, entrance, served)));
+      onCount.accept(connections.size());
+      if (!isInspecting) {
+        isInspecting = true;
+        ownTasks.add(host.tasks().start("web inspector", this::inspect));
       }
-      visits.put(visit, host.tasks().start("web page for " + socket.remote(), visit::answer));
     } finally {
       lock.unlock();
     }
   }
 
-  /// A connection with its one request.
-  private final class Visit {
-    private final Net.Connection socket;
-    private final Pages pages;
+  private HttpReply refuse(HttpRequest request) {
+    throw HttpError.temporary(
+            HttpReply.UNAVAILABLE,
+            "This node is busy with %d HTTP connections (http.max.connections)."
+                .formatted(limits.maxConnections()))
+        .with("Connection", "close");
+  }
 
-    Visit(Net.Connection socket, Pages pages) {
-      this.socket = socket;
-      this.pages = pages;
-    }
+  @GuardedBy("lock")
+  private boolean closeLongestWaiting() {
+    long now = host.clock().nanos();
+    Optional<PeerSocket> longest =
+        connections.keySet().stream()
+            .filter(socket -> socket.waitedNanos(now) >= 0)
+            .max(Comparator.comparingLong(socket -> socket.waitedNanos(now)));
+    longest.ifPresent(PeerSocket::close);
+    return longest.isPresent();
+  }
 
-    void answer() throws InterruptedException {
+  private void serve(PeerSocket socket, HttpRequest.Entrance entrance, Pages pages) {
+    try {
+      new WebConnection(socket, entrance, pages, allowances).run();
+    } catch (IOException e) {
+      LOG.debug("The web client at {} is gone: {}", socket.remote(), e.toString());
+    } catch (BrokenStateError e) {
+      throw e;
+    } catch (RuntimeException | Error e) {
+      LOG.error("Cannot respond to the web client at {}", socket.remote(), e);
+    } finally {
+      socket.close();
+      lock.lock();
       try {
-        Optional<HttpRequest> request = HttpRequest.read(socket);
-        if (request.isPresent()) {
-          answer(request.get());
-          socket.finish();
-        }
-      } catch (IOException e) {
-        LOG.debug("The web client at {} is gone: {}", socket.remote(), e.toString());
-      } catch (BrokenStateError e) {
-        throw e;
-      } catch (RuntimeException | Error e) {
-        LOG.error("Cannot respond to the web client at {}", socket.remote(), e);
+        connections.remove(socket);
+        onCount.accept(connections.size());
       } finally {
-        close();
-        lock.lock();
-        try {
-          visits.remove(this);
-        } finally {
-          lock.unlock();
-        }
+        lock.unlock();
       }
     }
+  }
 
-    private void answer(HttpRequest request) throws IOException, InterruptedException {
-      HttpReply reply = new HttpReply(socket, request);
-      if (request.isMalformed()) {
-        reply.refuseMalformed();
-      } else {
-        pages.answer(request, reply);
-      }
-    }
-
-    void close() {
+  /// Closes the connections whose clients take too long. Runs as a task.
+  private void inspect() throws InterruptedException {
+    while (true) {
+      host.clock().sleep(INSPECTION);
+      lock.lock();
       try {
-        socket.close();
-      } catch (IOException e) {
-        LOG.debug("Closing the connection from {}: {}", socket.remote(), e.toString());
+        connections.keySet().stream().filter(PeerSocket::isOverdue).forEach(PeerSocket::close);
+      } finally {
+        lock.unlock();
       }
     }
   }

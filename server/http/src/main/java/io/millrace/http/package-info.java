@@ -1,4 +1,4 @@
-/// A small HTTP server for metrics, health checks and the console, and calls to other servers.
+/// The HTTP server of a node, and calls to other servers.
 @NullMarked
 package io.millrace.http;
 

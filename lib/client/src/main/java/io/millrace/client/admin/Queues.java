@@ -84,6 +84,19 @@ public final class Queues {
     return offsets;
   }
 
+  /// Whether a group exists, and has state for all partitions of a topic.
+  public boolean isSubscribed(String id, TopicView topic) {
+    try {
+      return stored(id).keySet().stream().filter(each -> each.topic().equals(topic.name())).count()
+          >= topic.partitions().size();
+    } catch (ClientException.Refused e) {
+      if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /// Returns a group's lag in each partition, and what its records wait for.
   public Map<TopicPartition, QueueStatus> status(String id) {
     Map<TopicPartition, QueueStatus> statuses = new TreeMap<>();

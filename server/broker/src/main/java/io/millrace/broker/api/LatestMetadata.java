@@ -69,7 +69,7 @@ public final class LatestMetadata {
   }
 
   /// Waits, with a timeout, until this node has everything that is committed now.
-  void await() throws InterruptedException {
+  public void await() throws InterruptedException {
     if (link.isLeading().getAsBoolean() || !link.clock().isPast(restEnd)) {
       return;
     }

@@ -1,5 +1,6 @@
 package io.millrace.broker.config;
 
+import io.millrace.http.HttpLimits;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 
@@ -32,12 +33,14 @@ public record Budgets(
 
   public static final int TLS_CONNECTION_BYTES = 64 << 10;
 
-  /// The heap for groups and transactions.
+  /// The heap for groups, transactions and schemas.
   ///
   /// @param groupBytes `group.state.max.bytes`: groups, their members and offsets
   /// @param transactionBytes `transaction.state.max.bytes`: transactional ids
   /// @param shareBytes `share.state.max.bytes`: share sessions and unfinished records
-  public record Coordinators(long groupBytes, long transactionBytes, long shareBytes) {}
+  /// @param schemaBytes `schema.registry.max.bytes`: the schemas of the registry
+  public record Coordinators(
+      long groupBytes, long transactionBytes, long shareBytes, long schemaBytes) {}
 
   /// The file descriptors of a node.
   ///
@@ -69,7 +72,8 @@ public record Budgets(
         new Coordinators(
             config.find(BrokerKeys.GROUP_STATE_MAX_BYTES).orElse(heap / 4),
             config.find(BrokerKeys.TRANSACTION_STATE_MAX_BYTES).orElse(heap / 16),
-            config.find(BrokerKeys.SHARE_STATE_MAX_BYTES).orElse(heap / 4)),
+            config.find(BrokerKeys.SHARE_STATE_MAX_BYTES).orElse(heap / 4),
+            config.find(BrokerKeys.SCHEMA_REGISTRY_MAX_BYTES).orElse(heap / 8)),
         config.find(BrokerKeys.PRODUCER_STATE_MAX_BYTES).orElse(heap / 8),
         heap / 8,
         config
@@ -78,6 +82,16 @@ public record Budgets(
         descriptors,
         heap / 8,
         Math.min(machine.bufferBytes() / 4, MAX_WRITE_BUFFER_BYTES));
+  }
+
+  /// The limits of the HTTP server. Bodies are parsed in memory, which takes several times their
+  /// size.
+  public HttpLimits http(Config config) {
+    return new HttpLimits(
+        Math.min(config.get(BrokerKeys.HTTP_MAX_CONNECTIONS), Math.max(64, descriptors.shared / 8)),
+        config.get(BrokerKeys.HTTP_MAX_REQUEST_BYTES),
+        connectionBytes / 4,
+        config.get(BrokerKeys.HTTP_MAX_REQUEST_RATE));
   }
 
   /// The maximum number of client connections without TLS that the heap and the descriptors allow.

@@ -3,6 +3,7 @@ package io.millrace.broker.login;
 import io.millrace.broker.config.SaslSettings;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.Net;
 import io.millrace.metadata.config.Config;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuthenticationSession {
   private static final AuthenticationSession NODE = new AuthenticationSession(null, Principal.NODE);
 
-  /// Null for this node itself.
+  /// Null for connections within this process.
   private final @Nullable ListenerAuthenticator logins;
 
   private @Nullable Attempt attempt;
@@ -27,7 +28,11 @@ public final class AuthenticationSession {
   private boolean isBare;
 
   private String mechanism = "";
-  private Principal principal;
+  private volatile Principal principal;
+
+  /// The address of the user that a node acts as.
+  private volatile @Nullable String assumedAddress;
+
   private Duration lifetime = Duration.ZERO;
   private Deadline end = Deadline.NEVER;
   private boolean isByToken;
@@ -45,6 +50,11 @@ public final class AuthenticationSession {
   /// Returns the authentication state for a new connection.
   static AuthenticationSession at(ListenerAuthenticator logins) {
     return new AuthenticationSession(logins, Principal.ANONYMOUS);
+  }
+
+  /// For a connection within this process, whose user has authenticated over HTTP.
+  public static AuthenticationSession of(Principal user) {
+    return new AuthenticationSession(null, user);
   }
 
   /// For the requests of this node to itself.
@@ -78,6 +88,22 @@ public final class AuthenticationSession {
 
   public Principal principal() {
     return principal;
+  }
+
+  /// Makes the connection that of a user from now on. Returns false if it is one already.
+  public boolean assume(Principal user, String address) {
+    if (logins == null || assumedAddress != null) {
+      return false;
+    }
+    principal = user;
+    assumedAddress = address;
+    return true;
+  }
+
+  /// Returns the address that ACLs apply to: that of the assumed user, or else the peer's.
+  public Net.Endpoint addressOr(Net.Endpoint peer) {
+    String assumed = assumedAddress;
+    return assumed == null ? peer : new Net.Endpoint(assumed, peer.port());
   }
 
   /// Whether the client authenticated with a delegation token, on behalf of its owner.
@@ -114,7 +140,7 @@ public final class AuthenticationSession {
   /// @param withHeaders whether SASL messages come as requests (KIP-152). Without headers there is
   ///   no reauthentication, because other requests would be indistinguishable from them
   public ErrorCode begin(String wanted, boolean withHeaders) {
-    if (logins == null || mechanisms().isEmpty()) {
+    if (logins == null || mechanisms().isEmpty() || assumedAddress != null) {
       return ErrorCode.ILLEGAL_SASL_STATE;
     }
     if (isOpen && !(withHeaders && wanted.equals(mechanism))) {

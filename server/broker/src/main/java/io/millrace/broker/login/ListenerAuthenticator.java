@@ -140,6 +140,18 @@ public final class ListenerAuthenticator {
     return AuthenticationSession.at(this);
   }
 
+  /// Whether clients authenticate with passwords here.
+  public boolean takesPasswords() {
+    return settings().stream()
+        .flatMap(sasl -> sasl.mechanisms().stream())
+        .anyMatch(mechanism -> !mechanism.equals(OAuthBearerServer.MECHANISM));
+  }
+
+  /// The stored users, and those in the JAAS configuration.
+  public Users users() {
+    return users;
+  }
+
   Optional<SaslSettings> settings() {
     return security.sasl();
   }

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// share the file descriptors: files are closed to free descriptors for connections.
 public final class NodeResources {
   private final AtomicInteger connections = new AtomicInteger();
+  private final AtomicInteger webConnections = new AtomicInteger();
   private final OpenFiles openFiles;
   private final ProducerBudget producers;
   private final SegmentBudget segments;
@@ -19,7 +20,9 @@ public final class NodeResources {
   private final WriteBuffers writeBuffers;
 
   public NodeResources(Budgets budgets) {
-    this.openFiles = new OpenFiles(() -> budgets.descriptors().openFiles(connections.get()));
+    this.openFiles =
+        new OpenFiles(
+            () -> budgets.descriptors().openFiles(connections.get() + webConnections.get()));
     this.producers = new ProducerBudget(budgets.producerBytes());
     this.segments = new SegmentBudget(budgets.segmentBytes());
 
@@ -41,7 +44,16 @@ public final class NodeResources {
   /// Records the current number of connections, and closes idle files if their descriptors are
   /// needed.
   public void noteConnections(int count) {
-    if (connections.getAndSet(count) < count) {
+    note(connections, count);
+  }
+
+  /// Likewise for the connections of the HTTP server.
+  public void noteWebConnections(int count) {
+    note(webConnections, count);
+  }
+
+  private void note(AtomicInteger counter, int count) {
+    if (counter.getAndSet(count) < count) {
       openFiles.trim();
     }
   }

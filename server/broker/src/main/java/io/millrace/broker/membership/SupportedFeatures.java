@@ -4,6 +4,7 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClientRecords;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureRange;
+import io.millrace.metadata.SchemaSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -84,6 +85,7 @@ public final class SupportedFeatures {
   static SortedMap<String, FeatureRange> registered() {
     TreeMap<String, FeatureRange> ranges = new TreeMap<>(ranges());
     ranges.put(ClientRecords.FEATURE, new FeatureRange((short) 1, (short) 1));
+    ranges.put(SchemaSettings.FEATURE, new FeatureRange((short) 1, (short) 1));
     return ranges;
   }
 

@@ -52,6 +52,13 @@ public final class RequestTimes implements MetricSource {
     of(request, nowNanos).total.add(nowNanos - beginNanos, nowNanos);
   }
 
+  /// Returns recent quantiles of the time to respond, in milliseconds; NaN if there was no request.
+  public double[] recentTotals(String request, double... shares) {
+    Times times = byRequest.get(request);
+    return (times == null ? new RecentTimes(0) : times.total.recent)
+        .quantiles(clock.nanos(), shares);
+  }
+
   @Override
   public void writeTo(Exposition page) throws IOException {
     long nowNanos = clock.nanos();

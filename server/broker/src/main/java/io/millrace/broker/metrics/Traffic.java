@@ -6,8 +6,10 @@ import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /// Counts the writes and reads of clients, for each topic and altogether: Kafka's
@@ -37,6 +39,18 @@ public final class Traffic implements DetailedSource {
     final LongAdder fetchRequests = new LongAdder();
     final LongAdder failedFetchRequests = new LongAdder();
 
+    public long bytesIn() {
+      return bytesIn.sum();
+    }
+
+    public long messagesIn() {
+      return messagesIn.sum();
+    }
+
+    public long bytesOut() {
+      return bytesOut.sum();
+    }
+
     public void noteProduced(long bytes, long messages, boolean hasFailed) {
       produceRequests.increment();
       bytesIn.add(bytes);
@@ -57,6 +71,12 @@ public final class Traffic implements DetailedSource {
 
   public Counts all() {
     return all;
+  }
+
+  /// Visits the topics that clients have used here, by name.
+  public void forEachTopic(BiConsumer<String, Counts> visitor) {
+    forgetDeleted();
+    new TreeMap<>(byName).forEach(visitor);
   }
 
   /// The counts of a topic. An unknown topic gets throwaway counts.

@@ -1,7 +1,9 @@
 package io.millrace.broker.net;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.broker.login.AuthenticationSession;
 import io.millrace.broker.login.ListenerAuthenticator;
+import io.millrace.broker.login.Principal;
 import io.millrace.broker.request.ApiRegistry;
 import io.millrace.broker.request.Notices;
 import io.millrace.host.Host;
@@ -20,6 +22,7 @@ import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -164,7 +167,7 @@ public final class SocketServer {
         host.tasks()
             .start(
                 "acceptor " + name,
-                () -> accept(listener, new ListenerContext(name, logins, apis))));
+                () -> accept(listener, new ListenerContext(name, logins::open, apis, true))));
   }
 
   /// Stops accepting, closes every connection and waits for their tasks to end.
@@ -190,7 +193,21 @@ public final class SocketServer {
   }
 
   /// The name, authentication and APIs that all connections of a listener share.
-  private record ListenerContext(String name, ListenerAuthenticator logins, ApiRegistry apis) {}
+  ///
+  /// @param hasSockets whether threads of their own would speed its connections up
+  private record ListenerContext(
+      String name,
+      Supplier<AuthenticationSession> sessions,
+      ApiRegistry apis,
+      boolean hasSockets) {}
+
+  /// Serves a connection within this process, as if `user` had authenticated on it at a listener.
+  public void adopt(String listener, Net.Connection connection, Principal user, ApiRegistry apis)
+      throws IOException {
+    admit(
+        connection,
+        new ListenerContext(listener, () -> AuthenticationSession.of(user), apis, false));
+  }
 
   private void accept(Net.Listener listener, ListenerContext entrance) throws InterruptedException {
     while (true) {
@@ -245,7 +262,9 @@ public final class SocketServer {
   private void serve(Net.Connection socket, ListenerContext entrance) {
     String name = entrance.name();
     TaskKind kind =
-        connections.size() < DEDICATED_CONNECTIONS ? TaskKind.DEDICATED : TaskKind.VIRTUAL;
+        entrance.hasSockets() && connections.size() < DEDICATED_CONNECTIONS
+            ? TaskKind.DEDICATED
+            : TaskKind.VIRTUAL;
     ClientConnection connection =
         new ClientConnection(
             socket,
@@ -253,7 +272,7 @@ public final class SocketServer {
             kind,
             name,
             entrance.apis(),
-            entrance.logins().open(),
+            entrance.sessions().get(),
             shared,
             limits.maxRequestBytes(name));
     Duration pause = throttle.pauseFor(name, socket.remote().host());

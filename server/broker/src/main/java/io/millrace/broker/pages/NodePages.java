@@ -9,6 +9,7 @@ import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
 import io.millrace.http.Pages;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,54 +72,59 @@ public final class NodePages implements Pages, MetricSource {
     serving = Optional.empty();
   }
 
-  /// Serves these pages, and `others` for all other paths.
+  /// Serves these pages, and `others` for all other paths. At an address that other machines can
+  /// reach, only a browser gets the root from `others`.
   public Pages and(Pages others) {
-    return (request, reply) ->
-        (PATHS.contains(request.path()) ? this : others).answer(request, reply);
+    return request -> {
+      String path = request.target().path();
+      boolean isIndex =
+          path.equals("/")
+              && !request.sender().entrance().isLocal()
+              && !request.header("accept").contains("text/html");
+      return (isIndex || PATHS.contains(path) ? this : others).answer(request);
+    };
   }
 
   @Override
-  public void answer(HttpRequest request, HttpReply reply)
-      throws IOException, InterruptedException {
+  public HttpReply answer(HttpRequest request) throws InterruptedException {
     if (!request.isReadOnly()) {
-      reply.refuseMethod();
-      return;
+      return HttpReply.text(HttpReply.METHOD_NOT_ALLOWED, "This page is read-only: use GET.\n")
+          .with("Allow", "GET, HEAD");
     }
-    switch (request.path()) {
-      case "/" -> reply.text(HttpReply.OK, INDEX);
-      case "/metrics" -> answerMetrics(request, reply);
-      case "/healthz" -> reply.text(HttpReply.OK, "The process runs.\n");
-      case "/readyz" -> answerCheck(reply, now -> now.obstacle.get(), "The node serves.");
+    return switch (request.target().path()) {
+      case "/" -> HttpReply.text(HttpReply.OK, INDEX);
+      case "/metrics" -> answerMetrics(request);
+      case "/healthz" -> HttpReply.text(HttpReply.OK, "The process runs.\n");
+      case "/readyz" -> answerCheck(now -> now.obstacle.get(), "The node serves.");
       case "/insyncz" ->
-          answerCheck(reply, now -> now.obstacle.get().or(now.backlog), "The node is in sync.");
-      default -> reply.text(HttpReply.NOT_FOUND, "There is no such page. There are:\n" + INDEX);
-    }
+          answerCheck(now -> now.obstacle.get().or(now.backlog), "The node is in sync.");
+      default -> HttpReply.text(HttpReply.NOT_FOUND, "There is no such page. There are:\n" + INDEX);
+    };
   }
 
-  private void answerCheck(
-      HttpReply reply, Function<Serving, Optional<String>> check, String passed)
-      throws IOException {
+  private HttpReply answerCheck(Function<Serving, Optional<String>> check, String passed) {
     Optional<String> obstacle =
         serving.map(check).orElse(Optional.of("The node is starting or stopping."));
-    reply.text(
+    return HttpReply.text(
         obstacle.isEmpty() ? HttpReply.OK : HttpReply.UNAVAILABLE, obstacle.orElse(passed) + "\n");
   }
 
-  private void answerMetrics(HttpRequest request, HttpReply reply)
-      throws IOException, InterruptedException {
+  private HttpReply answerMetrics(HttpRequest request) throws InterruptedException {
     Optional<Serving> now = serving;
-    switch (now.isEmpty() ? HttpReply.OK : now.get().access.check(request)) {
+    return switch (now.isEmpty() ? HttpReply.OK : now.get().access.check(request)) {
       case HttpReply.UNAUTHORIZED ->
-          reply.text(HttpReply.UNAUTHORIZED, "Metrics need the name and password of a user.\n");
+          HttpReply.text(HttpReply.UNAUTHORIZED, "Metrics need the name and password of a user.\n")
+              .with("WWW-Authenticate", BasicCredentials.CHALLENGE);
       case HttpReply.FORBIDDEN ->
-          reply.text(HttpReply.FORBIDDEN, "Metrics are for users who may DESCRIBE the cluster.\n");
-      default -> writeMetrics(now, reply);
-    }
+          HttpReply.text(
+              HttpReply.FORBIDDEN, "Metrics are for users who may DESCRIBE the cluster.\n");
+      default -> HttpReply.stream(TextExposition.CONTENT_TYPE, out -> writeMetrics(now, out));
+    };
   }
 
-  private void writeMetrics(Optional<Serving> now, HttpReply reply)
+  private void writeMetrics(Optional<Serving> now, OutputStream out)
       throws IOException, InterruptedException {
-    TextExposition page = new TextExposition(reply.stream(TextExposition.CONTENT_TYPE));
+    TextExposition page = new TextExposition(out);
     if (hasGrafanaNames) {
       GrafanaNames both = new GrafanaNames(page);
       writeTo(both, now);

@@ -11,15 +11,12 @@ import io.millrace.host.Host;
 import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
 import io.millrace.metadata.CommittedMetadata;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Optional;
 
 /// Controls access to the metrics page. With ACLs on, a user needs DESCRIBE on the cluster. Users
 /// authenticate with a certificate, or with a name and password.
 public final class PageAccess {
-  private static final String SCHEME = "basic ";
 
   private final Host host;
   private final Optional<Authorizer> authorizer;
@@ -72,21 +69,9 @@ public final class PageAccess {
   }
 
   /// Returns the user whose name and password the header holds; empty if they are wrong.
-  private Optional<Principal> login(String given) {
-    if (!given.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-      return Optional.empty();
-    }
-    try {
-      String pair =
-          new String(
-              Base64.getDecoder().decode(given.substring(SCHEME.length()).strip()),
-              StandardCharsets.UTF_8);
-      int colon = pair.indexOf(':');
-      return colon > 0 && users.verifyPassword(pair.substring(0, colon), pair.substring(colon + 1))
-          ? Optional.of(nodes.principal(pair.substring(0, colon), pair.substring(colon + 1)))
-          : Optional.empty();
-    } catch (IllegalArgumentException e) {
-      return Optional.empty(); // not Base64
-    }
+  private Optional<Principal> login(String header) {
+    return BasicCredentials.of(header)
+        .filter(given -> users.verifyPassword(given.user(), given.password()))
+        .map(given -> nodes.principal(given.user(), given.password()));
   }
 }

@@ -19,6 +19,11 @@ public record Caller(
     Connection connection,
     AuthenticationSession authentication) {
 
+  @Override
+  public Net.Endpoint address() {
+    return authentication.addressOr(address);
+  }
+
   /// The principal that sends the request.
   public Principal principal() {
     return authentication.principal();

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,21 +98,51 @@ public final class StateTopics {
 
   /// Waits until the topic exists. Returns false if it cannot be created now.
   public boolean ensure(String topic) throws InterruptedException {
+    Shape shape = Objects.requireNonNull(SHAPES.get(topic), topic);
+    return ensure(topic, shape.factor(), () -> newTopic(topic, shape));
+  }
+
+  /// Like [#ensure], for the topic of the schema registry. It must never lose a record, or an ID
+  /// would be given twice.
+  public boolean ensureRegistry(String topic) throws InterruptedException {
+    ConfigKey<Integer> factor = BrokerKeys.SCHEMA_REGISTRY_REPLICATION_FACTOR;
+    return ensure(
+        topic,
+        factor,
+        () ->
+            CreatableTopic.builder()
+                .name(topic)
+                .numPartitions(1)
+                .replicationFactor(replicationFactor(factor))
+                .configs(
+                    List.of(
+                        setting(TopicKeys.SCHEMA_REGISTRY_ENABLE, "true"),
+                        setting(TopicKeys.CLEANUP_POLICY, "compact"),
+                        setting(TopicKeys.DURABILITY, "fsync"),
+                        setting(
+                            TopicKeys.MIN_INSYNC_REPLICAS,
+                            replicationFactor(factor) > 2 ? "2" : "1"),
+                        setting(TopicKeys.UNCLEAN_LEADER_ELECTION_ENABLE, "false")))
+                .build());
+  }
+
+  private boolean ensure(
+      String topic, ConfigKey<Integer> factor, Supplier<CreatableTopic> definition)
+      throws InterruptedException {
     if (metadata.committed().topic(topic).isPresent()) {
       return true;
     }
-    Shape shape = Objects.requireNonNull(SHAPES.get(topic), topic);
-    if (areBrokersMissing(shape.factor()) && startOrContinueWait(topic)) {
+    if (areBrokersMissing(factor) && startOrContinueWait(topic)) {
       return false;
     }
-    CreatableTopic wanted = newTopic(topic, shape);
+    CreatableTopic wanted = definition.get();
     try {
       CreatableTopicResult created = requests.create(List.of(wanted)).getFirst();
       if (!TopicRequests.exists(created)) {
         LOG.warn("Cannot create the topic {}: {}", topic, created.errorMessage());
         return false;
       }
-      int usual = config.get(shape.factor());
+      int usual = config.get(factor);
       if (wanted.replicationFactor() < usual && controllers.getAsInt() > 1) {
         LOG.warn(
             "The topic {} has {} replicas, as there are no more brokers yet. Once there are, give it"

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The settings of a topic: every name that Kafka 4.4 knows, and our own, `durability` and
-/// `retention.early`. Where a topic has no value, a broker setting with another name provides the
-/// default: `log.segment.bytes` for `segment.bytes`. Where the broker has no value either, the
-/// default in the table applies.
+/// The settings of a topic: every name that Kafka 4.4 knows, and our own, such as `durability`.
+/// Where a topic has no value, a broker setting with another name provides the default:
+/// `log.segment.bytes` for `segment.bytes`. Where the broker has no value either, the default in
+/// the table applies.
 public final class TopicConfigs {
   private static final ConfigTable TABLE = Tables.TOPIC;
 
@@ -41,6 +41,11 @@ public final class TopicConfigs {
               .formatted(
                   config.get(TopicKeys.MIN_COMPACTION_LAG_MS),
                   config.get(TopicKeys.MAX_COMPACTION_LAG_MS)));
+    }
+    if (config.get(TopicKeys.SCHEMA_REGISTRY_ENABLE)
+        && !config.get(TopicKeys.CLEANUP_POLICY).equals(List.of("compact"))) {
+      throw new InvalidConfigException(
+          "schema.registry.enable needs cleanup.policy=compact, or retention would delete schemas");
     }
     if (config.get(REMOTE_STORAGE_ENABLE)) {
       checkRemote(config, broker);

@@ -7,6 +7,7 @@ import io.millrace.metadata.ClientRecords;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.SchemaSettings;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.PendingCommands.Pending;
 import io.millrace.metadata.controller.decision.Command;
@@ -141,7 +142,8 @@ final class Proposals {
         records.isEmpty()
             ? Optional.empty()
             : ClientRecords.unsupportingNode(
-                records, speculative, log.quorum().describe().leaderId());
+                    records, speculative, log.quorum().describe().leaderId())
+                .or(() -> SchemaSettings.unsupportingBroker(records, speculative));
     if (older.isPresent()) {
       throw new CommandFailedException(
           ErrorCode.UNSUPPORTED_VERSION,

@@ -46,18 +46,9 @@ public final class JsonRecords {
   ///   has
   public record Line(
       NewRecord<byte[], byte[]> record,
-      @Nullable SchemaId keySchema,
-      @Nullable SchemaId valueSchema,
+      SchemaCoding.@Nullable Choice keySchema,
+      SchemaCoding.@Nullable Choice valueSchema,
       boolean wasStored) {}
-
-  /// Throws `IOException` if the line is invalid.
-  public static NewRecord<byte[], byte[]> parse(String line) throws IOException {
-    Line parsed = parseWithSchemas(line);
-    if (parsed.keySchema != null || parsed.valueSchema != null) {
-      throw new IOException("it names a schema, which only 'millrace produce' encodes with");
-    }
-    return parsed.record;
-  }
 
   /// Throws `IOException` if the line is invalid.
   public static Line parseWithSchemas(String line) throws IOException {
@@ -82,6 +73,8 @@ public final class JsonRecords {
     CharBuffer valueJson = null;
     SchemaId keySchema = null;
     SchemaId valueSchema = null;
+    String keyMessage = "";
+    String valueMessage = "";
     boolean wasStored = false;
     List<Header> headers = List.of();
     Integer partition = null;
@@ -101,6 +94,8 @@ public final class JsonRecords {
         }
         case "keySchema" -> keySchema = schema(json);
         case "valueSchema" -> valueSchema = schema(json);
+        case "keyMessage" -> keyMessage = json.getText();
+        case "valueMessage" -> valueMessage = json.getText();
         case "headers" -> headers = headers(json);
         case "partition" -> partition = partition(json);
         case "time", "ts", "timestamp" -> time = time(json);
@@ -124,7 +119,10 @@ public final class JsonRecords {
       value = valueJson.toString().getBytes(StandardCharsets.UTF_8);
     }
     return new Line(
-        new NewRecord<>(key, value, headers, partition, time), keySchema, valueSchema, wasStored);
+        new NewRecord<>(key, value, headers, partition, time),
+        keySchema == null ? null : new SchemaCoding.Choice(keySchema, keyMessage),
+        valueSchema == null ? null : new SchemaCoding.Choice(valueSchema, valueMessage),
+        wasStored);
   }
 
   private static SchemaId schema(JsonParser json) throws IOException {

@@ -4,6 +4,7 @@ import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.ops.text.Yaml;
 import io.millrace.schema.Decoded;
+import io.millrace.schema.model.Json;
 import io.millrace.schema.text.JsonLine;
 import io.millrace.schema.text.Printable;
 import java.io.BufferedWriter;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,7 @@ public final class RecordPrinter {
   public static final String DECODE_HELP =
       "Shows keys and values as one of ${COMPLETION-CANDIDATES}. auto and avro make JSON of what"
           + " has a schema in a registry; avro stops at a value that has none. Default: text on a"
-          + " terminal, else the bytes.";
+          + " terminal, with the schemas of the cluster's own registry, else the bytes.";
 
   /// What may follow a percent sign.
   private static final String FIELDS = "kvxtpodh%";
@@ -229,6 +231,14 @@ public final class RecordPrinter {
   }
 
   private static String json(DecodedRecord decoded) {
+    return json(decoded, false).toString();
+  }
+
+  /// Returns a record as `-o jsonl` prints it.
+  ///
+  /// @param embeds whether a key or value that is a JSON object or array is shown as that, not
+  ///   quoted
+  public static JsonLine json(DecodedRecord decoded, boolean embeds) {
     StoredRecord<byte[], byte[]> record = decoded.stored();
     List<String> headers = record.headers().stream().map(RecordPrinter::json).toList();
     JsonLine line =
@@ -237,18 +247,40 @@ public final class RecordPrinter {
             .put("partition", record.partition())
             .put("offset", record.offset())
             .put("time", record.time().toString());
-    put(line, "key", record.key(), decoded.key());
-    put(line, "value", record.value(), decoded.value());
-    return line.put("headers", headers).toString();
+    put(line, "key", record.key(), decoded.key(), embeds);
+    put(line, "value", record.value(), decoded.value(), embeds);
+    return line.put("headers", headers);
   }
 
   /// The schema ID lets `produce` encode the value again.
   private static void put(
-      JsonLine line, String name, byte @Nullable [] bytes, @Nullable Decoded decoded) {
+      JsonLine line,
+      String name,
+      byte @Nullable [] bytes,
+      @Nullable Decoded decoded,
+      boolean embeds) {
     if (decoded == null) {
-      line.put(name, wrap(bytes));
-    } else {
-      line.raw(name, decoded.json()).raw(name + "Schema", decoded.schemaId().json());
+      (embeds ? structure(bytes) : Optional.<String>empty())
+          .ifPresentOrElse(json -> line.raw(name, json), () -> line.put(name, wrap(bytes)));
+      return;
+    }
+    line.raw(name, decoded.json()).raw(name + "Schema", decoded.schemaId().json());
+    if (!decoded.message().isEmpty()) {
+      line.put(name + "Message", decoded.message());
+    }
+  }
+
+  /// Returns the bytes as JSON if they are an object or an array that cannot be mistaken for
+  /// base64.
+  private static Optional<String> structure(byte @Nullable [] bytes) {
+    if (bytes == null || bytes.length < 2 || (bytes[0] != '{' && bytes[0] != '[')) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Json.compact(Json.utf8(ByteBuffer.wrap(bytes))))
+          .filter(json -> !json.startsWith("{\"base64\":"));
+    } catch (IOException e) {
+      return Optional.empty();
     }
   }
 

@@ -12,13 +12,18 @@ final class JsonRecordsTest {
   @Test
   void aValueMayBeAsLongAsARecord() throws Exception {
     int length = 21_000_000;
-    assertThat(JsonRecords.parse("{\"value\":\"" + "x".repeat(length) + "\"}").value())
+    assertThat(
+            JsonRecords.parseWithSchemas("{\"value\":\"" + "x".repeat(length) + "\"}")
+                .record()
+                .value())
         .hasSize(length);
   }
 
   @Test
   void whatIsNullIsLeftToTheClient() throws Exception {
-    var record = JsonRecords.parse("{\"value\":null,\"partition\":null,\"ts\":null,\"key\":null}");
+    var record =
+        JsonRecords.parseWithSchemas("{\"value\":null,\"partition\":null,\"ts\":null,\"key\":null}")
+            .record();
     assertThat(record.partition()).isNull();
     assertThat(record.time()).isNull();
     assertThat(record.key()).isNull();
@@ -35,7 +40,7 @@ final class JsonRecordsTest {
       })
   void whatCannotBeMeantIsRefused(String line) {
     assertThatExceptionOfType(IOException.class)
-        .isThrownBy(() -> JsonRecords.parse(line))
+        .isThrownBy(() -> JsonRecords.parseWithSchemas(line).record())
         .withMessageContaining("' is not a ");
   }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The share session of one member with this broker. When it ends, the member's records are
 /// released.
@@ -30,8 +31,9 @@ public final class ShareSession {
   final String groupId;
   final String memberId;
 
-  /// The connection that opened the session, compared by identity.
-  final Object connection;
+  /// The connection that opened the session, compared by identity. Null if the session lasts for
+  /// one request, and is not charged to the memory of queues.
+  final @Nullable Object connection;
 
   /// The epoch of the next request. Guarded by the lock of [ShareSessions].
   int nextEpoch = 1;
@@ -51,7 +53,8 @@ public final class ShareSession {
 
   private volatile boolean isOpen = true;
 
-  ShareSession(String groupId, String memberId, Object connection, SharePartitions partitions) {
+  ShareSession(
+      String groupId, String memberId, @Nullable Object connection, SharePartitions partitions) {
     this.groupId = groupId;
     this.memberId = memberId;
     this.connection = connection;
@@ -78,7 +81,7 @@ public final class ShareSession {
           key -> subscriptions.computeIfAbsent(key, _ -> new Subscription(key, partitions)));
       forgotten.forEach(subscriptions::remove);
       charge(
-          isOpen
+          isOpen && connection != null
               ? BASE_BYTES + HeapSizes.of(groupId) + (long) PARTITION_BYTES * subscriptions.size()
               : 0);
       return subscriptions.size() <= before || memory.hasRoom();

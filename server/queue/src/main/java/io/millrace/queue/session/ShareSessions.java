@@ -5,6 +5,7 @@ import io.millrace.coordinator.group.context.Refusal;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.protocol.Sessionless;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.queue.partition.SharePartitions;
 import java.time.Duration;
@@ -98,8 +99,12 @@ public final class ShareSessions {
         ErrorCode.SHARE_SESSION_LIMIT_REACHED, "No further share session: " + reason + ".");
   }
 
-  /// Returns the session of a request that is not its first, and expects the next epoch.
+  /// Returns the session of a request that is not its first, and expects the next epoch. A
+  /// [Sessionless] request gets a session that is not kept, and so releases nothing.
   public Lookup resume(String groupId, String memberId, int epoch) {
+    if (epoch == Sessionless.EPOCH) {
+      return new Lookup.Open(new ShareSession(groupId, memberId, null, partitions));
+    }
     lock.lock();
     try {
       ShareSession session = sessions.get(new Member(groupId, memberId));
@@ -154,7 +159,7 @@ public final class ShareSessions {
     try {
       opened =
           sessions.values().stream()
-              .filter(session -> session.connection.equals(connection))
+              .filter(session -> connection.equals(session.connection))
               .toList();
     } finally {
       lock.unlock();

@@ -69,6 +69,7 @@ public final class ClusterOperations {
   private static final byte SET_MODE = 0;
   private static final byte CANCEL_MOVES = 1;
   private static final byte UNPIN = 2;
+  private static final Placement PINNED_AND_THROTTLED = new Placement(true, false, true);
 
   /// Longer than the time for which a broker looks for the controller.
   private static final Duration CONTROLLER_LIMIT = Duration.ofSeconds(35);
@@ -444,6 +445,22 @@ public final class ClusterOperations {
       }
     }
     return adding;
+  }
+
+  /// Starts to move a partition to brokers of the operator's choice, where the balancer then leaves
+  /// it. Without brokers, cancels its move.
+  public void move(TopicPartition partition, List<Integer> brokers) throws IOException {
+    for (var broker : cluster().brokers()) {
+      int id = broker.brokerId();
+      if (BrokerMode.in(broker.unknownTaggedFields(), BrokerMode.NORMAL) == BrokerMode.DRAINING
+          && brokers.contains(id)
+          && !replicas(partition).contains(id)) {
+        throw new IOException(
+            "broker %d is draining: end that with 'millrace cluster drain %d --cancel'"
+                .formatted(id, id));
+      }
+    }
+    reassign(Map.of(partition, brokers), true, PINNED_AND_THROTTLED);
   }
 
   /// Starts or cancels reassignments.

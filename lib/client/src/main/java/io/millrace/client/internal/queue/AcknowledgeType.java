@@ -1,7 +1,7 @@
 package io.millrace.client.internal.queue;
 
 /// What a member says about offsets that it holds.
-enum AcknowledgeType {
+public enum AcknowledgeType {
   /// There is no record at the offsets.
   GAP(0),
   ACCEPT(1),

@@ -3,7 +3,9 @@ package io.millrace.broker.api.record;
 import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
+import io.millrace.broker.request.BatchCheck;
 import io.millrace.broker.request.FlushGroup;
+import io.millrace.broker.request.Notices;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
@@ -64,16 +66,24 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   private final PartitionLocator partitions;
   private final Clock clock;
   private final ProduceVerification verification;
+  private final BatchCheck check;
   private final RejectedBatches refused;
   private final Traffic traffic;
+  private final Notices notices;
 
   public ProduceHandler(
-      PartitionLocator partitions, Clock clock, ProduceVerification verification, Traffic traffic) {
+      PartitionLocator partitions,
+      Clock clock,
+      ProduceVerification verification,
+      BatchCheck check,
+      Traffic traffic) {
+    this.check = check;
     this.traffic = traffic;
     this.partitions = partitions;
     this.clock = clock;
     this.verification = verification;
     this.refused = new RejectedBatches(clock);
+    this.notices = new Notices(clock, LOG);
   }
 
   @Override
@@ -156,7 +166,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       ProduceRequest.PartitionProduceData data,
       ProduceVerification.Verdict verdict,
       ProduceRequest request,
-      RequestContext context) {
+      RequestContext context)
+      throws InterruptedException {
     short version = context.version();
     short acks = request.acks();
     if (acks != ACKS_NONE && acks != ACKS_LEADER && acks != ACKS_ALL) {
@@ -202,11 +213,14 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             ErrorCode.NOT_ENOUGH_REPLICAS,
             "the producer's first batch was refused, and comes before this one");
       }
+      check.check(partition.name().topic(), batches);
       boolean awaitsFlush = acks == ACKS_ALL || (acks == ACKS_LEADER && partition.commitsAlone());
       FlushGroup flushes = awaitsFlush ? context.caller().connection().flushes() : FlushGroup.NONE;
       return append(partition, data.index(), batches, verdict.guard(), flushes, version);
     } catch (InvalidBatchException e) {
-      LOG.info("Refused records for {}: {}", partition.name(), e.getMessage());
+      notices.log(
+          partition.name() + " " + e.errorCode(),
+          "Refused records for " + partition.name() + ": " + e.getMessage());
       return Append.invalid(data.index(), e);
     }
   }

@@ -5,6 +5,7 @@ import io.millrace.broker.api.TopicIds;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.replicas.PartitionLocator;
+import io.millrace.broker.request.BatchCheck;
 import io.millrace.host.Clock;
 import io.millrace.replication.FetchSessions;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class RecordRoutes {
   public static List<Route<?>> all(
       PartitionLocator locator,
       ProduceVerification verification,
+      BatchCheck check,
       FetchSessions sessions,
       int maxFetchBytes,
       ClusterMetadata metadata,
@@ -26,7 +28,8 @@ public final class RecordRoutes {
       Clock clock) {
     RecordGuards guards = new RecordGuards(new TopicIds(metadata));
     return List.of(
-        new Route<>(new ProduceHandler(locator, clock, verification, traffic), guards::produce),
+        new Route<>(
+            new ProduceHandler(locator, clock, verification, check, traffic), guards::produce),
         new Route<>(new FetchHandler(sessions, clock, maxFetchBytes), guards::fetch),
         new Route<>(new ListOffsetsHandler(locator), guards::listOffsets),
         new Route<>(new OffsetForLeaderEpochHandler(locator), guards::offsetForLeaderEpoch),

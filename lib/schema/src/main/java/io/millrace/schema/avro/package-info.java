@@ -1,0 +1,5 @@
+/// Avro schemas and data.
+@NullMarked
+package io.millrace.schema.avro;
+
+import org.jspecify.annotations.NullMarked;

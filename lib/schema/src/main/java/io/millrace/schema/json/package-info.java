@@ -1,0 +1,5 @@
+/// JSON Schemas and JSON data.
+@NullMarked
+package io.millrace.schema.json;
+
+import org.jspecify.annotations.NullMarked;

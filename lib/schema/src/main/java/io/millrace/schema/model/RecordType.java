@@ -1,0 +1,24 @@
+package io.millrace.schema.model;
+
+import java.io.IOException;
+
+/// The type of a whole key or value. Its methods take and return the payload without the schema ID
+/// and the [#selector].
+public interface RecordType {
+  /// The full name, which subject name strategies use. Empty for a JSON Schema without a title.
+  String name();
+
+  /// The bytes between the schema ID and the payload: the message indexes of Protobuf.
+  default byte[] selector() {
+    return new byte[0];
+  }
+
+  /// Checks the first `length` bytes. The exception names the field, but shows no data.
+  void validate(byte[] payload, int length) throws SchemaException;
+
+  /// Returns one line of JSON, without characters that a terminal would obey.
+  String toJson(byte[] payload) throws IOException;
+
+  /// Throws [SchemaException] if the JSON does not match the type.
+  byte[] fromJson(String json) throws IOException;
+}

@@ -1,0 +1,87 @@
+package io.millrace.broker.pages;
+
+import io.millrace.broker.access.Authorizer;
+import io.millrace.broker.access.Permissions;
+import io.millrace.broker.login.Principal;
+import io.millrace.broker.schemas.LazyRegistry;
+import io.millrace.http.Authenticator;
+import io.millrace.http.HttpError;
+import io.millrace.http.HttpReply;
+import io.millrace.http.HttpRequest;
+import io.millrace.http.Pages;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The HTTP pages of a broker that act as a user: the schema registry, and those of the application
+/// that runs the broker. Until the broker serves clients, they refuse every user.
+public final class UserPages implements Pages, Authenticator {
+  /// The first segments of the registry's paths.
+  private static final List<String> REGISTRY =
+      List.of("subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations");
+
+  private final Function<Authenticator, Pages> application;
+  private final String whyAbsent;
+  private final AtomicReference<@Nullable Pages> others = new AtomicReference<>();
+  private volatile @Nullable Serving serving;
+
+  private record Serving(WebUsers users, LazyRegistry registry, Optional<Authorizer> authorizer) {}
+
+  /// @param application creates the pages for all other paths, at the first request for one
+  public UserPages(Function<Authenticator, Pages> application, boolean isBroker) {
+    this.application = application;
+    this.whyAbsent =
+        isBroker
+            ? "The node is starting or stopping."
+            : "This node is only a controller: use the address of a broker.";
+  }
+
+  public void begin(WebUsers users, LazyRegistry registry, Optional<Authorizer> authorizer) {
+    serving = new Serving(users, registry, authorizer);
+  }
+
+  public void end() {
+    serving = null;
+  }
+
+  private Serving serving() {
+    Serving now = serving;
+    if (now == null) {
+      throw HttpError.temporary(HttpReply.UNAVAILABLE, whyAbsent);
+    }
+    return now;
+  }
+
+  @Override
+  public Identity identify(HttpRequest request) throws InterruptedException {
+    return serving().users.identify(request);
+  }
+
+  @Override
+  public Identity signIn(HttpRequest request, String user, String password)
+      throws InterruptedException {
+    return serving().users.signIn(request, user, password);
+  }
+
+  @Override
+  public HttpReply answer(HttpRequest request) throws IOException, InterruptedException {
+    if (!REGISTRY.contains(request.target().head())) {
+      return Objects.requireNonNull(
+              others.updateAndGet(known -> known != null ? known : application.apply(this)))
+          .answer(request);
+    }
+    request.refuseCrossSite();
+    Serving now = serving();
+    Principal user = now.users.identify(request).principal();
+    Optional<Permissions> rights =
+        now.authorizer.map(acls -> acls.of(user, request.sender().host()));
+    return now.registry
+        .get()
+        .call(
+            request.method(), request.target(), request.isReadOnly() ? "" : request.text(), rights);
+  }
+}

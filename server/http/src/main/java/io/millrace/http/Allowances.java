@@ -1,0 +1,94 @@
+package io.millrace.http;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// What the requests of a server share: memory for bodies, the request rate, and the places for
+/// long-lived responses.
+final class Allowances {
+  /// How long a body waits for memory.
+  private static final Duration MEMORY_WAIT = Duration.ofSeconds(5);
+
+  private final Clock clock;
+  private final HttpLimits limits;
+  private final RateLimit rate;
+  private final Semaphore streams;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition freed = lock.newCondition();
+
+  @GuardedBy("lock")
+  private long usedBytes;
+
+  Allowances(Clock clock, HttpLimits limits) {
+    this.clock = clock;
+    this.limits = limits;
+    this.rate = new RateLimit(clock, limits.requestsPerSecond(), Duration.ofSeconds(1));
+    this.streams = new Semaphore(maxStreams());
+  }
+
+  private int maxStreams() {
+    return Math.max(1, limits.maxConnections() / 2);
+  }
+
+  HttpLimits limits() {
+    return limits;
+  }
+
+  void countRequest(String address) {
+    if (!rate.tryAcquire(address)) {
+      throw HttpError.temporary(
+          HttpReply.TOO_MANY_REQUESTS,
+          "%s sends more than %d requests a second (http.max.request.rate)."
+              .formatted(address, limits.requestsPerSecond()));
+    }
+  }
+
+  void openStream() {
+    if (!streams.tryAcquire()) {
+      throw HttpError.temporary(
+          HttpReply.UNAVAILABLE,
+          "This node has %d streaming responses, half of http.max.connections."
+              .formatted(maxStreams()));
+    }
+  }
+
+  void closeStream() {
+    streams.release();
+  }
+
+  /// Takes more memory for a body. One that is alone gets it whatever the limit.
+  ///
+  /// @param held what the body has taken so far
+  void take(long bytes, long held) throws InterruptedException {
+    lock.lock();
+    try {
+      Deadline deadline = clock.deadlineIn(MEMORY_WAIT);
+      while (usedBytes > held && usedBytes + bytes > limits.memoryBytes()) {
+        if (!clock.await(lock, freed, deadline)) {
+          throw HttpError.temporary(
+              HttpReply.UNAVAILABLE,
+              "Other requests hold the %d bytes that this node has for request bodies."
+                  .formatted(limits.memoryBytes()));
+        }
+      }
+      usedBytes += bytes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void release(long bytes) {
+    lock.lock();
+    try {
+      usedBytes -= bytes;
+      freed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.millrace.http;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.util.TreeMap;
+
+/// Refuses a request. The response is `{"error_code", "message"}`, as Confluent's clients expect.
+public final class HttpError extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final int code;
+  private final TreeMap<String, String> headers = new TreeMap<>();
+
+  /// @param code an HTTP status, or one followed by two more digits
+  public HttpError(int code, String message) {
+    super(message, null, false, false);
+    this.code = code;
+  }
+
+  /// An error that goes away by itself.
+  public static HttpError temporary(int code, String message) {
+    return new HttpError(code, message).with("Retry-After", "1");
+  }
+
+  /// Adds a header to the response, and returns this error.
+  @CanIgnoreReturnValue
+  public HttpError with(String header, String value) {
+    headers.put(header, value);
+    return this;
+  }
+
+  public int code() {
+    return code;
+  }
+
+  public int status() {
+    return code < 1000 ? code : code / 100;
+  }
+
+  public HttpReply reply() {
+    String message =
+        new String(JsonStringEncoder.getInstance().quoteAsString(String.valueOf(getMessage())));
+    HttpReply reply =
+        HttpReply.of(
+            status(),
+            HttpReply.JSON,
+            "{\"error_code\":" + code + ",\"message\":\"" + message + "\"}");
+    headers.forEach(reply::with);
+    return reply;
+  }
+}

@@ -1,0 +1,129 @@
+package io.millrace.http;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Net;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketImpl;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A connection of the host's network in the form that the HTTP library takes. It never opens a
+/// socket of the JDK, and it knows how long it has waited for its client.
+final class PeerSocket extends Socket {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerSocket.class);
+
+  private final Net.Connection connection;
+  private final Clock clock;
+
+  /// When the client's time began to run: see [#restartPatience].
+  private volatile long sinceNanos;
+
+  private volatile long patienceNanos = HttpLimits.PATIENCE.toNanos();
+
+  /// Whether the connection's task waits for the client, as it does at first for a TLS handshake.
+  private volatile boolean isWaiting = true;
+
+  private volatile boolean isClosed;
+
+  PeerSocket(Net.Connection connection, Clock clock) throws IOException {
+    super((SocketImpl) null);
+    this.connection = connection;
+    this.clock = clock;
+    this.sinceNanos = clock.nanos();
+  }
+
+  Net.Connection connection() {
+    return connection;
+  }
+
+  Net.Endpoint remote() {
+    return connection.remote();
+  }
+
+  /// Gives the client this much time for all following reads together, so that sending a byte now
+  /// and then does not keep a connection open.
+  void restartPatience(Duration time) {
+    patienceNanos = time.toNanos();
+    sinceNanos = clock.nanos();
+  }
+
+  /// Negative if the connection is not waiting for its client.
+  long waitedNanos(long now) {
+    return isWaiting && !isClosed ? Math.max(0, now - sinceNanos) : -1;
+  }
+
+  boolean isOverdue() {
+    return waitedNanos(clock.nanos()) > patienceNanos;
+  }
+
+  @Override
+  public InputStream getInputStream() {
+    return new BlockInput() {
+      @Override
+      public int read(byte[] bytes, int from, int length) throws IOException {
+        isWaiting = true;
+        try {
+          return length == 0 ? 0 : connection.read(ByteBuffer.wrap(bytes, from, length));
+        } finally {
+          isWaiting = false;
+        }
+      }
+    };
+  }
+
+  @Override
+  public OutputStream getOutputStream() {
+    return new OutputStream() {
+      @Override
+      public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) throws IOException {
+        restartPatience(HttpLimits.PATIENCE);
+        isWaiting = true;
+        try {
+          connection.write(ByteBuffer.wrap(bytes, from, length));
+        } finally {
+          isWaiting = false;
+        }
+      }
+    };
+  }
+
+  @Override
+  public int getSoTimeout() {
+    return 0;
+  }
+
+  @Override
+  public void setSoLinger(boolean isOn, int seconds) {}
+
+  @Override
+  public @Nullable SocketAddress getLocalSocketAddress() {
+    return null;
+  }
+
+  @Override
+  public @Nullable SocketAddress getRemoteSocketAddress() {
+    return null;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    try {
+      connection.close();
+    } catch (IOException e) {
+      LOG.debug("Closing the connection from {}: {}", remote(), e.toString());
+    }
+  }
+}

@@ -1,0 +1,268 @@
+package io.millrace.http;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpVersion;
+import org.apache.hc.core5.http.MalformedChunkCodingException;
+import org.apache.hc.core5.http.MessageConstraintException;
+import org.apache.hc.core5.http.ProtocolException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpServerConnection;
+import org.apache.hc.core5.http.impl.io.HttpService;
+import org.apache.hc.core5.http.io.HttpServerRequestHandler;
+import org.apache.hc.core5.http.io.entity.AbstractHttpEntity;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
+import org.apache.hc.core5.http.protocol.HttpProcessorBuilder;
+import org.apache.hc.core5.http.protocol.ResponseConnControl;
+import org.apache.hc.core5.http.protocol.ResponseContent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One client's connection. Apache HttpCore parses its requests and frames the responses; this
+/// class passes them to and from the [Pages].
+final class WebConnection implements HttpServerRequestHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(WebConnection.class);
+
+  private static final Http1Config CONFIG =
+      Http1Config.custom()
+          .setMaxLineLength(HttpLimits.MAX_LINE_BYTES)
+          .setMaxHeaderCount(HttpLimits.MAX_HEADERS)
+          .setBufferSize(8 << 10)
+          .setChunkSizeHint(8 << 10)
+          .build();
+
+  /// Pages may only load resources from this server, and must not be framed by other pages.
+  private static final List<Map.Entry<String, String>> DEFAULT_HEADERS =
+      List.of(
+          Map.entry("X-Content-Type-Options", "nosniff"),
+          Map.entry(
+              "Content-Security-Policy",
+              "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"),
+          Map.entry("X-Frame-Options", "DENY"),
+          Map.entry("Referrer-Policy", "no-referrer"),
+          Map.entry("Cache-Control", "no-store"));
+
+  /// How long the rest of a refused request is discarded. Closing with unread bytes would reset the
+  /// connection, and the client might never see the refusal.
+  private static final Duration LINGER = Duration.ofSeconds(5);
+
+  private final PeerSocket socket;
+  private final HttpRequest.Sender sender;
+  private final Pages pages;
+  private final Allowances allowances;
+  private boolean hasUnreadInput;
+
+  WebConnection(
+      PeerSocket socket, HttpRequest.Entrance entrance, Pages pages, Allowances allowances)
+      throws IOException {
+    this.socket = socket;
+    this.sender =
+        new HttpRequest.Sender(
+            socket.remote().host(), socket.connection().certifiedName(), entrance);
+    this.pages = pages;
+    this.allowances = allowances;
+  }
+
+  /// Serves requests until either side ends the connection.
+  void run() throws IOException {
+    Connection connection = new Connection();
+    connection.bind(socket);
+    HttpService service =
+        new HttpService(
+            HttpProcessorBuilder.create()
+                .add(new ResponseContent())
+                .add(new ResponseConnControl())
+                .build(),
+            this) {
+          @Override
+          protected void handleException(HttpException failure, ClassicHttpResponse response) {
+            hasUnreadInput = true;
+            String message =
+                "The request is not valid HTTP/1.1, or has more than %d headers or a line of more than %d bytes."
+                    .formatted(HttpLimits.MAX_HEADERS - 1, HttpLimits.MAX_LINE_BYTES);
+            fill(
+                response,
+                new HttpError(toStatusCode(failure), message).with("Connection", "close").reply());
+          }
+        };
+    try {
+      while (!connection.hasEnded) {
+        socket.restartPatience(HttpLimits.PATIENCE);
+        service.handleRequest(connection, HttpCoreContext.create());
+      }
+    } catch (HttpException e) {
+      throw new IOException(e);
+    }
+    socket.connection().finish();
+    if (hasUnreadInput) {
+      socket.restartPatience(LINGER);
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  /// Leaves the socket open when the library ends the connection.
+  private static final class Connection extends DefaultBHttpServerConnection {
+    boolean hasEnded;
+
+    Connection() {
+      super("http", CONFIG);
+    }
+
+    @Override
+    public void close() throws IOException {
+      flush();
+      hasEnded = true;
+    }
+  }
+
+  @Override
+  public void handle(ClassicHttpRequest message, ResponseTrigger trigger, HttpContext context)
+      throws HttpException, IOException {
+    Map<String, String> headers = new HashMap<>();
+    for (Header header : message.getHeaders()) {
+      headers.merge(
+          header.getName().toLowerCase(Locale.ROOT), header.getValue(), (a, b) -> a + "; " + b);
+    }
+    if (headers.containsKey("content-length") && headers.containsKey("transfer-encoding")) {
+      throw new ProtocolException("a proxy may see another end of this request than we do");
+    }
+    boolean isInvited = "100-continue".equalsIgnoreCase(headers.get("expect"));
+    RequestBody body =
+        new RequestBody(
+            message.getEntity(), socket, allowances, isInvited ? () -> invite(trigger) : null);
+    HttpReply reply = HttpReply.text(HttpReply.SERVER_ERROR, "");
+    try {
+      reply = answer(message, headers, body);
+      ClassicHttpResponse response = new BasicClassicHttpResponse(reply.status());
+      fill(response, reply);
+      if (!body.isSkippable()) {
+        hasUnreadInput = true;
+        response.setHeader("Connection", "close");
+        message.setEntity(null); // the library would read all of it
+      }
+      if (message.getVersion().lessEquals(HttpVersion.HTTP_1_0) && reply.content() != null) {
+        response.setVersion(HttpVersion.HTTP_1_0); // which has no chunks
+      }
+      trigger.submitResponse(response);
+    } finally {
+      body.release();
+      if (reply.isLongLived()) {
+        allowances.closeStream();
+      }
+    }
+  }
+
+  private static void invite(ResponseTrigger trigger) throws IOException {
+    try {
+      trigger.sendInformation(new BasicClassicHttpResponse(100));
+    } catch (HttpException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private HttpReply answer(
+      ClassicHttpRequest message, Map<String, String> headers, RequestBody body)
+      throws IOException {
+    try {
+      allowances.countRequest(sender.host());
+      HttpReply reply =
+          pages.answer(
+              new HttpRequest(
+                  message.getMethod(), Target.parse(message.getPath()), headers, body, sender));
+      if (reply.isLongLived()) {
+        allowances.openStream();
+      }
+      return reply;
+    } catch (HttpError e) {
+      return e.reply();
+    } catch (MalformedChunkCodingException | MessageConstraintException e) {
+      return new HttpError(HttpReply.BAD_REQUEST, "The chunks of the request body are malformed.")
+          .reply();
+    } catch (InterruptedException e) {
+      throw stopping();
+    } catch (RuntimeException e) {
+      LOG.error("Cannot respond to the web client at {}", socket.remote(), e);
+      return new HttpError(
+              HttpReply.SERVER_ERROR, "The request has failed. The node's log has the reason.")
+          .reply();
+    }
+  }
+
+  private static InterruptedIOException stopping() {
+    Thread.currentThread().interrupt();
+    return new InterruptedIOException("the server stops");
+  }
+
+  private void fill(ClassicHttpResponse response, HttpReply reply) {
+    response.setCode(reply.status());
+    DEFAULT_HEADERS.forEach(header -> response.addHeader(header.getKey(), header.getValue()));
+    reply.headers().forEach(response::setHeader);
+    HttpReply.Content content = reply.content();
+    if (reply.status() != HttpReply.NO_CONTENT && reply.status() != HttpReply.NOT_MODIFIED) {
+      response.setHeader("Content-Type", reply.contentType());
+      response.setEntity(
+          content == null
+              ? new ByteArrayEntity(reply.bytes(), null)
+              : new Streamed(content, socket));
+    }
+  }
+
+  /// A body that is written as it is produced.
+  private static final class Streamed extends AbstractHttpEntity {
+    private final HttpReply.Content content;
+    private final PeerSocket socket;
+
+    Streamed(HttpReply.Content content, PeerSocket socket) {
+      super((String) null, null, true);
+      this.content = content;
+      this.socket = socket;
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+      boolean isComplete = false;
+      try {
+        content.writeTo(out);
+        isComplete = true;
+      } catch (InterruptedException e) {
+        throw stopping();
+      } finally {
+        if (!isComplete) {
+          socket.close(); // the library would send the last chunk, as for a complete response
+        }
+      }
+    }
+
+    @Override
+    public long getContentLength() {
+      return -1;
+    }
+
+    @Override
+    public InputStream getContent() {
+      throw new UnsupportedOperationException("a response is only written");
+    }
+
+    @Override
+    public boolean isStreaming() {
+      return false;
+    }
+
+    @Override
+    public void close() {}
+  }
+}
