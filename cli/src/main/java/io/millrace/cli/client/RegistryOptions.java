@@ -81,6 +81,8 @@ public final class RegistryOptions {
     return named(command).orElseGet(() -> ClusterRegistry.of(client));
   }
 
+  /// Like [#inUse], for an option that cannot do without.
+  ///
   /// @param need the option that needs schemas, for the error message if there are none
   public Registry required(ClientCommand command, Client client, String need) {
     return inUse(command, client)

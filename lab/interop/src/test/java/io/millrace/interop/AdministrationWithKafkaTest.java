@@ -28,6 +28,8 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// Every admin call of the client and every command with Apache Kafka. The commands run in this
@@ -306,6 +309,21 @@ final class AdministrationWithKafkaTest {
     assertThat(refusal("cluster move held 0 --to 9")).contains("INVALID_REPLICA_ASSIGNMENT");
     assertThat(refusal("cluster remove " + node)).contains("is the only voter");
     assertThat(refusal("cluster remove-voter 9")).contains("9");
+  }
+
+  @Test
+  void schemaCommandsSayThatKafkaHasNoRegistry(@TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("a.avsc"), "\"int\"");
+    for (String command :
+        List.of(
+            "list",
+            "get a",
+            "add a " + file,
+            "check a " + file,
+            "set a compatibility=NONE",
+            "delete a --yes")) {
+      assertThat(refusal("schema " + command)).contains("has no schema registry");
+    }
   }
 
   @Test

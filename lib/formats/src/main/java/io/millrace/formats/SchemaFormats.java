@@ -28,7 +28,7 @@ import org.apache.avro.specific.SpecificRecord;
 ///
 /// A format registers its schema when it first encodes. It throws `IllegalArgumentException` for
 /// data that does not fit and for a schema that the registry refuses, and `UncheckedIOException` or
-/// a [ClientException] if the registry cannot be reached.
+/// a `ClientException` if the registry cannot be reached.
 public final class SchemaFormats {
   private final Schemas schemas;
   private final boolean registers;

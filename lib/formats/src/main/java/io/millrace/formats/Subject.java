@@ -80,7 +80,7 @@ final class Subject {
   Registry.Entry find(String subject, ObjectNode request) throws IOException {
     try {
       if (registers) {
-        int unused = schemas.registry().register(subject, request);
+        schemas.registry().register(subject, request);
       }
       return schemas.registry().lookUp(subject, request);
     } catch (Registry.Refused e) {

@@ -96,6 +96,7 @@ public final class Registry {
   }
 
   /// Registers a schema unless the subject has it, and returns its ID.
+  @CanIgnoreReturnValue
   public int register(String subject, ObjectNode request) throws IOException {
     return call("POST", path(subject) + "/versions", request).path("id").asInt();
   }
@@ -167,6 +168,8 @@ public final class Registry {
   /// @param what is asked for, for messages
   private record Request(String method, String path, String body, String missing, String what) {}
 
+  /// Returns the schema with an ID.
+  ///
   /// @param subject lets the registry find the context that the number belongs to; may be empty
   public Entry byId(SchemaId id, String subject) throws IOException {
     String what = "schema " + id;

@@ -50,6 +50,7 @@ public final class Schemas {
   /// An encoded key or value.
   ///
   /// @param prefix the schema ID and the message indexes, for a header or for [#joined]
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Encoded(byte[] prefix, byte[] payload) {
     public byte[] joined() {
       return concat(prefix, payload);

@@ -6,20 +6,24 @@ import io.millrace.protocol.message.AlterBalanceRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.AssumeUserRequest;
 import io.millrace.protocol.message.CheckStopRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.DescribeBacklogRequest;
 import io.millrace.protocol.message.DescribeBalanceRequest;
 import io.millrace.protocol.message.DescribeClusterRequest;
+import io.millrace.protocol.message.DescribeHistoryRequest;
 import io.millrace.protocol.message.DescribeLogDirsRequest;
 import io.millrace.protocol.message.DescribeProducersRequest;
 import io.millrace.protocol.message.DescribeTopicPartitionsRequest;
+import io.millrace.protocol.message.FetchSchemasRequest;
 import io.millrace.protocol.message.GetTelemetrySubscriptionsRequest;
 import io.millrace.protocol.message.GroupHistoryRequest;
 import io.millrace.protocol.message.InitProducerIdRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.PushTelemetryRequest;
+import io.millrace.protocol.message.SchemaRegistryRequest;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -137,6 +141,12 @@ final class ValidRequests {
       case DESCRIBE_BALANCE -> DescribeBalanceRequest.builder().maxMoves(5).build();
       case ALTER_BALANCE -> AlterBalanceRequest.builder().action((byte) 2).topic(topic).build();
       case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
+      // Without a user it is refused, and the connection keeps its principal.
+      case ASSUME_USER -> AssumeUserRequest.builder().build();
+      case SCHEMA_REGISTRY ->
+          SchemaRegistryRequest.builder().method("GET").target("/subjects").build();
+      case FETCH_SCHEMAS -> FetchSchemasRequest.builder().topicId(id).build();
+      case DESCRIBE_HISTORY -> DescribeHistoryRequest.builder().kind("node").seconds(60).build();
       case GROUP_HISTORY -> GroupHistoryRequest.builder().groupId("consumers-of-" + topic).build();
       case ALTER_REPLICA_LOG_DIRS ->
           AlterReplicaLogDirsRequest.builder()

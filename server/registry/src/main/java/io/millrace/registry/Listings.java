@@ -28,7 +28,7 @@ final class Listings {
         call.state().ids().keySet().stream()
             .filter(
                 context ->
-                    call.access() == SubjectAccess.ALL
+                    call.access().equals(SubjectAccess.ALL)
                         || readable(call, new Subject(context, "")).findAny().isPresent());
     return Outcome.of(
         call.page(

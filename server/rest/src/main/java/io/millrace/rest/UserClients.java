@@ -49,7 +49,7 @@ public final class UserClients {
   private final Connector connector;
   private final Function<Client, Registry> registries;
   private final int maxReaders =
-      (int) Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_PER_READER, 16, 10_000);
+      Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_PER_READER, 16, 10_000);
   private final Semaphore readers = new Semaphore(maxReaders);
   private final ReentrantLock lock = new ReentrantLock();
 

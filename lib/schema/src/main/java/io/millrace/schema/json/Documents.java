@@ -2,6 +2,7 @@ package io.millrace.schema.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.networknt.schema.SpecificationVersion;
 import io.millrace.schema.model.Json;
 import io.millrace.schema.model.SchemaException;
@@ -98,6 +99,7 @@ final class Documents {
   }
 
   /// Returns the target of a schema's `$ref`.
+  @CanIgnoreReturnValue
   Subschema target(Subschema from) throws SchemaException {
     String reference = from.get("$ref").asText();
     String[] parts = reference.split("#", 2);
@@ -136,7 +138,7 @@ final class Documents {
   void checkReferences() throws SchemaException {
     for (Subschema part : root.descendants()) {
       if (part.isReference()) {
-        Subschema unused = target(part);
+        target(part);
       }
     }
   }

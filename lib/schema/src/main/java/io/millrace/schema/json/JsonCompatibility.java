@@ -7,7 +7,6 @@ import io.millrace.schema.model.SchemaException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// Decides whether one JSON Schema, the reader, allows all data that another one, the writer,
 /// allows. This class resolves references and combinations; [KeywordRules] compares what is left.
@@ -47,7 +46,7 @@ final class JsonCompatibility implements KeywordRules.Comparison {
     }
     Subschema read = followed(reader);
     Subschema written = followed(writer);
-    Map<JsonNode, List<Incompatibility>> ofReader =
+    IdentityHashMap<JsonNode, List<Incompatibility>> ofReader =
         known.computeIfAbsent(read.json(), json -> new IdentityHashMap<>());
     List<Incompatibility> problems = ofReader.putIfAbsent(written.json(), List.of());
     if (problems == null) {

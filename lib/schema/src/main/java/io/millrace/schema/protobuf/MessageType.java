@@ -43,7 +43,7 @@ final class MessageType implements RecordType {
     for (int number : numbers) {
       int rest = CodedOutputStream.encodeZigZag32(number);
       for (; rest > 0x7f; rest >>>= 7) {
-        bytes.write(rest & 0x7f | 0x80);
+        bytes.write((rest & 0x7f) | 0x80);
       }
       bytes.write(rest);
     }

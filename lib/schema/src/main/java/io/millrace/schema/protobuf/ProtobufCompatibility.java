@@ -54,7 +54,8 @@ final class ProtobufCompatibility {
       Descriptor read = known.get(written.getFullName());
       if (written.getOptions().getMapEntry()) {
         continue; // compared with its field
-      } else if (read == null) {
+      }
+      if (read == null) {
         add(written.getFullName(), "MESSAGE_REMOVED", "the reader lacks this message");
       } else {
         open.add(new Pair(read, written));

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
@@ -53,13 +54,14 @@ public final class History {
   void add(long slot, Map<Key, Double> values) {
     lock.lock();
     try {
+      Set<Kind> crowded = Set.copyOf(leftOut.keySet());
       // A series that was idle for an hour gives way if others of its kind wait for room.
       series
           .entrySet()
           .removeIf(
               each ->
                   slot - each.getValue().activeSlot()
-                      > (leftOut.containsKey(each.getKey().kind)
+                      > (crowded.contains(each.getKey().kind)
                           ? Series.FINE_SLOTS
                           : Series.COARSE_SLOTS * Series.COARSE_STEPS));
       counts.clear();

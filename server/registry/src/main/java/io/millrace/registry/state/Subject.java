@@ -25,7 +25,7 @@ public record Subject(String context, String name) implements Comparable<Subject
     return parse(text, DEFAULT_CONTEXT);
   }
 
-  /// @param context that of a text which names none
+  /// Parses a subject, which is in `context` unless it names another.
   public static Subject parse(String text, String context) {
     if (!text.startsWith(":.") && !text.startsWith(":*:")) {
       return new Subject(context, text);

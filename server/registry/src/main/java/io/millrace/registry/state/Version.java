@@ -66,7 +66,7 @@ public record Version(
 
   /// An estimate, which counts a text for each version that shares it.
   long heapBytes() {
-    long chars = definition.text().length() + key.subject.name().length();
+    long chars = (long) definition.text().length() + key.subject.name().length();
     for (Reference reference : definition.references()) {
       chars += 200 + reference.name().length() + reference.subject().length();
     }

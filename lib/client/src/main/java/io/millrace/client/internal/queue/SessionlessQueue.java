@@ -1,5 +1,6 @@
 package io.millrace.client.internal.queue;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.client.cluster.Attempts;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.Node;
@@ -182,7 +183,7 @@ public final class SessionlessQueue {
       }
     }
     // If this fails, the locks of these offsets run out.
-    var unused = acknowledge(unreadable);
+    acknowledge(unreadable);
     if (problem.isMoved()) {
       cluster.metadata().refresh();
     }
@@ -252,6 +253,7 @@ public final class SessionlessQueue {
 
   /// Acknowledges records, and returns when that is stored. Returns the locks for which it has
   /// failed, each with the reason. Those of one member and partition fail together.
+  @CanIgnoreReturnValue
   public Map<Lock, ClientException> acknowledge(Map<Lock, AcknowledgeType> all) {
     Map<Lock, SortedMap<Long, AcknowledgeType>> together = new LinkedHashMap<>();
     all.forEach(

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.rest;
+
+import org.jspecify.annotations.NullMarked;
