@@ -54,8 +54,9 @@ final class Deletion {
     List<Version> versions = isPermanent ? all : live;
     ArrayNode numbers = JsonNodeFactory.instance.arrayNode();
     versions.forEach(each -> numbers.add(each.number()));
+    // Compaction keeps only the last deletion, so it also covers the versions of earlier ones.
     return Outcome.of(
-        numbers, records(call, versions, StoreRecord.subjectDeletion(versions.getLast().key())));
+        numbers, records(call, versions, StoreRecord.subjectDeletion(all.getLast().key())));
   }
 
   /// Returns the records that delete versions of one subject: for good if they are soft-deleted,

@@ -205,6 +205,11 @@ final class ProtoText {
     String type = element.getType();
     if (type.startsWith("map<")) {
       String[] types = type.substring("map<".length(), type.length() - 1).split(",", 2);
+      if (!SCALARS.contains(types[0].strip()) || types[0].strip().matches("double|float|bytes")) {
+        throw new IllegalArgumentException(
+            "the keys of the map '%s' must be integers, bool or string"
+                .formatted(element.getName()));
+      }
       DescriptorProto.Builder entry =
           message.addNestedTypeBuilder().setName(ProtoNames.entryName(element.getName()));
       entry.getOptionsBuilder().setMapEntry(true);
