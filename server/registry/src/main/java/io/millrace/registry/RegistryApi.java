@@ -13,10 +13,6 @@ import java.util.function.Function;
 public final class RegistryApi {
   public static final String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
 
-  /// The first segments of all paths.
-  public static final List<String> ROOTS =
-      List.of("subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations");
-
   private static final Routes<Function<Call, Outcome>> ROUTES =
       new Routes<Function<Call, Outcome>>()
           .add("GET /schemas/ids/{id}", Lookups::schema)
