@@ -1,6 +1,6 @@
 // Users and ACLs.
 import { all, change } from './api.js';
-import { attempt, element, field, form, main, say, showCommand, table } from './dom.js';
+import { attempt, badge, button, element, field, form, main, say, showCommand, table } from './dom.js';
 
 export async function showAccess() {
   showCommand('acl', 'list');
@@ -21,7 +21,7 @@ export async function showAccess() {
   ]);
   const rules = table('ACLs', [
     ['User', (line) => line.user],
-    ['Permission', (line) => (line.isAllowed ? 'allow' : 'deny')],
+    ['Permission', (line) => (line.isAllowed ? badge('allow', 'good') : badge('deny', 'alarm'))],
     ['Operation', (line) => line.operation],
     ['Resource', (line) => line.resource],
     ['Host', (line) => (line.host === '*' ? 'any' : line.host)],
@@ -29,7 +29,7 @@ export async function showAccess() {
       type: 'button',
       'aria-label': `Delete the ACL that says ${line.user} ${line.isAllowed ? 'may' : 'may not'} ${line.operation} ${line.resource}`,
       onclick: () => attempt(async () => {
-        showCommand('acl', 'delete', line.user, line.operation, line.resource);
+        showCommand('acl', 'delete', line.user, line.operation, line.resource, ...(line.isAllowed ? [] : ['--deny']));
         await change('delete-rule', line);
         await load();
       }),
@@ -49,6 +49,12 @@ export async function showAccess() {
       obstacle.textContent = failure.message; // the broker may have no authorizer
     }
   };
+  const addRule = async (isAllowed) => {
+    showCommand('acl', 'add', who.value, what.value, where.value, ...(isAllowed ? [] : ['--deny']));
+    await change('add-rule', { user: who.value, operation: what.value, resource: where.value, isAllowed });
+    say('The ACL was added.');
+    await load();
+  };
   main.replaceChildren(element('h1', {}, 'Access'), element('h2', {}, 'Users'), users.node,
     form(async () => {
       showCommand('user', 'add', user.value);
@@ -58,12 +64,8 @@ export async function showAccess() {
       await load();
     }, userLabel, passwordLabel, element('button', {}, 'Set password')),
     element('h2', {}, 'ACLs'), obstacle, rules.node,
-    form(async () => {
-      showCommand('acl', 'add', who.value, what.value, where.value);
-      await change('add-rule', { user: who.value, operation: what.value, resource: where.value });
-      say('The ACL was added.');
-      await load();
-    }, whoLabel, whatLabel, whereLabel, element('button', {}, 'Allow'),
+    form(() => addRule(true), whoLabel, whatLabel, whereLabel, element('button', {}, 'Allow'),
+    button('Deny', () => who.form.reportValidity() && addRule(false), { class: 'alarm' }),
     element('button', {
       type: 'button',
       onclick: () => attempt(async () => {

@@ -8,16 +8,40 @@ export function cancelRequests() {
   visit = new AbortController();
 }
 
-export async function* lines(path, parameters = {}, body) {
+/** Returns a signal that is aborted when the user leaves the current page. */
+export const pageSignal = () => visit.signal;
+
+/** The server has refused a request. */
+export class HttpError extends Error {
+  constructor(status, body) {
+    let message = body;
+    try {
+      message = JSON.parse(body).message ?? body;
+    } catch {
+      // A proxy may respond with plain text.
+    }
+    super(message || `The server responded with status ${status}.`);
+    this.status = status;
+  }
+}
+
+export async function* lines(path, parameters = {}, body = undefined, signal = visit.signal) {
   const query = new URLSearchParams(parameters);
   const response = await fetch(`/api/${path}?${query}`, {
     method: body === undefined ? 'GET' : 'POST',
     headers: body === undefined ? {} : { 'X-Millrace-Console': '1' },
     body,
-    signal: visit.signal,
+    signal,
+  }).catch((failure) => {
+    throw signal.aborted ? failure : new Error('The node does not respond.');
   });
   if (!response.ok) {
-    throw new Error(await response.text());
+    const failure = new HttpError(response.status, await response.text());
+    if (response.status === 401 && path !== 'sign-in') {
+      dispatchEvent(new Event('unauthenticated'));
+      throw new DOMException(failure.message, 'AbortError');
+    }
+    throw failure;
   }
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
@@ -26,6 +50,7 @@ export async function* lines(path, parameters = {}, body) {
     const parts = (rest + (value ?? '')).split('\n');
     rest = parts.pop();
     for (const part of parts) {
+      signal.throwIfAborted();
       const line = JSON.parse(part);
       if (line.error) {
         throw new Error(line.error);
@@ -44,6 +69,17 @@ export async function all(path, parameters) {
     rows.push(line);
   }
   return rows;
+}
+
+/** Runs `work` now, and then at an interval while the current page is open and visible. */
+export async function repeat(work, onFailure, intervalMs = 10_000) {
+  const { signal } = visit;
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
+    if (isFirst || !document.hidden) {
+      await work().catch((failure) => failure.name === 'AbortError' || onFailure(failure));
+    }
+    await new Promise((resolve) => setTimeout(resolve, intervalMs));
+  }
 }
 
 /** Sends a change, and returns the fields of the response. */

@@ -25,7 +25,7 @@ export function say(text, isAlarm = false) {
 
 /** Shows the equivalent command. */
 export function showCommand(...words) {
-  document.getElementById('command').textContent = `bin/millrace ${words.map(shellWord).join(' ')}`;
+  document.getElementById('command').textContent = words.length ? `bin/millrace ${words.map(shellWord).join(' ')}` : '';
 }
 
 /** One word for bash and zsh, without characters that a terminal would obey when it is pasted. */
@@ -65,7 +65,7 @@ export function size(bytes) {
 export function table(caption, columns) {
   const body = element('tbody');
   const head = element('tr', {}, ...columns.map(([title, , kind = '']) =>
-    element('th', { scope: 'col', class: kind }, title)));
+    element('th', { scope: 'col', class: kind }, title || element('span', { class: 'unseen' }, 'Actions'))));
   const node = element('div', { class: 'scroll', tabindex: '0', role: 'region', 'aria-label': caption },
     element('table', {}, element('thead', {}, head), body));
   const row = (line) => element('tr', {}, ...columns.map(([, cell, kind = '']) => {
@@ -87,6 +87,27 @@ export function field(label, attributes, kind = '') {
   const input = element(attributes.rows ? 'textarea' : 'input', attributes);
   return [element('label', { class: kind }, label, input), input];
 }
+
+/** A drop-down list. An option is a text, or a value and a text. */
+export function choice(label, options) {
+  const select = element('select', { 'aria-label': label }, ...options.map(option));
+  return [element('label', {}, label, select), select];
+}
+
+export function option(item) {
+  const [value, text] = Array.isArray(item) ? item : [item, item];
+  return element('option', { value }, text);
+}
+
+export const button = (text, work, attributes = {}) =>
+  element('button', { type: 'button', onclick: () => attempt(work), ...attributes }, text);
+
+/** A link to the page of a topic, a group, a node or a subject. */
+export const link = (page, name) =>
+  element('a', { href: `#/${page}/${encodeURIComponent(name)}` }, String(name) || '(no name)');
+
+/** `tone`: good, warning or alarm. */
+export const badge = (text, tone = '') => element('span', { class: `badge ${tone}` }, text);
 
 export function form(work, ...children) {
   return element('form', {

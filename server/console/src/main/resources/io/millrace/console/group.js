@@ -1,5 +1,6 @@
 // The page of one group.
 import { all, change } from './api.js';
+import { LAG, charts } from './charts.js';
 import { attempt, element, field, form, main, number, say, showCommand, table } from './dom.js';
 import { deadLetters, queueLag } from './queue.js';
 
@@ -54,9 +55,8 @@ export async function showGroup(group) {
   };
   main.replaceChildren(element('h1', {}, group || '(no name)'), cause,
     ...(isQueue ? [queue.node, deadLetters(group, load)] : [list.node]),
+    charts('Lag over time', LAG.map((chart) => ({ ...chart, subject: group }))),
     element('details', {}, element('summary', {}, 'Members and rebalances'), members.node, rebalances, departures.node),
-    element('datalist', { id: 'positions' },
-      ...['start', 'end', '-100', '-1h', '-1d'].map((option) => element('option', { value: option }))),
     form(async () => {
       if (confirm(`Reset the offsets of ${group} to ${to.value}?`)) {
         showCommand('group', 'seek', group, `--to=${to.value}`, ...(topic.value ? ['--topics', topic.value] : []));

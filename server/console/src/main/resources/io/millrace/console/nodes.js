@@ -1,6 +1,7 @@
 // The list of nodes.
 import { all } from './api.js';
 import { MAX_ROWS, element, main, number, showCommand, table } from './dom.js';
+import { moves } from './moves.js';
 
 export async function showNodes() {
   showCommand('cluster', 'status');
@@ -19,9 +20,10 @@ export async function showNodes() {
   ]);
   const verdict = element('p');
   main.replaceChildren(element('h1', {}, 'Nodes'), list.node,
-    element('h2', {}, 'Offline and under-replicated partitions'), verdict, lacking.node);
+    element('h2', {}, 'Offline and under-replicated partitions'), verdict, lacking.node, moves());
   (await all('nodes')).forEach(list.add);
   const found = await all('lacking');
   found.slice(0, MAX_ROWS).forEach(lacking.add);
+  lacking.node.hidden = !found.length;
   verdict.textContent = found.length ? `${number.format(found.length)} partitions` : 'None.';
 }

@@ -1,6 +1,6 @@
 // The parts of a group's page that only share groups have.
 import { all, lines } from './api.js';
-import { attempt, element, number, say, showCommand, table } from './dom.js';
+import { attempt, element, link, number, say, showCommand, table } from './dom.js';
 
 const known = (value) => (value >= 0 ? number.format(value) : 'unknown');
 
@@ -67,7 +67,12 @@ export function deadLetters(group, reload) {
     }),
   }, 'Dry run');
   show([]);
-  return element('section', {}, element('h2', {}, 'Dead letters'),
+  const place = element('p');
+  attempt(async () => {
+    const [found] = await all('dead-letter-topic', { group });
+    place.append(...(found ? ['They are in the topic ', link('topic', found.topic), '.'] : ['This group has no dead-letter topic.']));
+  });
+  return element('section', {}, element('h2', {}, 'Dead letters'), place,
     element('p', { class: 'quiet' }, 'A redrive delivers the dead letters since the last one to this group again.'),
     element('p', {}, dryRun, ' ', redrive), results.node);
 }

@@ -1,6 +1,8 @@
 // The page of one topic.
 import { all, change } from './api.js';
-import { attempt, element, field, form, main, number, say, showCommand, size, table } from './dom.js';
+import { OF_TOPIC, charts } from './charts.js';
+import { button, element, field, form, main, number, say, showCommand, size, table } from './dom.js';
+import { moves } from './moves.js';
 import { showRecords } from './records.js';
 import { showSettings } from './settings.js';
 
@@ -33,27 +35,36 @@ function showWork(topic, section) {
     }, beforeLabel, element('button', { class: 'alarm' }, 'Delete records')));
 }
 
-export function showTopic(topic) {
-  const work = element('section');
-  const records = element('section');
-  const partitions = element('section');
-  const settings = element('section');
-  main.replaceChildren(element('h1', {}, topic), records, partitions, settings, work,
-    element('button', {
-      class: 'alarm',
-      type: 'button',
-      onclick: () => attempt(async () => {
-        if (confirm(`Delete topic ${topic} with all its records?`)) {
-          showCommand('topic', 'delete', topic);
-          await change('delete-topic', { topic });
-          location.hash = '#/topics';
-        }
-      }),
-    }, 'Delete this topic'));
-  showRecords(topic, records);
-  showWork(topic, work);
-  attempt(() => showPartitions(topic, partitions));
-  attempt(() => showSettings({ topic }, settings));
+const TABS = [['', 'Records'], ['charts', 'Charts'], ['partitions', 'Partitions'], ['settings', 'Settings']];
+
+export async function showTopic(topic, tab) {
+  const section = element('section');
+  main.replaceChildren(element('h1', {}, topic),
+    element('nav', { class: 'tabs', 'aria-label': 'Parts of the topic' }, ...TABS.map(([name, title]) => element('a', {
+      href: `#/topic/${encodeURIComponent(topic)}${name && `/${name}`}`,
+      'aria-current': name === tab && 'page',
+    }, title))), section);
+  switch (tab) {
+    case 'charts':
+      return section.append(charts('Traffic', OF_TOPIC.map((chart) => ({ ...chart, subject: topic }))));
+    case 'partitions':
+      main.append(moves(topic));
+      return showPartitions(topic, section);
+    case 'settings':
+      showWork(topic, main.appendChild(element('section')));
+      main.append(button('Delete this topic', () => deleteTopic(topic), { class: 'alarm' }));
+      return showSettings({ topic }, section);
+    default:
+      return showRecords(topic, section);
+  }
+}
+
+async function deleteTopic(topic) {
+  if (confirm(`Delete topic ${topic} with all its records?`)) {
+    showCommand('topic', 'delete', topic);
+    await change('delete-topic', { topic });
+    location.hash = '#/topics';
+  }
 }
 
 async function showPartitions(topic, section) {

@@ -1,0 +1,157 @@
+// Charts of the history that the brokers keep. A chart has a line for each of its `metrics`, or one
+// for each topic, group or partition that has the metric `each`.
+import { all, pageSignal, repeat } from './api.js';
+import { choice, element, size } from './dom.js';
+
+const BYTES = { title: 'Bytes per second', unit: 'bytes', metrics: { 'bytes-in': 'in', 'bytes-out': 'out' } };
+const RECORDS = { title: 'Records per second', unit: 'count', metrics: { 'records-in': 'in', 'records-out': 'out (estimate)' } };
+
+export const TRAFFIC = [
+  BYTES,
+  RECORDS,
+  { title: 'Produce latency', unit: 'ms', metrics: { 'produce-p50-ms': 'p50', 'produce-p99-ms': 'p99' } },
+].map((chart) => ({ ...chart, kind: 'node' }));
+
+export const OF_TOPIC = [
+  { ...BYTES, kind: 'topic' },
+  { ...RECORDS, kind: 'topic' },
+  { title: 'Skew: records in per second, by partition', kind: 'partition', unit: 'count', each: 'records-in' },
+];
+
+export const LAG = [
+  { title: 'Lag in seconds', kind: 'group', unit: 'seconds', each: 'lag-seconds' },
+  { title: 'Lag in records', kind: 'group', unit: 'count', each: 'lag-records' },
+];
+
+const COLORS = ['#2f81d6', '#e0791a', '#2a9d63', '#b35cd1', '#d9485f', '#14a3b3', '#a38f12', '#7d8590'];
+const HEIGHT = 150;
+const compact = new Intl.NumberFormat(undefined, { notation: 'compact', maximumSignificantDigits: 3 });
+const UNITS = {
+  bytes: size,
+  count: (value) => compact.format(value),
+  ms: (value) => `${compact.format(value)} ms`,
+  seconds: (value) => `${compact.format(value)} s`,
+};
+
+/** The range is kept from page to page. */
+let seconds = '900';
+let library;
+
+function loadLibrary() {
+  library ??= Promise.all([
+    import('./uplot.js'),
+    new Promise((onload, onerror) => {
+      document.head.append(element('link', { rel: 'stylesheet', href: 'uplot.css', onload, onerror }));
+    }),
+  ]).then(([module]) => module.default);
+  return library;
+}
+
+/** Returns the series of a chart with their labels, and how many smaller ones were left out. */
+function select(chart, found) {
+  if (chart.metrics) {
+    const shown = Object.entries(chart.metrics).flatMap(([metric, label]) =>
+      found.filter((line) => line.metric === metric).map((line) => ({ ...line, label })));
+    return { shown, leftOut: 0 };
+  }
+  const sum = (line) => line.values.reduce((total, value) => total + value, 0);
+  const matching = found.filter((line) => line.metric === chart.each).sort((a, b) => sum(b) - sum(a));
+  const shown = matching.slice(0, COLORS.length)
+    .map((line) => ({ ...line, label: line.partition < 0 ? line.subject : `partition ${line.partition}` }))
+    .sort((a, b) => a.label.localeCompare(b.label, undefined, { numeric: true }));
+  return { shown, leftOut: matching.length - shown.length };
+}
+
+function options(chart, shown, width) {
+  const format = UNITS[chart.unit];
+  const grid = { stroke: '#8883', width: 1 };
+  const axis = { stroke: '#7d8590', grid, ticks: grid, font: '11px system-ui, sans-serif' };
+  const clock = (time, more) => new Date(time * 1000).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit', hourCycle: 'h23', ...more });
+  // Without a pointer, the legend has the newest values.
+  const legend = (text) => (plot, value, series, index) => {
+    const current = index === null ? plot.data[series]?.at(-1) : value;
+    return current === null || current === undefined ? '–' : text(current);
+  };
+  return {
+    width,
+    height: HEIGHT,
+    cursor: { drag: { x: false } },
+    scales: { y: { range: (plot, min, max) => [0, max > 0 ? max * 1.1 : 1] } },
+    axes: [
+      { ...axis, size: 26, space: 60, values: (plot, times) => times.map((time) => clock(time)) },
+      { ...axis, size: 60, values: (plot, values) => values.map(format) },
+    ],
+    series: [
+      { label: 'Time', value: legend((time) => clock(time, { second: '2-digit' })) },
+      ...shown.map(({ label }, index) => ({
+        label,
+        stroke: COLORS[index],
+        fill: shown.length <= 2 ? `${COLORS[index]}1c` : undefined,
+        width: 1.6,
+        value: legend(format),
+      })),
+    ],
+  };
+}
+
+function figure(chart) {
+  const area = element('div', { class: 'plot' });
+  const caption = element('figcaption', {}, chart.title);
+  let plot;
+  let labels;
+  const resizing = new ResizeObserver(() => plot?.setSize({ width: area.clientWidth, height: HEIGHT }));
+  resizing.observe(area);
+  pageSignal().addEventListener('abort', () => {
+    resizing.disconnect();
+    plot?.destroy();
+  });
+  const draw = (Plot, [{ endMs, stepMs }, ...found]) => {
+    const { shown, leftOut } = select(chart, found);
+    caption.textContent = chart.title + (leftOut ? ` (the largest ${shown.length} of ${shown.length + leftOut})` : '');
+    const current = JSON.stringify(shown.map((line) => line.label));
+    if (current !== labels) {
+      labels = current;
+      plot?.destroy();
+      plot = undefined;
+      area.replaceChildren(shown.length ? '' : element('p', { class: 'quiet' }, 'Nothing in this range.'));
+    }
+    if (shown.length) {
+      const times = shown[0].values.map((_, index, { length }) => (endMs - (length - 1 - index) * stepMs) / 1000);
+      const data = [times, ...shown.map((line) => line.values)];
+      plot ??= new Plot(options(chart, shown, area.clientWidth), data, area);
+      plot.setData(data);
+    }
+  };
+  return { chart, draw, node: element('figure', { class: 'card' }, caption, area) };
+}
+
+/** Returns a section with charts that refresh themselves. */
+export function charts(title, wanted) {
+  const [rangeLabel, range] = choice('Range', [['900', '15 minutes'], ['3600', '1 hour'], ['86400', '24 hours']]);
+  range.value = seconds;
+  const note = element('p', { class: 'warning' });
+  const figures = wanted.map(figure);
+  const load = async () => {
+    const asked = seconds;
+    const queries = Map.groupBy(figures, ({ chart: { kind, subject = '', node = '' } }) =>
+      JSON.stringify({ kind, subject, node, seconds }));
+    const notes = await Promise.all([...queries].map(async ([query, group]) => {
+      const [Plot, found] = await Promise.all([loadLibrary(), all('chart', JSON.parse(query))]);
+      if (asked === seconds && note.isConnected) {
+        group.forEach((each) => each.draw(Plot, found));
+      }
+      return found[0].note;
+    }));
+    note.textContent = [...new Set(notes)].join(' ').trim();
+  };
+  const fail = (failure) => {
+    note.textContent = `The charts cannot be loaded: ${failure.message}`;
+  };
+  range.addEventListener('change', () => {
+    seconds = range.value;
+    load().catch(fail);
+  });
+  repeat(load, fail);
+  return element('section', {}, element('div', { class: 'row heading' }, element('h2', {}, title), rangeLabel),
+    element('div', { class: 'charts' }, ...figures.map((each) => each.node)), note);
+}

@@ -1,0 +1,43 @@
+// The section with the moves of partitions between brokers.
+import { all, change, repeat } from './api.js';
+import { badge, button, element, field, form, link, say, showCommand, table } from './dom.js';
+
+/** @param only the topic whose moves are shown; all topics if it is missing */
+export function moves(only) {
+  const state = element('p', { class: 'quiet' });
+  const list = table('Moves', [
+    ['Topic', (line) => link('topic', line.topic)],
+    ['Partition', (line) => String(line.partition), 'number'],
+    ['To brokers', (line) => line.to.join(', ')],
+    ['State', (line) => (line.isRunning ? badge('running', 'good') : badge('planned'))],
+    ['Reason', (line) => line.reason],
+    ['', (line) => (line.isRunning
+      ? button('Cancel', () => move(line.topic, String(line.partition), ''), { 'aria-label': `Cancel the move of ${line.topic}-${line.partition}` })
+      : '')],
+  ]);
+  list.node.hidden = true;
+  const load = async () => {
+    const found = await all('moves');
+    const shown = found.filter((line) => line.topic && (!only || line.topic === only));
+    const balancer = found.find((line) => line.balancer);
+    list.replace(shown);
+    list.node.hidden = !shown.length;
+    state.textContent = (shown.length ? '' : 'No partition is moving. ')
+      + (balancer ? `The balancer is ${balancer.balancer}; planned moves: ${balancer.planned}. ${balancer.waiting ?? ''}` : '');
+  };
+  const move = async (name, index, brokers) => {
+    showCommand('cluster', 'move', name, index, ...(brokers ? ['--to', brokers] : ['--cancel']));
+    await change('move', { topic: name, partition: index, to: brokers });
+    await load();
+    say(`The move of ${name}-${index} ${brokers ? 'has started' : 'was cancelled'}.`);
+  };
+  const [topicLabel, topic] = field('Topic', { required: true, value: only, autocomplete: 'off' });
+  const [partitionLabel, partition] = field('Partition', { type: 'number', min: 0, required: true });
+  const [toLabel, to] = field('To brokers, the leader first', { required: true, pattern: '.*\\d.*', placeholder: '1,2,3', autocomplete: 'off' });
+  topicLabel.hidden = Boolean(only);
+  repeat(load, (failure) => {
+    state.textContent = failure.message;
+  });
+  return element('section', {}, element('h2', {}, 'Moves of partitions'), state, list.node,
+    form(() => move(topic.value, partition.value, to.value), topicLabel, partitionLabel, toLabel, element('button', {}, 'Move')));
+}
