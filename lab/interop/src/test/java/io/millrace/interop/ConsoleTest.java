@@ -6,6 +6,7 @@ import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
 import io.millrace.client.Client;
 import io.millrace.nodes.FreePorts;
+import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -72,8 +73,20 @@ final class ConsoleTest {
                 "--no-audit",
                 "--no-fund"))
         .orFail();
-    Tool.run(List.of("node", folder.resolve("use.js").toString(), "http://127.0.0.1:" + PORT))
-        .orFail();
+    String guarded = "http://127.0.0.1:" + FreePorts.next();
+    try (NodeProcess node =
+        BrokerProcessExtension.create(
+            "ConsoleTest-guarded",
+            Map.of("http.listeners", guarded, "http.anonymous.access", "none"))) {
+      node.start();
+      try (Client admin = Client.connect(node.bootstrap())) {
+        admin.admin().users().set("ann", "secret");
+      }
+      Tool.run(
+              List.of(
+                  "node", folder.resolve("use.js").toString(), "http://127.0.0.1:" + PORT, guarded))
+          .orFail();
+    }
   }
 
   /// Leaves the share group `mailing` with one dead letter.

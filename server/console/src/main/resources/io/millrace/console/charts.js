@@ -25,6 +25,8 @@ export const LAG = [
 
 const COLORS = ['#2f81d6', '#e0791a', '#2a9d63', '#b35cd1', '#d9485f', '#14a3b3', '#a38f12', '#7d8590'];
 const HEIGHT = 150;
+const MIN_POINTS = 30;
+const TICK_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 240, 360, 720].map((minutes) => minutes * 60);
 const compact = new Intl.NumberFormat(undefined, { notation: 'compact', maximumSignificantDigits: 3 });
 const UNITS = {
   bytes: size,
@@ -78,8 +80,8 @@ function options(chart, shown, width) {
     cursor: { drag: { x: false } },
     scales: { y: { range: (plot, min, max) => [0, max > 0 ? max * 1.1 : 1] } },
     axes: [
-      { ...axis, size: 26, space: 60, values: (plot, times) => times.map((time) => clock(time)) },
-      { ...axis, size: 60, values: (plot, values) => values.map(format) },
+      { ...axis, size: 26, space: 50, incrs: TICK_SECONDS, values: (plot, times) => times.map((time) => clock(time)) },
+      { ...axis, size: 60, space: 22, values: (plot, values) => values.map(format) },
     ],
     series: [
       { label: 'Time', value: legend((time) => clock(time, { second: '2-digit' })) },
@@ -117,7 +119,10 @@ function figure(chart) {
     }
     if (shown.length) {
       const times = shown[0].values.map((_, index, { length }) => (endMs - (length - 1 - index) * stepMs) / 1000);
-      const data = [times, ...shown.map((line) => line.values)];
+      // A short history fills the chart.
+      const first = Math.max(0, Math.min(times.length - MIN_POINTS,
+        ...shown.map((line) => line.values.findIndex((value) => value !== null))));
+      const data = [times, ...shown.map((line) => line.values)].map((values) => values.slice(first));
       plot ??= new Plot(options(chart, shown, area.clientWidth), data, area);
       plot.setData(data);
     }

@@ -3,12 +3,13 @@ import { all, repeat } from './api.js';
 import { LAG, TRAFFIC, charts } from './charts.js';
 import { badge, element, link, main, number, showCommand, size, table } from './dom.js';
 
-function disk({ path, stored, total, free }) {
+function disk({ path, stored, total, free }, index, disks) {
   const use = total > 0 ? [
     element('meter', { max: total, value: total - free, high: total * 0.85, optimum: 0, 'aria-label': `Use of ${path}` }),
     ` ${size(free)} free of ${size(total)}`,
   ] : [];
-  return element('div', {}, ...use, element('span', { class: 'quiet' }, ` · ${size(stored)} in ${path}`));
+  return element('div', { title: path }, ...use,
+    element('span', { class: 'quiet' }, ` · ${size(stored)} ${disks.length > 1 ? `in ${path}` : 'stored'}`));
 }
 
 /** Refreshes are frequent, and replacing an element would take the keyboard focus from it. */

@@ -3,16 +3,24 @@ import { cancelRequests, change, lines } from './api.js';
 import { button, element, field, form, main, say, showCommand } from './dom.js';
 
 const session = document.getElementById('session');
-const pages = document.querySelector('header nav');
+
+/** An anonymous user may sign in too, to get the permissions of a user. */
+function offerSignIn(restart) {
+  session.replaceChildren(button('Sign in', () => showSignIn(restart), { 'aria-label': 'Sign in as a user' }));
+}
 
 /** Shows the user in the header. The request has its own signal, since it outlives a page. */
 export async function showSession(restart) {
+  offerSignIn(restart);
   for await (const { user, isSignedIn } of lines('session', {}, undefined, new AbortController().signal)) {
-    session.replaceChildren(user ?? '');
+    if (user) {
+      session.replaceChildren(user);
+    }
     if (isSignedIn) {
       session.append(button('Sign out', async () => {
         await change('sign-out');
-        showSignIn(restart);
+        main.replaceChildren();
+        restart();
       }));
     }
   }
@@ -20,14 +28,13 @@ export async function showSession(restart) {
 
 /** Replaces the page with the sign-in form, and calls `restart` after a sign-in. */
 export function showSignIn(restart) {
+  offerSignIn(restart);
   if (main.querySelector('.sign-in')) {
     return;
   }
   cancelRequests();
   showCommand();
   say('');
-  session.replaceChildren();
-  pages.hidden = true;
   const [userLabel, user] = field('User', { required: true, autocomplete: 'username', autocapitalize: 'none' });
   const [passwordLabel, password] = field('Password', { type: 'password', required: true, autocomplete: 'current-password' });
   main.replaceChildren(element('div', { class: 'card sign-in' }, element('h1', {}, 'Sign in'),
@@ -35,7 +42,6 @@ export function showSignIn(restart) {
     form(async () => {
       await change('sign-in', {}, `${user.value}\n${password.value}`);
       main.replaceChildren();
-      pages.hidden = false;
       restart();
     }, userLabel, passwordLabel, element('button', {}, 'Sign in'))));
   user.focus();
