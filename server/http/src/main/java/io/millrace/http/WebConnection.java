@@ -96,7 +96,7 @@ final class WebConnection implements HttpServerRequestHandler {
                     .formatted(HttpLimits.MAX_HEADERS - 1, HttpLimits.MAX_LINE_BYTES);
             fill(
                 response,
-                new HttpError(toStatusCode(failure), message).with("Connection", "close").reply());
+                new HttpError(HttpReply.BAD_REQUEST, message).with("Connection", "close").reply());
           }
         };
     try {
@@ -153,6 +153,10 @@ final class WebConnection implements HttpServerRequestHandler {
         hasUnreadInput = true;
         response.setHeader("Connection", "close");
         message.setEntity(null); // the library would read all of it
+      }
+      if (!headers.containsKey("host")) {
+        // Only hand-written requests lack it, such as a probe's, and those read until the close.
+        response.setHeader("Connection", "close");
       }
       if (message.getVersion().lessEquals(HttpVersion.HTTP_1_0) && reply.content() != null) {
         response.setVersion(HttpVersion.HTTP_1_0); // which has no chunks
