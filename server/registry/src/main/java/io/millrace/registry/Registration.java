@@ -13,6 +13,9 @@ import java.util.Optional;
 
 /// The calls that register a schema or look it up.
 final class Registration {
+  /// New IDs continue after the highest one for good, even when its schema is deleted.
+  private static final int MAX_IMPORTED_ID = 2_000_000_000;
+
   private Registration() {}
 
   static Outcome lookUp(Call call) {
@@ -110,6 +113,11 @@ final class Registration {
     if (candidate.id() < 0) {
       throw RegistryError.NOT_PERMITTED.because(
           "Subject '" + subject + "' is in mode IMPORT, so the request must have an \"id\".");
+    }
+    if (candidate.id() > MAX_IMPORTED_ID) {
+      throw RegistryError.NOT_PERMITTED.because(
+          "The ID %d would leave too few IDs for new schemas. Import IDs up to %d."
+              .formatted(candidate.id(), MAX_IMPORTED_ID));
     }
     String text = call.json().path("schema").asText();
     boolean isSource =

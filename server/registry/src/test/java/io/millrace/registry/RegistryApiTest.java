@@ -171,6 +171,7 @@ final class RegistryApiTest {
     assertThat(registry.register("s", avro("b").put("id", 50).put("version", 7))).isEqualTo(50);
     registry.refuses(42205, REGISTER, avro("c").put("id", 50));
     registry.refuses(42207, REGISTER, avro("c").put("id", 51).put("version", 7));
+    registry.refuses(42205, REGISTER, avro("c").put("id", Integer.MAX_VALUE));
     registry.call("DELETE /mode");
     assertThat(registry.register("s", avro("b"))).isEqualTo(50);
     assertThat(registry.register("s", avro("b?"))).isEqualTo(51);
