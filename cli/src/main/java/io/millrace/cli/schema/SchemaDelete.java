@@ -43,7 +43,7 @@ final class SchemaDelete extends RegistryCommand {
     }
     registry.delete(
         options.inContext(subject), version == null ? "" : version.toString(), isPermanent);
-    out.println("deleted " + what);
+    out.println("deleted " + what + (isPermanent ? " for good" : ""));
     return OK;
   }
 }
