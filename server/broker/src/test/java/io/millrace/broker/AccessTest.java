@@ -165,6 +165,8 @@ final class AccessTest {
                   ALTER_CLIENT_QUOTAS,
                   ALTER_USER_SCRAM_CREDENTIALS ->
                   text.endsWith("=[])");
+              // The sample lists subjects, and two bytes are the empty list.
+              case SCHEMA_REGISTRY -> text.endsWith("body=2 bytes)");
               // These have nothing to hide, or return an empty list to unauthorized clients.
               case API_VERSIONS,
                   DESCRIBE_CLUSTER,

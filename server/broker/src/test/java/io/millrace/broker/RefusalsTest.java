@@ -223,6 +223,8 @@ final class RefusalsTest {
     // Before version 3 the denial is an empty list.
     return (sample.api() == ApiKey.DESCRIBE_LOG_DIRS && sample.version() < 3)
         || EMPTY.contains(sample.api())
+        // The sample lists subjects, and two bytes are the empty list.
+        || (sample.api() == ApiKey.SCHEMA_REGISTRY && response.endsWith("body=2 bytes)"))
         || response.matches("(?s).*rrorCode=(29|30|31|53|64)\\b.*");
   }
 
