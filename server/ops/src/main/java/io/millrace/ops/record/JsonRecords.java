@@ -51,6 +51,15 @@ public final class JsonRecords {
       boolean wasStored) {}
 
   /// Throws `IOException` if the line is invalid.
+  public static NewRecord<byte[], byte[]> parse(String line) throws IOException {
+    Line parsed = parseWithSchemas(line);
+    if (parsed.keySchema != null || parsed.valueSchema != null) {
+      throw new IOException("it names a schema, which only 'millrace produce' encodes with");
+    }
+    return parsed.record;
+  }
+
+  /// Throws `IOException` if the line is invalid.
   public static Line parseWithSchemas(String line) throws IOException {
     try (JsonParser json = JSON.createParser(line)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
