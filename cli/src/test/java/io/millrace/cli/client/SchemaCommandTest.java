@@ -230,8 +230,8 @@ final class SchemaCommandTest {
   @Test
   void whatCannotWorkIsSaid() {
     send("proto", "6b", "00000000090008");
-    assertThat(mistake(new Consume(), "proto", "--decode=auto", config))
-        .contains("schema 9 is Protobuf", "--decode hex");
+    assertThat(run(new Consume(), "proto", "--decode=auto", config).err())
+        .contains("the value of proto-0@0", "does not fit schema 9");
     assertThat(mistake(new Consume(), "proto", "--decode=avro")).contains("--registry URL");
     assertThat(run(new Consume(), "proto", "--decode=auto").err()).contains("--registry URL");
     assertThat(mistake(new Consume(), "proto", "--decode=auto", "--registry", registry.url()))
