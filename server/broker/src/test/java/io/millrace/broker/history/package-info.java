@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.broker.history;
+
+import org.jspecify.annotations.NullMarked;
