@@ -272,6 +272,8 @@ final class AdministrationWithKafkaTest {
     assertThat(queues.hasExtensions()).isFalse();
     queues.seek("doers", Map.of(tasks, 1L));
     assertThat(queues.offsets("doers")).isEqualTo(Map.of(tasks, 1L));
+    assertThat(queues.isSubscribed("doers", client.describe("tasks"))).isTrue();
+    assertThat(queues.isSubscribed("nobody", client.describe("tasks"))).isFalse();
     assertThat(queues.status("doers").values()).extracting(QueueStatus::lag).containsExactly(2L);
     assertThatThrownBy(
             () -> queues.redrive("doers", client.describe("tasks"), 0, List.of(0L), true))
