@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param headers keyed by lowercase name
 public record HttpRequest(
     String method, Target target, Map<String, String> headers, Body body, Sender sender) {
-  /// Who has sent a request, and how.
+  /// The client's address and certificate, and the listener that it connected to.
   ///
   /// @param certificate the subject of the client certificate, if one was presented
   public record Sender(String host, Optional<Principal> certificate, Entrance entrance) {}

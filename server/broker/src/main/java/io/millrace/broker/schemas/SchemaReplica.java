@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// This broker's copy of the registry's state. It asks the topic's leader for new records when a
-/// caller needs them, so a broker that nobody asks has no copy and does no work.
+/// caller needs them, so an unused registry costs no memory and no requests.
 final class SchemaReplica {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaReplica.class);
 

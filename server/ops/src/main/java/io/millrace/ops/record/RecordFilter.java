@@ -117,7 +117,7 @@ public final class RecordFilter {
     return headers;
   }
 
-  /// What is not JSON is a string.
+  /// Parses the text as JSON, or returns it as a string node if it is not valid JSON.
   private static JsonNode json(String text) {
     try {
       return text.isEmpty() || "{[\"-0123456789tfn ".indexOf(text.charAt(0)) < 0
