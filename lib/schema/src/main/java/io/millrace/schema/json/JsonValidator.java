@@ -1,6 +1,7 @@
 package io.millrace.schema.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -33,8 +34,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Validates JSON with NetworkNT's library. Patterns run on RE2, which takes linear time, and the
-/// steps of a validation are limited, because references can multiply them.
+/// Validates JSON with NetworkNT's library, unless it passes the [Screen]. Patterns run on RE2,
+/// which takes linear time, and the steps of a validation are limited, because references can
+/// multiply them.
 final class JsonValidator {
   private static final int MAX_DEPTH = 100;
   private static final int FREE_STEPS = 10_000;
@@ -64,12 +66,16 @@ final class JsonValidator {
       SchemaRegistry.withDefaultDialect(
           SpecificationVersion.DRAFT_7, builder -> builder.schemaRegistryConfig(CONFIG));
 
+  private final Screen screen;
   private final Schema schema;
   private final ExecutionConfig execution;
 
   JsonValidator(Documents documents) throws SchemaException {
-    Map<String, String> texts = new Linker().link(documents.root());
+    Map<String, JsonNode> linked = new Linker().link(documents.root());
+    Map<String, String> texts = new HashMap<>();
+    linked.forEach((address, json) -> texts.put(address, json.toString()));
     try {
+      screen = Screen.of(ADDRESS + 0, linked);
       schema =
           SchemaRegistry.withDefaultDialect(
                   SpecificationVersion.DRAFT_7,
@@ -87,16 +93,16 @@ final class JsonValidator {
     private final IdentityHashMap<JsonNode, Integer> numbers = new IdentityHashMap<>();
     private final List<Subschema> targets = new ArrayList<>();
 
-    Map<String, String> link(Subschema root) throws SchemaException {
-      Map<String, String> texts = new HashMap<>();
+    Map<String, JsonNode> link(Subschema root) throws SchemaException {
+      Map<String, JsonNode> linked = new HashMap<>();
       for (int i = numberOf(root); i < targets.size(); i++) {
         JsonNode copy = copy(targets.get(i));
         if (copy instanceof ObjectNode object) {
           object.put("$schema", targets.get(i).draft().getDialectId());
         }
-        texts.put(ADDRESS + i, copy.toString());
+        linked.put(ADDRESS + i, copy);
       }
-      return texts;
+      return linked;
     }
 
     private int numberOf(Subschema target) {
@@ -192,6 +198,26 @@ final class JsonValidator {
   }
 
   void validate(byte[] payload, int length) throws SchemaException {
+    // Jackson would take UTF-16, and some sequences that are not UTF-8.
+    if (!Payload.isUtf8(payload, 0, length)
+        || (length > 1 && (payload[0] <= 0 || payload[1] == 0))) {
+      throw new SchemaException("it is not JSON in UTF-8");
+    }
+    if (!passesScreen(payload, length)) {
+      validateFully(payload, length);
+    }
+  }
+
+  boolean passesScreen(byte[] payload, int length) {
+    try (JsonParser parser = MAPPER.getFactory().createParser(payload, 0, length)) {
+      parser.nextToken();
+      return screen.passes(parser) && parser.nextToken() == null;
+    } catch (IOException e) {
+      return false; // the full validation says why
+    }
+  }
+
+  void validateFully(byte[] payload, int length) throws SchemaException {
     JsonNode data = read(payload, length);
     Bounded context = new Bounded(execution, FREE_STEPS + (long) STEPS_PER_BYTE * length);
     try {
@@ -207,11 +233,7 @@ final class JsonValidator {
   }
 
   private static JsonNode read(byte[] payload, int length) throws SchemaException {
-    // Jackson would take UTF-16, and some sequences that are not UTF-8.
-    if (!Payload.isUtf8(payload, 0, length)
-        || (length > 1 && (payload[0] <= 0 || payload[1] == 0))) {
-      throw new SchemaException("it is not JSON in UTF-8");
-    }
+
     try {
       JsonNode data = MAPPER.readTree(payload, 0, length);
       if (data.isMissingNode()) {

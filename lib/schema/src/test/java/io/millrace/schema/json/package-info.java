@@ -1,0 +1,5 @@
+/// JSON Schema.
+@NullMarked
+package io.millrace.schema.json;
+
+import org.jspecify.annotations.NullMarked;
