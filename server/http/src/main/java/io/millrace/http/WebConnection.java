@@ -19,6 +19,7 @@ import org.apache.hc.core5.http.MessageConstraintException;
 import org.apache.hc.core5.http.ProtocolException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpServerConnection;
+import org.apache.hc.core5.http.impl.io.DefaultHttpRequestParserFactory;
 import org.apache.hc.core5.http.impl.io.HttpService;
 import org.apache.hc.core5.http.io.HttpServerRequestHandler;
 import org.apache.hc.core5.http.io.entity.AbstractHttpEntity;
@@ -119,7 +120,16 @@ final class WebConnection implements HttpServerRequestHandler {
     boolean hasEnded;
 
     Connection() {
-      super("http", CONFIG);
+      // The default parser would ignore the limit on headers.
+      super(
+          "http",
+          CONFIG,
+          null,
+          null,
+          null,
+          null,
+          new DefaultHttpRequestParserFactory(CONFIG),
+          null);
     }
 
     @Override

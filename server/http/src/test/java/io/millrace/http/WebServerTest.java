@@ -1,0 +1,139 @@
+package io.millrace.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.host.jdk.JdkHost;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// The limits of the server, as a client on a raw socket meets them.
+@Timeout(60)
+final class WebServerTest {
+  private final Host host = new JdkHost((_, _) -> {});
+  private final Semaphore entered = new Semaphore(0);
+  private final CountDownLatch released = new CountDownLatch(1);
+  private final List<Closeable> open = new ArrayList<>();
+  private int port;
+
+  @AfterEach
+  void stop() throws IOException {
+    released.countDown();
+    for (Closeable each : open) {
+      each.close();
+    }
+  }
+
+  private void start(HttpLimits limits) throws IOException {
+    WebServer server = new WebServer(host, limits);
+    open.add(server);
+    Net.Listener listener = host.net().listen(new Net.Endpoint("127.0.0.1", 0));
+    port = listener.endpoint().port();
+    server.serve(listener, new HttpRequest.Entrance(true, false), this::answer);
+  }
+
+  private HttpReply answer(HttpRequest request) throws IOException, InterruptedException {
+    String body = request.text();
+    return switch (request.target().path()) {
+      case "/busy" -> {
+        hold();
+        yield HttpReply.text(HttpReply.OK, body);
+      }
+      case "/events" -> HttpReply.longLived("text/event-stream", _ -> hold());
+      default -> HttpReply.text(HttpReply.OK, "got " + body);
+    };
+  }
+
+  private void hold() throws InterruptedException {
+    entered.release();
+    released.await();
+  }
+
+  private Socket send(String text) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    open.add(socket);
+
+    socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+    return socket;
+  }
+
+  private String exchange(String text) throws IOException {
+    Socket socket = send(text);
+    socket.shutdownOutput();
+    return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  private static String request(String path, String headers) {
+    return "POST " + path + " HTTP/1.1\r\nHost: a\r\n" + headers + "\r\n";
+  }
+
+  private static String last(String path) {
+    return request(path, "Connection: close\r\n");
+  }
+
+  @Test
+  void oneConnectionCarriesSeveralRequestsAndChunks() throws IOException {
+    start(HttpLimits.DEFAULT);
+
+    String chunked =
+        request("/", "Transfer-Encoding: chunked\r\n") + "1\r\na\r\n2\r\nbc\r\n0\r\n\r\n";
+
+    assertThat(exchange(chunked + last("/"))).containsSubsequence("200", "got abc", "200", "got ");
+  }
+
+  @Test
+  void refusesHeadsAndBodiesThatAreTooLargeOrAmbiguous() throws IOException {
+    start(new HttpLimits(10, 4, 1000, 1000));
+
+    assertThat(exchange(last("/" + "a".repeat(9000)))).startsWith("HTTP/1.1 400");
+    assertThat(exchange(request("/", "A: b\r\n".repeat(70)))).startsWith("HTTP/1.1 400");
+    assertThat(exchange(request("/", "Content-Length: 1\r\nTransfer-Encoding: chunked\r\n")))
+        .startsWith("HTTP/1.1 400");
+    assertThat(exchange(request("/", "Connection: close\r\nContent-Length: 5\r\n") + "12345"))
+        .startsWith("HTTP/1.1 413");
+    assertThat(
+            exchange(
+                request("/", "Connection: close\r\nTransfer-Encoding: chunked\r\n")
+                    + "5\r\n12345\r\n0\r\n\r\n"))
+        .startsWith("HTTP/1.1 413");
+  }
+
+  @Test
+  void refusesAConnectionWhileAllOthersAreBusy() throws Exception {
+    start(new HttpLimits(1, 4, 1000, 1000));
+    send(last("/busy"));
+    entered.acquire();
+
+    assertThat(exchange(last("/"))).startsWith("HTTP/1.1 503").contains("http.max.connections");
+  }
+
+  @Test
+  void halfOfTheConnectionsMayStream() throws Exception {
+    start(new HttpLimits(3, 4, 1000, 1000));
+    send(last("/events"));
+    entered.acquire();
+
+    assertThat(exchange(last("/events"))).startsWith("HTTP/1.1 503").contains("1 streaming");
+    assertThat(exchange(last("/"))).startsWith("HTTP/1.1 200");
+  }
+
+  @Test
+  void refusesRequestsBeyondTheRate() throws IOException {
+    start(new HttpLimits(10, 4, 1000, 1));
+
+    assertThat(exchange(request("/", "").repeat(100) + last("/")))
+        .startsWith("HTTP/1.1 200")
+        .contains("HTTP/1.1 429", "http.max.request.rate");
+  }
+}
