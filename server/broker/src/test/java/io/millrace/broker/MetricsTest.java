@@ -181,6 +181,9 @@ final class MetricsTest {
     HttpResponse<String> missing = MetricsPage.get(broker.web().getFirst(), "/nothing");
     assertThat(missing.statusCode()).isEqualTo(404);
     assertThat(missing.body()).contains("/metrics");
+    assertThat(
+            MetricsPage.get(broker.web().getFirst(), "/readyz").headers().allValues("Connection"))
+        .containsExactly("close");
   }
 
   @Test

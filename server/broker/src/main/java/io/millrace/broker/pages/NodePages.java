@@ -81,7 +81,10 @@ public final class NodePages implements Pages, MetricSource {
           path.equals("/")
               && !request.sender().entrance().isLocal()
               && !request.header("accept").contains("text/html");
-      return (isIndex || PATHS.contains(path) ? this : others).answer(request);
+      // A hand-written probe reads until the connection closes.
+      return isIndex || PATHS.contains(path)
+          ? answer(request).with("Connection", "close")
+          : others.answer(request);
     };
   }
 
