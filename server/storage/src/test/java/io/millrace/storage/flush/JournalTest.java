@@ -90,7 +90,11 @@ final class JournalTest {
   @EnumSource
   void plantedBugsAreFound(JournalBug bug) throws ReflectiveOperationException {
     LongConsumer run = bug.plantIn(Run.class);
-    assertThat(LongStream.rangeClosed(1, 500).anyMatch(seed -> losesRecords(run, seed))).isTrue();
+    // The seeds before 71 do not find this bug, and take half a minute.
+    long first = bug == JournalBug.REPLAYS_IN_THE_WRONG_ORDER ? 71 : 1;
+
+    assertThat(LongStream.rangeClosed(first, 500).anyMatch(seed -> losesRecords(run, seed)))
+        .isTrue();
   }
 
   /// A bug may also fail a run in other ways, such as by a damaged batch. Those do not count.
