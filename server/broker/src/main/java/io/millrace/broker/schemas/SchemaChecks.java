@@ -10,6 +10,7 @@ import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.registry.state.Catalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -81,18 +82,19 @@ public final class SchemaChecks implements BatchCheck {
             topic, _ -> ValidationPolicy.of(topic, image.config(ConfigResource.topic(topic))));
   }
 
+  @SuppressWarnings("ReferenceEquality") // an unchanged catalog is the same object
   private void validate(ValidationPolicy policy, ByteBuffer batches) throws InterruptedException {
     try {
       RegistryService service = registry.get();
-      BatchValidator validator =
-          new BatchValidator(policy, service.recent().catalog(), service.parsed());
+      Catalog recent = service.recent().catalog();
+      BatchValidator validator = new BatchValidator(policy, recent, service.parsed());
       List<InvalidBatchException.BadRecord> bad = validator.badRecords(batches);
       if (validator.hasMissedSchema()) {
         // The schema may have been registered a moment ago, through another broker.
-        bad =
-            new BatchValidator(
-                    policy, service.current(clock.deadlineIn(PATIENCE)).catalog(), service.parsed())
-                .badRecords(batches);
+        Catalog current = service.current(clock.deadlineIn(PATIENCE)).catalog();
+        if (current != recent) {
+          bad = new BatchValidator(policy, current, service.parsed()).badRecords(batches);
+        }
       }
       if (!bad.isEmpty()) {
         throw new InvalidBatchException(
