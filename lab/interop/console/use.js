@@ -1,86 +1,18 @@
-// Uses the console in a headless browser, as a user would. Arguments: the addresses of two
-// consoles. At the first, the topic `orders`, the group `packers`, which lags, and the share group `mailing`,
-// which has one dead letter, must exist. The second admits only the user `ann`.
+// Uses the console as its anonymous user would. Argument: its address. The topic `orders`, the group
+// `packers`, which lags, and the share group `mailing`, which has one dead letter, must exist.
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
-import { chromium } from 'playwright-core';
+import {
+  browser, button, cell, copy, download, errors, fill, heading, link, message, open, openTopic, page, questions, rows, select, tab,
+} from './browser.js';
 
-const [address, guarded] = process.argv.slice(2);
+const [address] = process.argv.slice(2);
 const markup = '<img src=x onerror=alert(1)><script>alert(2)</script>';
-
-function browserPath() {
-  for (const folder of process.env.PATH.split(delimiter)) {
-    for (const name of ['chromium', 'chromium-browser', 'google-chrome']) {
-      if (existsSync(join(folder, name))) {
-        return join(folder, name);
-      }
-    }
-  }
-  throw new Error('there is no Chromium: apt-get install chromium');
-}
-
-const browser = await chromium.launch({
-  executablePath: browserPath(),
-  args: ['--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
-});
-const page = await browser.newPage();
-const errors = [];
-const questions = [];
-page.on('pageerror', (error) => errors.push(error.message));
-page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
-page.on('dialog', (dialog) => {
-  questions.push(dialog.message());
-  dialog.accept();
-});
-const button = (name) => page.getByRole('button', { name, exact: true }).click();
-const link = (name) => page.getByRole('link', { name, exact: true }).first().click();
-const heading = (name) => page.getByRole('heading', { name, exact: true }).waitFor();
-const select = (name, label) => page.getByRole('combobox', { name, exact: true }).selectOption({ label });
-const copy = (place) => button(`Edit a copy of the record at ${place}`);
-const fill = (label, text) => page.getByLabel(label, { exact: true }).fill(text);
-const cell = (text) => page.locator('td.data', { hasText: text }).first().waitFor();
-const message = (text) => page.getByRole('status').filter({ hasText: text }).waitFor();
-
-const rows = page.getByRole('region', { name: 'Records' }).locator('tbody tr');
-
-/** Follows a link of the header, and waits for its page. */
-async function open(name) {
-  await link(name);
-  await heading(name);
-}
-
-async function openTopic(name) {
-  await open('Topics');
-  await link(name);
-  await heading(name);
-}
-
-async function tab(name) {
-  await link(name);
-  await page.locator('.tabs [aria-current]', { hasText: name }).waitFor();
-}
-
-async function download(name) {
-  const [file] = await Promise.all([page.waitForEvent('download'), link(name)]);
-  return readFileSync(await file.path(), 'utf8');
-}
 
 // The overview comes first.
 await page.goto(address);
 await heading('Overview');
 await page.getByText('1 of 1').waitFor();
 await page.getByRole('region', { name: 'Brokers' }).getByText('free of').waitFor();
-await page.locator('.plot > *').first().waitFor();
-
-// Brokers take a sample every ten seconds, so the test supplies those of one range itself.
-await page.route(/\/api\/chart\?kind=node.*seconds=3600/, (route) => route.fulfill({
-  body: '{"endMs":1700000000000,"stepMs":10000,"note":""}\n'
-    + '{"metric":"records-out","subject":"","partition":-1,"values":[null,5,742]}\n',
-}));
-await select('Range', '1 hour');
-await page.locator('.u-series', { hasText: 'out (estimate)' }).getByText('742').waitFor();
-await select('Range', '15 minutes');
 
 // Creates a topic, and sends a record that contains HTML.
 await open('Topics');
@@ -139,8 +71,9 @@ await message('The move of notes-0 has started.');
 await openTopic('orders');
 await message('50 shown of 500 records.');
 assert.match(await rows.first().textContent(), /order-500\./);
-await button('Older');
+await page.getByRole('button', { name: 'Older' }).press('Enter');
 await message('50 shown of 450 older records.');
+await page.locator('button:focus', { hasText: 'Older' }).waitFor();
 assert.match(await rows.first().textContent(), /order-450\./);
 await button('Newer');
 await message('50 shown of 500 records.');
@@ -232,6 +165,47 @@ await fill('Where', 'value = null and key = ann');
 await button('Read');
 await rows.nth(1).getByText('tombstone').waitFor();
 
+// Protobuf and JSON Schema: the format is recognized, versions are compared, and records are decoded.
+const proto = (type, more = '') =>
+  `syntax = "proto3"; package shop; message Parcel { ${type} id = 1; ${more} } message Address { string city = 1; }`;
+const json = (type, more) => JSON.stringify({ type: 'object', properties: { id: { type }, ...more }, additionalProperties: false });
+for (const { topic, format, first, breaking, second, ids, problem } of [
+  { topic: 'parcels', format: 'PROTOBUF', ids: [3, 4], problem: 'shop.Parcel.id',
+    first: proto('int32'), breaking: proto('string'), second: proto('int32', 'string note = 2;') },
+  { topic: 'visits', format: 'JSON', ids: [5, 6], problem: '$.id',
+    first: json('integer'), breaking: json('string'), second: json('integer', { note: { type: 'string' } }) },
+]) {
+  await page.goto(`${address}/#/schema/${topic}-value`);
+  await fill('Schema', first);
+  await button('Add');
+  await message(`The schema has the ID ${ids[0]}.`);
+  await fill('Schema', breaking);
+  await button('Check');
+  await page.getByRole('listitem').filter({ hasText: problem }).waitFor();
+  await fill('Schema', second);
+  await page.getByRole('button', { name: 'Add', exact: true }).press('Enter');
+  await message(`The schema has the ID ${ids[1]}.`);
+  await page.locator('button:focus', { hasText: 'Add' }).waitFor();
+  await select('Differences from', '1');
+  await page.locator('ins', { hasText: 'note' }).waitFor();
+  assert.equal(await page.locator('del').count(), 0);
+
+  await page.goto(`${address}/#/topics`);
+  await fill('New topic', topic);
+  await button('Create');
+  await fill('Value', '{"id": "seven"}');
+  await select('Value schema', `version 2, ${format}`);
+  await button('Send');
+  await message(`does not fit schema ${ids[1]}`);
+  await fill('Value', '{"id": 7, "note": "fragile"}');
+  await button('Send');
+  await message(`Sent to ${topic}-0@0.`);
+  await fill('Where', 'value.id = 7');
+  await button('Read');
+  await rows.first().getByText(`schema ${ids[1]}`).waitFor();
+  await cell('"fragile"');
+}
+
 // A quota is set and removed.
 await open('Quotas');
 await fill('Client ID', 'loader');
@@ -296,36 +270,27 @@ await page.getByRole('heading', { name: 'Topics' }).waitFor();
 await page.getByRole('link', { name: 'orders' }).waitFor();
 assert.equal(await page.getByRole('link', { name: 'notes' }).count(), 0);
 
+// The broker has sampled the records of this script by now, or will within ten seconds.
+await page.goto(`${address}/#/overview`);
+const busiest = page.getByRole('figure').filter({ hasText: 'Busiest topics' });
+for (const range of ['1 hour', '24 hours']) {
+  await select('Range', range);
+  await busiest.getByText(range === '1 hour' ? /^\d\d:\d\d:\d0$/ : /^\p{L}+,? \d\d:\d[05]$/u).waitFor();
+  await busiest.getByText('payments').waitFor();
+}
+
 // Nothing is wider than a phone.
 await page.setViewportSize({ width: 360, height: 700 });
-const isTooWide = () => page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
-await link('orders');
+const isTooWide = () => page.evaluate(() => [document.documentElement, ...document.querySelectorAll('.scroll')]
+  .some((node) => node.scrollWidth > node.clientWidth));
+await openTopic('orders');
 await cell('order-');
 assert.equal(await isTooWide(), false);
 await open('Overview');
 await page.getByText('1 of 1').waitFor();
 assert.equal(await isTooWide(), false);
 
-assert.deepEqual(errors.splice(0), []);
-
-// A console without anonymous access asks for a password, and then shows the page of the address.
-await page.goto(`${guarded}/#/quotas`);
-await heading('Sign in');
-await fill('User', 'ann');
-await fill('Password', 'wrong');
-await button('Sign in');
-await page.locator('#message.alarm').waitFor();
-await fill('Password', 'secret');
-await button('Sign in');
-await page.getByText('There are no quotas.').waitFor();
-await page.reload();
-await page.getByRole('banner').getByText('ann').waitFor();
-await button('Sign out');
-await heading('Sign in');
-await page.reload();
-await heading('Sign in');
-
-assert.deepEqual(errors.filter((error) => !error.includes('status of 401')), []);
+assert.deepEqual(errors, []);
 assert.deepEqual(questions, [
   'Delete the records of notes before end?',
   'Delete version 1 of payments-value?',

@@ -6,6 +6,7 @@ import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
 import io.millrace.client.Client;
 import io.millrace.nodes.FreePorts;
+import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,20 +25,53 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The console of a broker in a real browser, and what it refuses.
 @Timeout(180)
 final class ConsoleTest {
   private static final int PORT = FreePorts.next();
+  private static final Path INTEROP = Repository.find().root().resolve("lab/interop");
+  private static final Path SCRIPTS = INTEROP.resolve("target/console");
 
   @RegisterExtension
   static final BrokerProcessExtension BROKER =
       BrokerProcessExtension.with("http.listeners", "http://127.0.0.1:" + PORT);
 
-  /// `lab/interop/console/use.js` does what a user would; npm installs what it needs.
+  @BeforeAll
+  static void installScripts() throws Exception {
+    Files.createDirectories(SCRIPTS);
+    for (String file :
+        List.of(
+            "package.json",
+            "package-lock.json",
+            "browser.js",
+            "use.js",
+            "sign-in.js",
+            "cluster.js")) {
+      Files.copy(
+          INTEROP.resolve("console").resolve(file),
+          SCRIPTS.resolve(file),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+    Tool.run(
+            List.of(
+                "npm",
+                "ci",
+                "--prefix",
+                SCRIPTS.toString(),
+                "--prefer-offline",
+                "--ignore-scripts",
+                "--no-audit",
+                "--no-fund"))
+        .orFail();
+  }
+
   @Test
   void peopleDoTheirWorkInTheBrowser() throws Exception {
     Map<String, Object> client = Map.of("bootstrap.servers", BROKER.bootstrap());
@@ -55,38 +90,51 @@ final class ConsoleTest {
           .get();
     }
     rejectAMail();
-    Path interop = Repository.find().root().resolve("lab/interop");
-    Path folder = Files.createDirectories(interop.resolve("target/console"));
-    for (String file : List.of("package.json", "package-lock.json", "use.js")) {
-      Files.copy(
-          interop.resolve("console").resolve(file),
-          folder.resolve(file),
-          StandardCopyOption.REPLACE_EXISTING);
-    }
-    Tool.run(
-            List.of(
-                "npm",
-                "ci",
-                "--prefix",
-                folder.toString(),
-                "--ignore-scripts",
-                "--no-audit",
-                "--no-fund"))
-        .orFail();
-    String guarded = "http://127.0.0.1:" + FreePorts.next();
+    play("use.js", "http://127.0.0.1:" + PORT);
+  }
+
+  @Test
+  void usersSignInOverTlsAndTheirAclsDecide() throws Exception {
+    Path keys = Repository.find().root().resolve("lib/security/src/test/resources/keys");
+    String address = "https://127.0.0.1:" + FreePorts.next();
     try (NodeProcess node =
         BrokerProcessExtension.create(
-            "ConsoleTest-guarded",
-            Map.of("http.listeners", guarded, "http.anonymous.access", "none"))) {
+            "ConsoleTest-secure",
+            Map.of(
+                "http.listeners", address,
+                // Only the listener's name says that it is plaintext.
+                "listener.security.protocol.map", "PLAINTEXT:SASL_SSL",
+                "ssl.keystore.location", keys.resolve("server.pem").toString(),
+                "ssl.truststore.location", keys.resolve("ca.pem").toString(),
+                "sasl.enabled.mechanisms", "SCRAM-SHA-512",
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "initial.administrator", "admin:secret"))) {
       node.start();
-      try (Client admin = Client.connect(node.bootstrap())) {
-        admin.admin().users().set("ann", "secret");
-      }
-      Tool.run(
-              List.of(
-                  "node", folder.resolve("use.js").toString(), "http://127.0.0.1:" + PORT, guarded))
-          .orFail();
+      play("sign-in.js", address);
     }
+  }
+
+  @Test
+  @Tag("nightly")
+  void aPartitionMovesAndAFailedBrokerNeedsAttention(@TempDir Path folder) throws Exception {
+    // The nodes share a port, each at a loopback address of its own.
+    int port = FreePorts.next();
+    Map<String, String> settings = Map.of("http.listeners", "http://127.0.0.{id}:" + port);
+    try (LocalCluster cluster =
+        BrokerProcessExtension.kind().createCluster(Repository.find(), folder, settings)) {
+      cluster.start();
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+        admin.createTopics(List.of(new NewTopic("single", Map.of(0, List.of(2))))).all().get();
+      }
+      play("cluster.js", "http://127.0.0.1:" + port, Long.toString(cluster.node(3).handle().pid()));
+    }
+  }
+
+  /// Runs a script of `lab/interop/console`, which does what a user would.
+  private static void play(String script, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of("node", SCRIPTS.resolve(script).toString()));
+    command.addAll(List.of(arguments));
+    Tool.run(command).orFail();
   }
 
   /// Leaves the share group `mailing` with one dead letter.

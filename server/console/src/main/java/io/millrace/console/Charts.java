@@ -1,7 +1,6 @@
 package io.millrace.console;
 
 import io.millrace.client.Client;
-import io.millrace.client.cluster.Node;
 import io.millrace.client.error.ClientException;
 import io.millrace.connection.UnsupportedApiException;
 import io.millrace.connection.VersionedRequest;
@@ -36,9 +35,14 @@ final class Charts {
     int only = given.number("node", -1);
     List<DescribeHistoryResponse> responses = new ArrayList<>();
     List<String> problems = new ArrayList<>();
-    for (Node node : client.nodes()) {
+    for (Broker node : Broker.all(client)) {
+      if (only >= 0 && only != node.id()) {
+        continue;
+      }
       try {
-        if (only < 0 || only == node.id()) {
+        if (node.isDown()) {
+          problems.add("Broker " + node.id() + " is down, so its history is missing.");
+        } else {
           var response =
               (DescribeHistoryResponse)
                   client

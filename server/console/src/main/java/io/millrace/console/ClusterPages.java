@@ -1,7 +1,6 @@
 package io.millrace.console;
 
 import io.millrace.client.Client;
-import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
@@ -17,10 +16,11 @@ final class ClusterPages {
     for (TopicView topic : client.admin().topics().list()) {
       partitions.addAll(topic.partitions());
     }
-    for (Node node : client.nodes()) {
+    for (Broker node : Broker.all(client)) {
       lines.add(
           new JsonLine()
               .put("node", node.id())
+              .put("isDown", node.isDown())
               .put("address", node.endpoint().toString())
               .put("rack", node.rack())
               .put("leads", partitions.stream().filter(each -> each.leader() == node.id()).count())
@@ -41,6 +41,7 @@ final class ClusterPages {
           lines.add(
               new JsonLine()
                   .put("topic", topic.name())
+                  .put("isInternal", topic.isInternal())
                   .put("partition", i)
                   .put("leader", partition.leader())
                   .put("missing", missing.toString()));

@@ -13,6 +13,7 @@ import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +53,11 @@ final class Overview {
     List<TopicPartition> offline = new ArrayList<>();
     List<TopicPartition> lacking = new ArrayList<>();
     int count = 0;
-    for (var topic : cluster.topics()) {
+    // Only the first few partitions are named, and users care most for their own.
+    for (var topic :
+        cluster.topics().stream()
+            .sorted(Comparator.comparing(each -> each.isInternal()))
+            .toList()) {
       for (var partition : topic.partitions()) {
         TopicPartition name =
             new TopicPartition(ClusterOperations.name(topic), partition.partitionIndex());
@@ -99,9 +104,13 @@ final class Overview {
     BrokerMode mode = BrokerMode.in(broker.unknownTaggedFields(), BrokerMode.NORMAL);
     String state = broker.isFenced() ? "down" : mode == BrokerMode.NORMAL ? "serving" : mode.text();
     List<DescribeLogDirsResponse.DescribeLogDirsResult> directories = List.of();
+    boolean isRefused = false;
     try {
-      directories =
-          broker.isFenced() ? directories : cluster.logDirectories(address, TIMEOUT).results();
+      if (!broker.isFenced()) {
+        DescribeLogDirsResponse response = cluster.logDirectories(address, TIMEOUT);
+        directories = response.results();
+        isRefused = response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
+      }
     } catch (IOException e) {
       state = "not responding";
     }
@@ -123,6 +132,7 @@ final class Overview {
             .put("rack", broker.rack())
             .put("leads", leaders.getOrDefault(id, 0))
             .put("replicas", replicas.getOrDefault(id, 0))
+            .put("isRefused", isRefused)
             .put("disks", disks));
   }
 

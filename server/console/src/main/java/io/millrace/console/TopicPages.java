@@ -20,6 +20,9 @@ import java.util.Optional;
 
 /// Topics, their partitions and their settings.
 final class TopicPages {
+  /// Brokers that are down report nothing, and sizes need `DESCRIBE` on the cluster.
+  private static final long UNKNOWN = -1;
+
   private TopicPages() {}
 
   static void list(Client client, Lines lines) throws IOException {
@@ -34,7 +37,12 @@ final class TopicPages {
               .put("partitions", topic.partitions().size())
               .put("replicas", topic.partition(0).replicas().size())
               .put("records", Partitions.sum(topic, records))
-              .put("bytes", Partitions.sum(topic, sizes)));
+              .put("offline", topic.partitions().stream().filter(each -> each.leader() < 0).count())
+              .put(
+                  "bytes",
+                  Partitions.of(topic).stream().anyMatch(sizes::containsKey)
+                      ? Partitions.sum(topic, sizes)
+                      : UNKNOWN));
     }
   }
 
@@ -52,9 +60,9 @@ final class TopicPages {
               .put("leader", partition.leader())
               .put("replicas", partition.replicas().toString())
               .put("inSync", partition.inSync().toString())
-              .put("start", starts.getOrDefault(each, -1L))
-              .put("end", ends.getOrDefault(each, -1L))
-              .put("bytes", sizes.getOrDefault(each, 0L)));
+              .put("start", starts.getOrDefault(each, UNKNOWN))
+              .put("end", ends.getOrDefault(each, UNKNOWN))
+              .put("bytes", sizes.getOrDefault(each, UNKNOWN)));
     }
   }
 

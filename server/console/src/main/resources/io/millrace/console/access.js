@@ -44,7 +44,8 @@ export async function showAccess() {
   const load = async () => {
     users.replace(await all('users'));
     try {
-      rules.replace(await all('rules'));
+      const order = (line) => `${line.user} ${line.resource} ${line.operation}`;
+      rules.replace((await all('rules')).sort((a, b) => order(a).localeCompare(order(b))));
     } catch (failure) {
       obstacle.textContent = failure.message; // the broker may have no authorizer
     }
@@ -52,8 +53,8 @@ export async function showAccess() {
   const addRule = async (isAllowed) => {
     showCommand('acl', 'add', who.value, what.value, where.value, ...(isAllowed ? [] : ['--deny']));
     await change('add-rule', { user: who.value, operation: what.value, resource: where.value, isAllowed });
-    say('The ACL was added.');
     await load();
+    say('The ACL was added.');
   };
   main.replaceChildren(element('h1', {}, 'Access'), element('h2', {}, 'Users'), users.node,
     form(async () => {

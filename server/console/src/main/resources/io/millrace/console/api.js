@@ -53,7 +53,7 @@ export async function* lines(path, parameters = {}, body = undefined, signal = v
       signal.throwIfAborted();
       const line = JSON.parse(part);
       if (line.error) {
-        throw new Error(line.error);
+        throw new Error(line.error.includes('_AUTHORIZATION_FAILED') ? `Your ACLs do not allow this: ${line.error}` : line.error);
       }
       yield line;
     }

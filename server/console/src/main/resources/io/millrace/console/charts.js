@@ -24,6 +24,7 @@ export const LAG = [
 ];
 
 const COLORS = ['#2f81d6', '#e0791a', '#2a9d63', '#b35cd1', '#d9485f', '#14a3b3', '#a38f12', '#7d8590'];
+const DAY = '86400';
 const HEIGHT = 150;
 const MIN_POINTS = 30;
 const TICK_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 240, 360, 720].map((minutes) => minutes * 60);
@@ -64,6 +65,13 @@ function select(chart, found) {
   return { shown, leftOut: matching.length - shown.length };
 }
 
+/** Returns the indexes of the values without a neighbor, which a line would not show. */
+function isolated(plot, series) {
+  const values = plot.data[series];
+  const isGap = (index) => (values[index] ?? null) === null;
+  return [...values.keys()].filter((index) => !isGap(index) && isGap(index - 1) && isGap(index + 1));
+}
+
 function options(chart, shown, width) {
   const format = UNITS[chart.unit];
   const grid = { stroke: '#8883', width: 1 };
@@ -84,12 +92,13 @@ function options(chart, shown, width) {
       { ...axis, size: 60, space: 22, values: (plot, values) => values.map(format) },
     ],
     series: [
-      { label: 'Time', value: legend((time) => clock(time, { second: '2-digit' })) },
+      { label: 'Time', value: legend((time) => clock(time, seconds === DAY ? { weekday: 'short' } : { second: '2-digit' })) },
       ...shown.map(({ label }, index) => ({
         label,
         stroke: COLORS[index],
         fill: shown.length <= 2 ? `${COLORS[index]}1c` : undefined,
         width: 1.6,
+        points: { show: false, filter: isolated, size: 5, fill: COLORS[index] },
         value: legend(format),
       })),
     ],
@@ -127,12 +136,18 @@ function figure(chart) {
       plot.setData(data);
     }
   };
-  return { chart, draw, node: element('figure', { class: 'card' }, caption, area) };
+  const fail = (failure) => {
+    labels = undefined;
+    plot?.destroy();
+    plot = undefined;
+    area.replaceChildren(element('p', { class: 'quiet' }, failure.message));
+  };
+  return { chart, draw, fail, node: element('figure', { class: 'card' }, caption, area) };
 }
 
 /** Returns a section with charts that refresh themselves. */
 export function charts(title, wanted) {
-  const [rangeLabel, range] = choice('Range', [['900', '15 minutes'], ['3600', '1 hour'], ['86400', '24 hours']]);
+  const [rangeLabel, range] = choice('Range', [['900', '15 minutes'], ['3600', '1 hour'], [DAY, '24 hours']]);
   range.value = seconds;
   const note = element('p', { class: 'warning' });
   const figures = wanted.map(figure);
@@ -141,22 +156,24 @@ export function charts(title, wanted) {
     const queries = Map.groupBy(figures, ({ chart: { kind, subject = '', node = '' } }) =>
       JSON.stringify({ kind, subject, node, seconds }));
     const notes = await Promise.all([...queries].map(async ([query, group]) => {
-      const [Plot, found] = await Promise.all([loadLibrary(), all('chart', JSON.parse(query))]);
-      if (asked === seconds && note.isConnected) {
-        group.forEach((each) => each.draw(Plot, found));
+      try {
+        const [Plot, found] = await Promise.all([loadLibrary(), all('chart', JSON.parse(query))]);
+        if (asked === seconds && note.isConnected) {
+          group.forEach((each) => each.draw(Plot, found));
+        }
+        return found[0].note;
+      } catch (failure) {
+        group.forEach((each) => each.fail(failure));
+        return '';
       }
-      return found[0].note;
     }));
     note.textContent = [...new Set(notes)].join(' ').trim();
   };
-  const fail = (failure) => {
-    note.textContent = `The charts cannot be loaded: ${failure.message}`;
-  };
   range.addEventListener('change', () => {
     seconds = range.value;
-    load().catch(fail);
+    load();
   });
-  repeat(load, fail);
+  repeat(load, reportError);
   return element('section', {}, element('div', { class: 'row heading' }, element('h2', {}, title), rangeLabel),
-    element('div', { class: 'charts' }, ...figures.map((each) => each.node)), note);
+    note, element('div', { class: 'charts' }, ...figures.map((each) => each.node)));
 }

@@ -1,7 +1,7 @@
 // The entry point: shows the page that the URL fragment names.
 import { showAccess } from './access.js';
-import { cancelRequests } from './api.js';
-import { attempt, main, showCommand } from './dom.js';
+import { cancelRequests, pageSignal } from './api.js';
+import { attempt, element, main, say, showCommand } from './dom.js';
 import { showGroup } from './group.js';
 import { showGroups } from './groups.js';
 import { showNode } from './node.js';
@@ -25,24 +25,44 @@ function show() {
       link.removeAttribute('aria-current');
     }
   }
-  attempt(async () => {
-    const subject = decodeURIComponent(name);
-    document.title = `${subject || page} – Millrace`;
-    switch (page) {
-      case 'topics': return showTopics();
-      case 'topic': return showTopic(subject, tab);
-      case 'groups': return showGroups();
-      case 'queues': return showGroups(true);
-      case 'group': return showGroup(subject);
-      case 'schemas': return showSchemas();
-      case 'schema': return showSchema(subject);
-      case 'nodes': return showNodes();
-      case 'node': return showNode(subject);
-      case 'access': return showAccess();
-      case 'quotas': return showQuotas();
-      default: return showOverview();
-    }
-  });
+  say('');
+  main.replaceChildren();
+  main.ariaBusy = 'true';
+  const signal = pageSignal();
+  render(page, name, tab)
+    .catch((failure) => signal.aborted || showFailure(failure))
+    .finally(() => {
+      if (!signal.aborted) {
+        main.ariaBusy = null;
+      }
+    });
+}
+
+async function render(page, name, tab) {
+  const subject = decodeURIComponent(name);
+  document.title = `${subject || page} – Millrace`;
+  switch (page) {
+    case 'topics': return showTopics();
+    case 'topic': return showTopic(subject, tab);
+    case 'groups': return showGroups();
+    case 'queues': return showGroups(true);
+    case 'group': return showGroup(subject);
+    case 'schemas': return showSchemas();
+    case 'schema': return showSchema(subject);
+    case 'nodes': return showNodes();
+    case 'node': return showNode(subject);
+    case 'access': return showAccess();
+    case 'quotas': return showQuotas();
+    default: return showOverview();
+  }
+}
+
+/** Says at the top of a page why it is incomplete, since its empty tables would mislead. */
+function showFailure(failure) {
+  if (!main.querySelector('h1')) {
+    main.prepend(element('h1', {}, 'This page cannot be shown'));
+  }
+  main.querySelector('h1').after(element('p', { class: 'card alarm failure', role: 'alert' }, failure.message));
 }
 
 function start() {

@@ -3,6 +3,7 @@
 
 export const main = document.getElementById('main');
 export const MAX_ROWS = 500;
+const MAX_PHONE_COLUMNS = 4;
 
 export function element(tag, attributes = {}, ...children) {
   const node = document.createElement(tag);
@@ -43,6 +44,7 @@ function shellWord(word) {
 
 /** Runs the action of a button or form, and shows its error. */
 export async function attempt(work) {
+  const focused = document.activeElement;
   try {
     say('');
     await work();
@@ -51,9 +53,23 @@ export async function attempt(work) {
       say(failure.message, true);
     }
   }
+  restoreFocus(focused);
+}
+
+/** A button loses the keyboard focus when its action disables it for a while, or renders it again. */
+function restoreFocus(former) {
+  if (document.activeElement === document.body && former instanceof HTMLButtonElement) {
+    const name = (node) => node.ariaLabel ?? node.textContent;
+    const successor = former.isConnected ? former : [...main.querySelectorAll('button')].find((each) => name(each) === name(former));
+    successor?.focus({ preventScroll: true });
+  }
 }
 
 export const number = new Intl.NumberFormat();
+
+/** Formats a value for which the server sends -1 if it cannot find it out. */
+export const orUnknown = (value, format = number.format) =>
+  (value < 0 ? element('span', { class: 'none' }, 'unknown') : format(value));
 
 export function size(bytes) {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
@@ -67,11 +83,11 @@ export function table(caption, columns) {
   const head = element('tr', {}, ...columns.map(([title, , kind = '']) =>
     element('th', { scope: 'col', class: kind }, title || element('span', { class: 'unseen' }, 'Actions'))));
   const node = element('div', { class: 'scroll', tabindex: '0', role: 'region', 'aria-label': caption },
-    element('table', {}, element('thead', {}, head), body));
-  const row = (line) => element('tr', {}, ...columns.map(([, cell, kind = '']) => {
+    element('table', { class: columns.length > MAX_PHONE_COLUMNS && 'stacked' }, element('thead', {}, head), body));
+  const row = (line) => element('tr', {}, ...columns.map(([title, cell, kind = '']) => {
     const content = cell(line);
     return content instanceof Node && content.nodeName === 'TD'
-      ? content : element('td', { class: kind }, content);
+      ? content : element('td', { class: kind, 'data-title': title || undefined }, content);
   }));
   return {
     node,

@@ -1,7 +1,7 @@
 // The page of one group.
 import { all, change } from './api.js';
 import { LAG, charts } from './charts.js';
-import { attempt, element, field, form, main, number, say, showCommand, table } from './dom.js';
+import { attempt, element, field, form, main, number, orUnknown, say, showCommand, table } from './dom.js';
 import { deadLetters, queueLag } from './queue.js';
 
 export async function showGroup(group) {
@@ -11,8 +11,8 @@ export async function showGroup(group) {
     ['Topic', (line) => element('a', { href: `#/topic/${encodeURIComponent(line.topic)}` }, line.topic)],
     ['Partition', (line) => number.format(line.partition), 'number'],
     ['Committed offset', (line) => number.format(line.next), 'number'],
-    ['End offset', (line) => number.format(line.end), 'number'],
-    ['Lag', (line) => number.format(line.behind), 'number'],
+    ['End offset', (line) => orUnknown(line.end), 'number'],
+    ['Lag', (line) => orUnknown(line.behind), 'number'],
     ['Member', (line) => line.member || 'none'],
   ]);
   const [toLabel, to] = field('Reset offsets to', { value: 'end', list: 'positions', required: true, autocomplete: 'off' });

@@ -2,8 +2,13 @@
 import { all, change, repeat } from './api.js';
 import { badge, button, element, field, form, link, say, showCommand, table } from './dom.js';
 
-/** @param only the topic whose moves are shown; all topics if it is missing */
-export function moves(only) {
+const REFRESH_MS = 2000;
+
+/**
+ * @param onChange reloads what the page shows of replicas, when a move has started or ended
+ * @param only the topic whose moves are shown; all topics if it is missing
+ */
+export function moves(onChange, only) {
   const state = element('p', { class: 'quiet' });
   const list = table('Moves', [
     ['Topic', (line) => link('topic', line.topic)],
@@ -16,18 +21,29 @@ export function moves(only) {
       : '')],
   ]);
   list.node.hidden = true;
+  let previous;
   const load = async () => {
     const found = await all('moves');
     const shown = found.filter((line) => line.topic && (!only || line.topic === only));
     const balancer = found.find((line) => line.balancer);
-    list.replace(shown);
     list.node.hidden = !shown.length;
     state.textContent = (shown.length ? '' : 'No partition is moving. ')
-      + (balancer ? `The balancer is ${balancer.balancer}; planned moves: ${balancer.planned}. ${balancer.waiting ?? ''}` : '');
+      + (balancer ? `The balancer is ${balancer.balancer}; planned moves: ${balancer.planned}.` : '')
+      + (balancer?.waiting ? ` It waits: ${balancer.waiting}.` : '');
+    const current = JSON.stringify(shown);
+    if (current !== previous) {
+      const isFirst = previous === undefined;
+      previous = current;
+      list.replace(shown);
+      if (!isFirst) {
+        await onChange();
+      }
+    }
   };
   const move = async (name, index, brokers) => {
     showCommand('cluster', 'move', name, index, ...(brokers ? ['--to', brokers] : ['--cancel']));
     await change('move', { topic: name, partition: index, to: brokers });
+    previous = ''; // a short move may be over already
     await load();
     say(`The move of ${name}-${index} ${brokers ? 'has started' : 'was cancelled'}.`);
   };
@@ -37,7 +53,7 @@ export function moves(only) {
   topicLabel.hidden = Boolean(only);
   repeat(load, (failure) => {
     state.textContent = failure.message;
-  });
+  }, REFRESH_MS);
   return element('section', {}, element('h2', {}, 'Moves of partitions'), state, list.node,
     form(() => move(topic.value, partition.value, to.value), topicLabel, partitionLabel, toLabel, element('button', {}, 'Move')));
 }

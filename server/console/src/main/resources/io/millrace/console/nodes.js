@@ -1,12 +1,13 @@
 // The list of nodes.
 import { all } from './api.js';
-import { MAX_ROWS, element, main, number, showCommand, table } from './dom.js';
+import { MAX_ROWS, badge, element, main, number, showCommand, table } from './dom.js';
 import { moves } from './moves.js';
 
 export async function showNodes() {
   showCommand('cluster', 'status');
   const list = table('Nodes', [
-    ['Node', (line) => element('a', { href: `#/node/${line.node}` }, String(line.node)), 'number'],
+    ['Node', (line) => element('a', { href: `#/node/${line.node}` }, String(line.node))],
+    ['State', (line) => (line.isDown ? badge('down', 'alarm') : badge('up', 'good'))],
     ['Address', (line) => line.address],
     ['Rack', (line) => line.rack ?? ''],
     ['Leaders', (line) => number.format(line.leads), 'number'],
@@ -19,11 +20,15 @@ export async function showNodes() {
     ['Not in sync', (line) => line.missing.slice(1, -1)],
   ]);
   const verdict = element('p');
+  const load = async () => {
+    list.replace(await all('nodes'));
+    const found = (await all('lacking')).sort((a, b) => (b.leader < 0) - (a.leader < 0) || a.isInternal - b.isInternal);
+    lacking.replace(found.slice(0, MAX_ROWS));
+    lacking.node.hidden = !found.length;
+    verdict.textContent = found.length ? `Partitions: ${number.format(found.length)}.` : 'None.';
+  };
+  lacking.node.hidden = true;
   main.replaceChildren(element('h1', {}, 'Nodes'), list.node,
-    element('h2', {}, 'Offline and under-replicated partitions'), verdict, lacking.node, moves());
-  (await all('nodes')).forEach(list.add);
-  const found = await all('lacking');
-  found.slice(0, MAX_ROWS).forEach(lacking.add);
-  lacking.node.hidden = !found.length;
-  verdict.textContent = found.length ? `${number.format(found.length)} partitions` : 'None.';
+    element('h2', {}, 'Offline and under-replicated partitions'), verdict, lacking.node, moves(load));
+  await load();
 }

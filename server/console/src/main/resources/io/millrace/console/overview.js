@@ -29,7 +29,7 @@ export function showOverview() {
     ['Address', (line) => line.address + (line.rack ? ` (${line.rack})` : ''), 'nowrap'],
     ['Leaders', (line) => number.format(line.leads), 'number'],
     ['Replicas', (line) => number.format(line.replicas), 'number'],
-    ['Disks', (line) => element('div', {}, ...line.disks.map(disk)), 'nowrap'],
+    ['Disks', (line) => (line.disks.length ? element('div', {}, ...line.disks.map(disk)) : element('span', { class: 'none' }, 'unknown')), 'nowrap'],
   ]);
   main.replaceChildren(element('h1', {}, 'Overview'), attention, totals, brokers.node,
     charts('Traffic and lag', [
@@ -43,14 +43,16 @@ export function showOverview() {
     const cluster = found.find((line) => 'cluster' in line);
     const nodes = found.filter((line) => 'node' in line);
     const problems = found.filter((line) => line.attention).sort((a, b) => b.isUrgent - a.isUrgent);
+    const disks = nodes.flatMap((line) => line.disks);
     update(attention, problems.length
       ? problems.map((line) => item(line.isUrgent ? 'alarm' : 'warning', element('a', { href: line.link }, line.attention)))
-      : [item('good', 'Nothing needs attention.')]);
+      : [item('good', nodes.some((line) => line.isRefused)
+        ? 'Nothing that your ACLs let you see needs attention.' : 'Nothing needs attention.')]);
     update(totals, [
       ['Brokers serving', `${nodes.filter((line) => line.state === 'serving').length} of ${nodes.length}`],
       ['Topics', number.format(cluster.topics)],
       ['Partitions', number.format(cluster.partitions)],
-      ['Stored', size(nodes.flatMap((line) => line.disks).reduce((sum, each) => sum + each.stored, 0))],
+      ['Stored', disks.length ? size(disks.reduce((sum, each) => sum + each.stored, 0)) : 'unknown'],
     ].map(([name, value]) => element('div', { class: 'card' }, element('dt', {}, name), element('dd', {}, value))));
     if (!brokers.node.querySelector('a:focus')) {
       brokers.replace(nodes);

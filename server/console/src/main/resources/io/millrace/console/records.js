@@ -55,6 +55,7 @@ export function showRecords(topic, section) {
       { 'aria-label': `Edit a copy of the record at ${line.partition}@${line.offset}` })],
   ]);
   list.node.classList.add('records');
+  list.node.firstChild.classList.remove('stacked');
 
   let reading = new AbortController();
   /** The selection, the cursors of the pages up to the one shown, and the cursor of the next. */

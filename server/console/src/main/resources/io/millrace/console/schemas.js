@@ -25,7 +25,7 @@ export async function showSchemas() {
     list.replace(found.slice(0, MAX_ROWS));
     more.textContent = found.length > MAX_ROWS
       ? `${number.format(found.length - MAX_ROWS)} more subjects match.`
-      : found.length ? '' : 'There is no such subject.';
+      : found.length ? '' : subjects.length ? 'There is no such subject.' : 'There are no subjects.';
   };
   find.addEventListener('input', show);
   show();
@@ -40,6 +40,17 @@ async function differences(older, newer) {
   });
 }
 
+/** Returns the format that a text is evidently in, if any. */
+function formatOf(text) {
+  if (/^\s*(syntax|edition|package|import|message)\b/m.test(text)) {
+    return 'PROTOBUF';
+  }
+  if (/"type"\s*:\s*"record"/.test(text)) {
+    return 'AVRO';
+  }
+  return /"\$schema"|"type"\s*:\s*"object"/.test(text) ? 'JSON' : undefined;
+}
+
 /** The form that checks and adds a version. It starts with the latest one, if there is one. */
 function editor(subject, latest) {
   const [textLabel, text] = field('Schema', { rows: 12, required: true, spellcheck: 'false' }, 'full');
@@ -50,6 +61,13 @@ function editor(subject, latest) {
   text.value = latest?.text ?? '';
   type.value = latest?.type ?? 'AVRO';
   references.value = latest?.references.length ? JSON.stringify(latest.references) : '';
+  let isChosen = Boolean(latest);
+  type.addEventListener('change', () => {
+    isChosen = true;
+  });
+  text.addEventListener('input', () => {
+    type.value = (!isChosen && formatOf(text.value)) || type.value;
+  });
   const post = (path) => {
     problems.replaceChildren();
     return change(path, { subject },

@@ -16,10 +16,11 @@ export async function showSession(restart) {
     if (user) {
       session.replaceChildren(user);
     }
+    // The session holds for the console alone: /metrics would ask for the password again.
+    document.getElementById('metrics').hidden = isSignedIn;
     if (isSignedIn) {
       session.append(button('Sign out', async () => {
         await change('sign-out');
-        main.replaceChildren();
         restart();
       }));
     }
@@ -37,12 +38,19 @@ export function showSignIn(restart) {
   say('');
   const [userLabel, user] = field('User', { required: true, autocomplete: 'username', autocapitalize: 'none' });
   const [passwordLabel, password] = field('Password', { type: 'password', required: true, autocomplete: 'current-password' });
+  const refusal = element('p', { class: 'alarm', role: 'alert' });
+  main.ariaBusy = null;
   main.replaceChildren(element('div', { class: 'card sign-in' }, element('h1', {}, 'Sign in'),
     element('p', { class: 'quiet' }, 'Sign in as a user of the cluster. Its ACLs decide what you can see and do.'),
     form(async () => {
-      await change('sign-in', {}, `${user.value}\n${password.value}`);
-      main.replaceChildren();
-      restart();
-    }, userLabel, passwordLabel, element('button', {}, 'Sign in'))));
+      refusal.textContent = '';
+      try {
+        await change('sign-in', {}, `${user.value}\n${password.value}`);
+        restart();
+      } catch (failure) {
+        refusal.textContent = failure.message;
+        password.select();
+      }
+    }, userLabel, passwordLabel, element('button', {}, 'Sign in')), refusal));
   user.focus();
 }

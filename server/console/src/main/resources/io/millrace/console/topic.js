@@ -1,7 +1,7 @@
 // The page of one topic.
 import { all, change } from './api.js';
 import { OF_TOPIC, charts } from './charts.js';
-import { button, element, field, form, main, number, say, showCommand, size, table } from './dom.js';
+import { button, element, field, form, main, number, orUnknown, say, showCommand, size, table } from './dom.js';
 import { moves } from './moves.js';
 import { showRecords } from './records.js';
 import { showSettings } from './settings.js';
@@ -48,7 +48,6 @@ export async function showTopic(topic, tab) {
     case 'charts':
       return section.append(charts('Traffic', OF_TOPIC.map((chart) => ({ ...chart, subject: topic }))));
     case 'partitions':
-      main.append(moves(topic));
       return showPartitions(topic, section);
     case 'settings':
       showWork(topic, main.appendChild(element('section')));
@@ -73,10 +72,11 @@ async function showPartitions(topic, section) {
     ['Leader', (line) => (line.leader < 0 ? 'none' : String(line.leader)), 'number'],
     ['Replicas', (line) => line.replicas.slice(1, -1)],
     ['In sync', (line) => line.inSync.slice(1, -1)],
-    ['First offset', (line) => number.format(line.start), 'number'],
-    ['End offset', (line) => number.format(line.end), 'number'],
-    ['Size on disk', (line) => size(line.bytes), 'number'],
+    ['First offset', (line) => orUnknown(line.start), 'number'],
+    ['End offset', (line) => orUnknown(line.end), 'number'],
+    ['Size on disk', (line) => orUnknown(line.bytes, size), 'number'],
   ]);
-  section.replaceChildren(element('h2', {}, 'Partitions'), list.node);
-  (await all('partitions', { topic })).forEach(list.add);
+  const load = async () => list.replace(await all('partitions', { topic }));
+  section.replaceChildren(element('h2', {}, 'Partitions'), list.node, moves(load, topic));
+  await load();
 }

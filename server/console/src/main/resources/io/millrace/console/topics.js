@@ -1,6 +1,6 @@
 // The list of topics.
 import { all, change } from './api.js';
-import { MAX_ROWS, element, field, form, main, number, showCommand, size, table } from './dom.js';
+import { MAX_ROWS, element, field, form, main, number, orUnknown, showCommand, size, table } from './dom.js';
 
 export async function showTopics() {
   showCommand('topic', 'list', '--sizes');
@@ -10,8 +10,8 @@ export async function showTopics() {
     ['Topic', (line) => element('a', { href: `#/topic/${encodeURIComponent(line.topic)}` }, line.topic)],
     ['Partitions', (line) => number.format(line.partitions), 'number'],
     ['Replicas', (line) => number.format(line.replicas), 'number'],
-    ['Records', (line) => number.format(line.records), 'number'],
-    ['Size on disk', (line) => size(line.bytes), 'number'],
+    ['Records', (line) => (line.offline ? 'at least ' : '') + number.format(line.records), 'number'],
+    ['Size on disk', (line) => orUnknown(line.bytes, size), 'number'],
   ]);
   const more = element('p', { class: 'quiet' });
   const [nameLabel, name] = field('New topic', { required: true, autocomplete: 'off' });
@@ -33,7 +33,7 @@ export async function showTopics() {
     found.slice(0, MAX_ROWS).forEach(list.add);
     more.textContent = found.length > MAX_ROWS
       ? `${number.format(found.length - MAX_ROWS)} more topics match.`
-      : found.length ? '' : 'There is no such topic.';
+      : found.length ? '' : text ? 'There is no such topic.' : 'There are no topics.';
   };
   find.addEventListener('input', show);
   internal.addEventListener('change', show);

@@ -1,0 +1,31 @@
+package io.millrace.console;
+
+import io.millrace.client.Client;
+import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.host.Net;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A registered broker, which may be down.
+record Broker(int id, Net.Endpoint endpoint, @Nullable String rack, boolean isDown) {
+  static List<Broker> all(Client client) {
+    try {
+      return new ClusterOperations(client.cluster())
+          .cluster().brokers().stream()
+              .map(
+                  each ->
+                      new Broker(
+                          each.brokerId(),
+                          new Net.Endpoint(each.host(), each.port()),
+                          each.rack(),
+                          each.isFenced()))
+              .toList();
+    } catch (IOException e) {
+      // Kafka before 4.0 cannot list brokers that are down. The metadata has the others.
+      return client.nodes().stream()
+          .map(each -> new Broker(each.id(), each.endpoint(), each.rack(), false))
+          .toList();
+    }
+  }
+}
