@@ -16,10 +16,10 @@ function browserPath() {
 
 export const browser = await chromium.launch({
   executablePath: browserPath(),
-  args: ['--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
+  args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
 });
 // The certificate of the tests is signed by their own CA.
-export const page = await browser.newPage({ ignoreHTTPSErrors: true });
+export const page = await browser.newPage({ ignoreHTTPSErrors: true, locale: 'en-US' });
 export const errors = [];
 export const questions = [];
 page.on('pageerror', (error) => errors.push(error.message));

@@ -270,13 +270,13 @@ await page.getByRole('heading', { name: 'Topics' }).waitFor();
 await page.getByRole('link', { name: 'orders' }).waitFor();
 assert.equal(await page.getByRole('link', { name: 'notes' }).count(), 0);
 
-// The broker has sampled the records of this script by now, or will within ten seconds.
+// The charts come last, because the broker takes a sample only every ten seconds.
 await page.goto(`${address}/#/overview`);
 const busiest = page.getByRole('figure').filter({ hasText: 'Busiest topics' });
 for (const range of ['1 hour', '24 hours']) {
   await select('Range', range);
   await busiest.getByText(range === '1 hour' ? /^\d\d:\d\d:\d0$/ : /^\p{L}+,? \d\d:\d[05]$/u).waitFor();
-  await busiest.getByText('payments').waitFor();
+  await busiest.getByText('orders').waitFor();
 }
 
 // Nothing is wider than a phone.

@@ -7,7 +7,10 @@ import io.millrace.bench.peer.Repository;
 import io.millrace.client.Client;
 import io.millrace.nodes.FreePorts;
 import io.millrace.nodes.LocalCluster;
+import io.millrace.nodes.NodeAddress;
+import io.millrace.nodes.NodeLog;
 import io.millrace.nodes.NodeProcess;
+import io.millrace.nodes.NodeProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -18,6 +21,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -117,16 +121,24 @@ final class ConsoleTest {
   @Test
   @Tag("nightly")
   void aPartitionMovesAndAFailedBrokerNeedsAttention(@TempDir Path folder) throws Exception {
-    // The nodes share a port, each at a loopback address of its own.
-    int port = FreePorts.next();
-    Map<String, String> settings = Map.of("http.listeners", "http://127.0.0.{id}:" + port);
-    try (LocalCluster cluster =
-        BrokerProcessExtension.kind().createCluster(Repository.find(), folder, settings)) {
+    List<NodeAddress> addresses = NodeAddress.free(3);
+    List<NodeProcess> nodes = new ArrayList<>();
+    List<String> consoles = new ArrayList<>();
+    for (NodeAddress address : addresses) {
+      consoles.add("http://127.0.0.1:" + FreePorts.next());
+      Map<String, String> settings = new TreeMap<>(address.settings(addresses));
+      settings.put("http.listeners", consoles.getLast());
+      Path own = Files.createDirectories(folder.resolve("node-" + address.id()));
+      NodeProgram program =
+          NodeProgram.millrace(Repository.find().launcher(), own.resolve("data"), settings);
+      nodes.add(new NodeProcess(address, program, own, new NodeLog(own.resolve("server.log"))));
+    }
+    try (LocalCluster cluster = new LocalCluster(nodes)) {
       cluster.start();
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
         admin.createTopics(List.of(new NewTopic("single", Map.of(0, List.of(2))))).all().get();
       }
-      play("cluster.js", "http://127.0.0.1:" + port, Long.toString(cluster.node(3).handle().pid()));
+      play("cluster.js", consoles.getFirst(), Long.toString(cluster.node(3).handle().pid()));
     }
   }
 

@@ -2,7 +2,9 @@
 import { all, change, repeat } from './api.js';
 import { badge, button, element, field, form, link, say, showCommand, table } from './dom.js';
 
-const REFRESH_MS = 2000;
+const TICK_MS = 2000;
+/** The plan is work for the controller, so it is asked for less often while nothing moves. */
+const IDLE_TICKS = 5;
 
 /**
  * @param onChange reloads what the page shows of replicas, when a move has started or ended
@@ -22,10 +24,13 @@ export function moves(onChange, only) {
   ]);
   list.node.hidden = true;
   let previous;
+  let isMoving = false;
+  let ticks = 0;
   const load = async () => {
     const found = await all('moves');
     const shown = found.filter((line) => line.topic && (!only || line.topic === only));
     const balancer = found.find((line) => line.balancer);
+    isMoving = shown.some((line) => line.isRunning);
     list.node.hidden = !shown.length;
     state.textContent = (shown.length ? '' : 'No partition is moving. ')
       + (balancer ? `The balancer is ${balancer.balancer}; planned moves: ${balancer.planned}.` : '')
@@ -51,9 +56,9 @@ export function moves(onChange, only) {
   const [partitionLabel, partition] = field('Partition', { type: 'number', min: 0, required: true });
   const [toLabel, to] = field('To brokers, the leader first', { required: true, pattern: '.*\\d.*', placeholder: '1,2,3', autocomplete: 'off' });
   topicLabel.hidden = Boolean(only);
-  repeat(load, (failure) => {
+  repeat(async () => (ticks++ % IDLE_TICKS === 0 || isMoving) && load(), (failure) => {
     state.textContent = failure.message;
-  }, REFRESH_MS);
+  }, TICK_MS);
   return element('section', {}, element('h2', {}, 'Moves of partitions'), state, list.node,
     form(() => move(topic.value, partition.value, to.value), topicLabel, partitionLabel, toLabel, element('button', {}, 'Move')));
 }

@@ -49,6 +49,7 @@ export function showSignIn(restart) {
         restart();
       } catch (failure) {
         refusal.textContent = failure.message;
+        password.focus();
         password.select();
       }
     }, userLabel, passwordLabel, element('button', {}, 'Sign in')), refusal));
