@@ -54,6 +54,9 @@ final class JsonSchemaTest {
       {'type':'object','properties':{'a':{'type':'string'}}} | {'type':'object'}
       {'additionalProperties':false} | {'additionalProperties':false,'properties':{'a':{'type':'string'}}}
       {'type':'object','additionalProperties':false} | {'type':'object'}
+      {'type':'string','if':{'minLength':2},'then':{'pattern':'a'}} | {'type':'string','if':{'minLength':2},'then':{'type':'string'}}
+      {'maximum':9,'if':{'minimum':5},'else':{'multipleOf':2}} | {'maximum':9,'if':{'minimum':5},'else':{'maximum':9}}
+      {'$schema':'https://json-schema.org/draft/2020-12/schema','enum':[]} | {'enum':['a']}
       {'$ref':'count.json'} | {'type':'integer'}
       {'properties':{'n':{'$ref':'#'},'v':{'type':'integer'}}} | {'properties':{'n':{'$ref':'#'},'v':{'type':'number'}}}
       """)
@@ -61,6 +64,19 @@ final class JsonSchemaTest {
     assertThat(parse(wide).problemsReading(parse(narrow), false)).isEmpty();
     assertThat(parse(narrow).problemsReading(parse(narrow), false)).isEmpty();
     assertThat(parse(narrow).problemsReading(parse(wide), false)).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void changingAPropertyOfABranchIsIncompatible(boolean isLenient) throws SchemaException {
+    String text =
+        "{'$schema':'https://json-schema.org/draft/2020-12/schema','unevaluatedProperties':false,"
+            + "'if':{'required':['a']},'then':{'properties':{'a':{'type':'TYPE'}}}}";
+    ParsedSchema writer = parse(text.replace("TYPE", "string"));
+    assertThat(parse(text.replace("TYPE", "integer")).problemsReading(writer, isLenient))
+        .singleElement()
+        .asString()
+        .contains("TYPE_CHANGED");
   }
 
   @Test

@@ -15,6 +15,7 @@ final class JsonCompatibility implements KeywordRules.Comparison {
   private static final List<String> UNIONS = List.of("anyOf", "oneOf");
 
   private final KeywordRules keywords;
+  private final JsonCompatibility strict;
 
   /// The targets of references that were compared. One in progress is assumed to be compatible,
   /// which ends the recursion of recursive schemas.
@@ -25,6 +26,7 @@ final class JsonCompatibility implements KeywordRules.Comparison {
 
   private JsonCompatibility(boolean isLenient) {
     keywords = new KeywordRules(this, isLenient);
+    strict = isLenient ? new JsonCompatibility(false) : this;
   }
 
   static List<Incompatibility> problems(Subschema reader, Subschema writer, boolean isLenient)
@@ -54,6 +56,11 @@ final class JsonCompatibility implements KeywordRules.Comparison {
       ofReader.put(written.json(), problems);
     }
     return problems;
+  }
+
+  @Override
+  public KeywordRules.Comparison strict() {
+    return strict;
   }
 
   /// The target of a reference. If keywords beside it count, both become an `allOf`.

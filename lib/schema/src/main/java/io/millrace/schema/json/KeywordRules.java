@@ -19,6 +19,10 @@ final class KeywordRules {
   /// The keywords whose effect is not worked out, so the reader may only drop them.
   private static final List<String> OPAQUE = List.of("if", "$dynamicRef", "$recursiveRef");
 
+  /// The keywords whose effect depends on the outcome of an `if`.
+  private static final List<String> CONDITIONAL =
+      List.of("if", "then", "else", "unevaluatedProperties", "unevaluatedItems");
+
   private final Comparison nested;
   private final boolean isLenient;
 
@@ -26,6 +30,9 @@ final class KeywordRules {
   interface Comparison {
     List<Incompatibility> compare(Subschema reader, Subschema writer, String place)
         throws SchemaException;
+
+    /// Returns a comparison that is not lenient.
+    Comparison strict();
   }
 
   /// @param isLenient whether data is assumed to have only the properties that its schema declares
@@ -68,10 +75,23 @@ final class KeywordRules {
     }
     OPAQUE.forEach(pair::requireSame);
     if (reader.has("if") && reader.get("if").equals(writer.get("if"))) {
-      pair.compare(reader.child("then"), writer.child("then"), " (then)");
-      pair.compare(reader.child("else"), writer.child("else"), " (else)");
+      branch(pair, "then");
+      branch(pair, "else");
     }
     return pair.problems();
+  }
+
+  /// Compares a branch of an `if`. The writer's data matches the keywords beside the `if` too, so
+  /// the reader's branch may require what they already guarantee.
+  private void branch(SchemaPair pair, String keyword) throws SchemaException {
+    Subschema read = pair.reader().child(keyword);
+    String place = pair.place() + " (" + keyword + ")";
+    List<Incompatibility> problems = nested.compare(read, pair.writer().child(keyword), place);
+    Subschema beside = pair.writer().with(json -> json.remove(CONDITIONAL));
+    // Strict, because the writer's branch may declare properties that the other keywords lack.
+    if (!problems.isEmpty() && !nested.strict().compare(read, beside, place).isEmpty()) {
+      pair.problems().addAll(problems);
+    }
   }
 
   /// The declared type, or the one that all allowed values have; empty if there is none.

@@ -115,7 +115,9 @@ record Subschema(Documents documents, SpecificationVersion draft, URI base, Json
   }
 
   boolean allowsNothing() {
-    return json.equals(BooleanNode.FALSE) || (has("not") && child("not").allowsEverything());
+    return json.equals(BooleanNode.FALSE)
+        || (has("enum") && get("enum").isEmpty())
+        || (has("not") && child("not").allowsEverything());
   }
 
   boolean allowsEverything() {
