@@ -97,6 +97,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For Confluent's registry client, which Maven Central has only inside this jar. It comes last,
+         since it also holds older copies of Kafka's compression libraries. -->
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-sql-avro-confluent-registry</artifactId>
+      <version>2.3.0</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -116,7 +130,7 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>test</includeScope>
               <includeTypes>jar</includeTypes>
-              <excludeGroupIds>io.millrace</excludeGroupIds>
+              <excludeGroupIds>io.millrace,org.apache.flink</excludeGroupIds>
             </configuration>
           </execution>
           <!-- A client from before KIP-890, for a process of its own. -->

@@ -113,10 +113,10 @@ record KafkaClients(String bootstrap) {
   }
 
   /// All records from the positions of the consumer to the present ends of its partitions.
-  static List<ConsumerRecord<String, String>> readToEnd(
-      KafkaConsumer<String, String> consumer, Collection<TopicPartition> partitions) {
+  static <V> List<ConsumerRecord<String, V>> readToEnd(
+      KafkaConsumer<String, V> consumer, Collection<TopicPartition> partitions) {
     Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-    var records = new ArrayList<ConsumerRecord<String, String>>();
+    var records = new ArrayList<ConsumerRecord<String, V>>();
     long deadlineNs = System.nanoTime() + READ_LIMIT.toNanos();
     while (ends.entrySet().stream()
         .anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {

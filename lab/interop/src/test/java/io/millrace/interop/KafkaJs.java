@@ -15,12 +15,17 @@ final class KafkaJs {
 
   /// Installs a program into a folder of its own, and returns its path.
   static Path install(String program) throws Exception {
+    return install("kafkajs", program);
+  }
+
+  /// The same for a program in another folder of `lab/interop`, with that folder's lock file.
+  static Path install(String source, String program) throws Exception {
     Path interop = Repository.find().root().resolve("lab/interop");
     Path folder = interop.resolve("target/kafkajs").resolve(program.replace(".js", ""));
     Files.createDirectories(folder);
     for (String file : List.of("package.json", "package-lock.json", program)) {
       Files.copy(
-          interop.resolve("kafkajs").resolve(file),
+          interop.resolve(source).resolve(file),
           folder.resolve(file),
           StandardCopyOption.REPLACE_EXISTING);
     }
@@ -32,6 +37,7 @@ final class KafkaJs {
                   "--prefix",
                   folder.toString(),
                   "--ignore-scripts",
+                  "--prefer-offline",
                   "--no-audit",
                   "--no-fund"))
           .orFail();

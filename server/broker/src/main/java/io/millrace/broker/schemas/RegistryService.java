@@ -151,7 +151,8 @@ public final class RegistryService {
       } catch (IOException e) {
         if (clock.isPast(deadline)) {
           throw RegistryError.UNAVAILABLE.because(
-              "The schema registry is not available: " + e.getMessage() + ".");
+              "The schema registry is not available: %s. It needs a leader of the topic %s. Check that a majority of the nodes is up, and try again."
+                  .formatted(e.getMessage(), topic.name()));
         }
         notices.log("retry", "A call of the schema registry is retried: " + e.getMessage());
         clock.sleep(RETRY_PAUSE);
