@@ -322,7 +322,7 @@ final class EarlierVersionTest {
   }
 
   /// The settings of a node that is a quorum of its own.
-  private static List<String> quorum(String listeners) throws IOException {
+  static List<String> quorum(String listeners) throws IOException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();

@@ -2,6 +2,7 @@ package io.millrace.broker.schemas;
 
 import io.millrace.broker.access.Permissions;
 import io.millrace.broker.api.LatestMetadata;
+import io.millrace.broker.membership.SupportedFeatures;
 import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.Notices;
@@ -11,7 +12,9 @@ import io.millrace.host.Deadline;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
 import io.millrace.http.Target;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.SchemaSettings;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -151,7 +154,7 @@ public final class RegistryService {
       } catch (IOException e) {
         if (clock.isPast(deadline)) {
           throw RegistryError.UNAVAILABLE.because(
-              "The schema registry is not available: %s. It needs a leader of the topic %s. Check that a majority of the nodes is up, and try again."
+              "The schema registry is not available: %s. It needs a leader of the topic %s, and a majority of the controllers. Try again later."
                   .formatted(e.getMessage(), topic.name()));
         }
         notices.log("retry", "A call of the schema registry is retried: " + e.getMessage());
@@ -172,6 +175,7 @@ public final class RegistryService {
 
   private HttpReply change(RegistryApi.Request request, Deadline deadline)
       throws IOException, InterruptedException {
+    requireUpgradedBrokers();
     if (!broker.topics.ensureRegistry(topic.name())) {
       throw new IOException(
           "its topic " + topic.name() + " cannot be created yet. The node's log says why");
@@ -193,6 +197,17 @@ public final class RegistryService {
       throw e;
     } finally {
       replica.expire();
+    }
+  }
+
+  /// The controller does not create the topic during a rolling upgrade, which outlasts any retry.
+  private void requireUpgradedBrokers() {
+    ClusterImage image = broker.metadata.committed();
+    Optional<Integer> older = SupportedFeatures.brokerWithout(SchemaSettings.FEATURE, image);
+    if (older.isPresent() && topic.find(image).isEmpty()) {
+      throw RegistryError.UNAVAILABLE.because(
+          "The schema registry takes no changes yet: node %d runs an older version. Upgrade it first, or unregister it."
+              .formatted(older.get()));
     }
   }
 
