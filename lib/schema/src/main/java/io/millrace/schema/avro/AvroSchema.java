@@ -1,5 +1,6 @@
 package io.millrace.schema.avro;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.schema.model.Incompatibility;
 import io.millrace.schema.model.Json;
@@ -50,6 +51,9 @@ public final class AvroSchema implements ParsedSchema, RecordType {
           isNew ? new Schema.Parser(NameValidator.STRICT_VALIDATOR).addTypes(referenced) : lenient;
       return new AvroSchema(parser.parse(source.text()), referenced);
     } catch (RuntimeException | StackOverflowError e) {
+      if (e.getCause() instanceof JsonProcessingException) {
+        var unused = Json.parse(source.text()); // says where, without Jackson's class names
+      }
       // Avro has no single exception for a bad schema.
       throw new SchemaException(Json.excerpt(String.valueOf(e.getMessage())), e);
     }

@@ -9,6 +9,7 @@ import io.millrace.schema.model.SchemaSource;
 import io.millrace.schema.model.SchemaType;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.apache.avro.Schema;
 import org.junit.jupiter.api.Test;
@@ -161,5 +162,14 @@ final class AvroTest {
         assertThat(e).as("seed %d", seed).isInstanceOf(SchemaException.class);
       }
     }
+  }
+
+  @Test
+  void textThatIsNoJsonIsRefusedInPlainWords() {
+    assertThatThrownBy(
+            () -> AvroSchema.parse(new SchemaSource(SchemaType.AVRO, "{nope", List.of()), true))
+        .isInstanceOf(SchemaException.class)
+        .hasMessageContaining("JSON")
+        .hasMessageNotContaining("fasterxml");
   }
 }
