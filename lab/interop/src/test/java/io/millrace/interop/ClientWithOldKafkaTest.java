@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.Client;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Millrace's own client with Apache Kafka 3.9.
+@Tag("nightly")
 final class ClientWithOldKafkaTest extends ClientContract {
   @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.oldKafka();
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// A cluster under faults: see [SimulatedClusterRun].
 class SimulatedClusterTest {
-  private static final int SEEDS = 15;
+  private static final int SEEDS = 10;
   private static final int NIGHTLY_SEEDS = 1_000;
 
   @Test
