@@ -23,33 +23,42 @@ public interface Host {
     return Http.NONE;
   }
 
+  default Stores stores() {
+    return Stores.NONE;
+  }
+
   /// This host with another clock.
   default Host with(Clock other) {
-    return new Doors(other, entropy(), tasks(), disk(), net(), http());
+    return new Doors(other, entropy(), tasks(), disk(), net(), http(), stores());
   }
 
   /// This host with other random numbers.
   default Host with(Entropy other) {
-    return new Doors(clock(), other, tasks(), disk(), net(), http());
+    return new Doors(clock(), other, tasks(), disk(), net(), http(), stores());
   }
 
   /// This host with other tasks.
   default Host with(Tasks other) {
-    return new Doors(clock(), entropy(), other, disk(), net(), http());
+    return new Doors(clock(), entropy(), other, disk(), net(), http(), stores());
   }
 
   /// This host with another disk.
   default Host with(Disk other) {
-    return new Doors(clock(), entropy(), tasks(), other, net(), http());
+    return new Doors(clock(), entropy(), tasks(), other, net(), http(), stores());
   }
 
   /// This host with another network.
   default Host with(Net other) {
-    return new Doors(clock(), entropy(), tasks(), disk(), other, http());
+    return new Doors(clock(), entropy(), tasks(), disk(), other, http(), stores());
   }
 
   /// This host with another HTTP client.
   default Host withHttp(Http other) {
-    return new Doors(clock(), entropy(), tasks(), disk(), net(), other);
+    return new Doors(clock(), entropy(), tasks(), disk(), net(), other, stores());
+  }
+
+  /// This host with other object stores.
+  default Host withStores(Stores other) {
+    return new Doors(clock(), entropy(), tasks(), disk(), net(), http(), other);
   }
 }

@@ -1,0 +1,37 @@
+package io.millrace.host;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// An object store, such as a bucket of S3. Keys are relative to the store's address, and consist
+/// of letters, digits and `-_./`. Safe for use by several tasks at once.
+///
+/// Every call makes one attempt, and ends within a timeout. A call that failed may still take
+/// effect, even later. The message of an exception is one line for the operator.
+public interface Store extends Closeable {
+  /// Stores the remaining bytes of `content` whole or not at all, without moving its position.
+  void put(String key, ByteBuffer content) throws IOException, InterruptedException;
+
+  /// Reads `length` bytes, or fewer if the object ends before.
+  ///
+  /// @throws java.nio.file.NoSuchFileException if there is no such key
+  ByteBuffer get(String key, long position, int length) throws IOException, InterruptedException;
+
+  /// Lists some of the keys that begin with `prefix`, in no particular order.
+  ///
+  /// @param token that of the previous page; empty for the first
+  Page list(String prefix, String token) throws IOException, InterruptedException;
+
+  /// Deletes up to 1,000 keys. Missing ones are ignored.
+  void delete(List<String> keys) throws IOException, InterruptedException;
+
+  /// A key, and the size of its object.
+  record Entry(String key, long bytes) {}
+
+  /// A part of a listing, which may be short or empty.
+  ///
+  /// @param nextToken empty after the last page
+  record Page(List<Entry> entries, String nextToken) {}
+}
