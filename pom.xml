@@ -34,6 +34,7 @@
     <module>server/replication</module>
     <module>server/coordinator</module>
     <module>server/queue</module>
+    <module>server/tiering</module>
     <module>server/http</module>
     <module>server/registry</module>
     <module>lab/checker</module>
@@ -181,6 +182,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-queue</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-tiering</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -105,6 +105,8 @@
                 <argument>io.millrace.generator.Generator</argument>
                 <argument>--schemas</argument>
                 <argument>${project.build.directory}/kafka/schemas/${kafka.version}/common/metadata</argument>
+                <argument>--schemas</argument>
+                <argument>${project.basedir}/src/main/schemas</argument>
                 <argument>--package</argument>
                 <argument>io.millrace.metadata.record</argument>
                 <argument>--out</argument>

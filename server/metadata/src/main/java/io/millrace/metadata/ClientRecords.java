@@ -9,7 +9,6 @@ import io.millrace.metadata.record.RemoveDelegationTokenRecord;
 import io.millrace.metadata.record.RemoveUserScramCredentialRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// The records for users, delegation tokens, ACLs and quotas. Nodes of the first version do not
@@ -26,24 +25,9 @@ public final class ClientRecords {
   /// @param self the node that is about to write them
   public static Optional<Integer> unsupportingNode(
       List<MetadataRecord> records, ClusterImage image, int self) {
-    if (records.stream().noneMatch(ClientRecords::isClientRecord)) {
-      return Optional.empty();
-    }
-    for (Broker broker : image.brokers().values()) {
-      if (broker.id() != self && isOlder(broker.features())) {
-        return Optional.of(broker.id());
-      }
-    }
-    for (RegisteredController controller : image.controllers().values()) {
-      if (controller.id() != self && isOlder(controller.features())) {
-        return Optional.of(controller.id());
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static boolean isOlder(Map<String, FeatureRange> features) {
-    return !features.isEmpty() && !features.containsKey(FEATURE);
+    return records.stream().anyMatch(ClientRecords::isClientRecord)
+        ? image.nodes().firstWithout(FEATURE, self)
+        : Optional.empty();
   }
 
   private static boolean isClientRecord(MetadataRecord record) {

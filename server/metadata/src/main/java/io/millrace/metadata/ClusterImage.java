@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.TopicPartition;
@@ -23,7 +24,8 @@ public record ClusterImage(
     Settings settings,
     Features features,
     ProducerIds producerIds,
-    Clients clients) {
+    Clients clients,
+    Archive archive) {
 
   /// The image before the first record.
   public static final ClusterImage EMPTY =
@@ -34,7 +36,8 @@ public record ClusterImage(
           Settings.NONE,
           Features.NONE,
           ProducerIds.NONE,
-          Clients.NONE);
+          Clients.NONE,
+          Archive.NONE);
 
   /// The image of a snapshot, whose records cover everything up to and including `offset`.
   public static ClusterImage of(long offset, int epoch, List<MetadataRecord> records) {
@@ -46,7 +49,8 @@ public record ClusterImage(
         made.settings,
         made.features,
         made.producerIds,
-        made.clients);
+        made.clients,
+        made.archive);
   }
 
   /// The records that turn [#EMPTY] into this image: the content of a snapshot. Feature levels come
@@ -59,6 +63,7 @@ public record ClusterImage(
     records.addAll(settings.toRecords());
     records.addAll(producerIds.toRecords());
     records.addAll(clients.toRecords());
+    records.addAll(archive.toRecords());
     return records;
   }
 

@@ -1,7 +1,10 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.record.AbortTransactionRecord;
 import io.millrace.metadata.record.AccessControlEntryRecord;
+import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.metadata.record.ArchiveWriterRecord;
 import io.millrace.metadata.record.BeginTransactionRecord;
 import io.millrace.metadata.record.BrokerRegistrationChangeRecord;
 import io.millrace.metadata.record.ClearElrRecord;
@@ -13,6 +16,7 @@ import io.millrace.metadata.record.FeatureLevelRecord;
 import io.millrace.metadata.record.FenceBrokerRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.NoOpRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.ProducerIdsRecord;
@@ -111,6 +115,7 @@ public record ImageDelta(
     private Features features;
     private ProducerIds producerIds;
     private Clients clients;
+    private Archive archive;
     private final TreeSet<String> changedTopics = new TreeSet<>();
     private final TreeSet<Integer> changedBrokers = new TreeSet<>();
     private final TreeSet<ConfigResource> changedConfigs = new TreeSet<>();
@@ -123,6 +128,7 @@ public record ImageDelta(
       this.features = before.features();
       this.producerIds = before.producerIds();
       this.clients = before.clients();
+      this.archive = before.archive();
     }
 
     void apply(MetadataRecord record) {
@@ -153,6 +159,9 @@ public record ImageDelta(
         case AccessControlEntryRecord rule -> clients = clients.apply(rule);
         case RemoveAccessControlEntryRecord rule -> clients = clients.apply(rule);
         case ClientQuotaRecord quota -> clients = clients.apply(quota);
+        case ArchiveRecord state -> archive = archive.apply(state);
+        case ArchiveWriterRecord writer -> archive = archive.apply(writer);
+        case PartitionArchiveRecord partition -> archive = archive.apply(partition);
         case NoOpRecord _ -> {}
         case AbortTransactionRecord _,
             BeginTransactionRecord _,
@@ -165,7 +174,8 @@ public record ImageDelta(
     ImageDelta build(LogPosition position) {
       return new ImageDelta(
           before,
-          new ClusterImage(position, topics, nodes, settings, features, producerIds, clients),
+          new ClusterImage(
+              position, topics, nodes, settings, features, producerIds, clients, archive),
           Collections.unmodifiableSortedSet(changedTopics),
           Collections.unmodifiableSortedSet(changedBrokers),
           Collections.unmodifiableSortedSet(changedConfigs));

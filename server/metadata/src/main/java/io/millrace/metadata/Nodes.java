@@ -11,6 +11,8 @@ import io.millrace.metadata.record.UnregisterControllerRecord;
 import io.millrace.protocol.BrokerMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
@@ -113,5 +115,25 @@ public record Nodes(
     }
     controllers.values().forEach(controller -> records.add(controller.toRecord()));
     return records;
+  }
+
+  /// Returns a node other than `self` that has registered without a feature, if there is one. An
+  /// imported broker has no features until it starts.
+  public Optional<Integer> firstWithout(String feature, int self) {
+    for (Broker broker : brokers.values()) {
+      if (broker.id() != self && lacks(broker.features(), feature)) {
+        return Optional.of(broker.id());
+      }
+    }
+    for (RegisteredController controller : controllers.values()) {
+      if (controller.id() != self && lacks(controller.features(), feature)) {
+        return Optional.of(controller.id());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean lacks(Map<String, FeatureRange> features, String feature) {
+    return !features.isEmpty() && !features.containsKey(feature);
   }
 }

@@ -13,17 +13,6 @@ import java.util.TreeMap;
 public final class TopicConfigs {
   private static final ConfigTable TABLE = Tables.TOPIC;
 
-  // Settings without an effect of their own, which are only compared with others.
-  private static final ConfigKey<Long> LOCAL_RETENTION_MS = ConfigKey.number("local.retention.ms");
-  private static final ConfigKey<Long> LOCAL_RETENTION_BYTES =
-      ConfigKey.number("local.retention.bytes");
-  private static final ConfigKey<Boolean> REMOTE_STORAGE_ENABLE =
-      ConfigKey.bool("remote.storage.enable");
-  private static final ConfigKey<Boolean> REMOTE_LOG_COPY_DISABLE =
-      ConfigKey.bool("remote.log.copy.disable");
-  private static final ConfigKey<Boolean> REMOTE_LOG_STORAGE_SYSTEM_ENABLE =
-      ConfigKey.bool("remote.log.storage.system.enable");
-
   private TopicConfigs() {}
 
   public static ConfigTable table() {
@@ -47,19 +36,19 @@ public final class TopicConfigs {
       throw new InvalidConfigException(
           "schema.registry.enable needs cleanup.policy=compact, or retention would delete schemas");
     }
-    if (config.get(REMOTE_STORAGE_ENABLE)) {
+    if (config.get(TopicKeys.REMOTE_STORAGE_ENABLE)) {
       checkRemote(config, broker);
-    } else if (config.get(REMOTE_LOG_COPY_DISABLE)) {
+    } else if (config.get(TopicKeys.REMOTE_LOG_COPY_DISABLE)) {
       throw new InvalidConfigException(
           "remote.log.copy.disable needs remote.storage.enable to be true");
     }
   }
 
   private static void checkRemote(Config config, Config broker) {
-    if (!broker.get(REMOTE_LOG_STORAGE_SYSTEM_ENABLE)) {
+    if (!broker.get(BrokerKeys.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)
+        && !broker.isGiven(BrokerKeys.REMOTE_STORAGE_URL)) {
       throw new InvalidConfigException(
-          "remote.storage.enable cannot be true: this cluster has no remote storage"
-              + " (remote.log.storage.system.enable is false)");
+          "remote.storage.enable cannot be true: this cluster has no remote storage. Set remote.storage.url on all nodes");
     }
     if (!config.get(TopicKeys.CLEANUP_POLICY).equals(List.of("delete"))) {
       throw new InvalidConfigException(
@@ -67,8 +56,8 @@ public final class TopicConfigs {
               + String.join(",", config.get(TopicKeys.CLEANUP_POLICY))
               + "'");
     }
-    checkLocal(config, TopicKeys.RETENTION_MS, LOCAL_RETENTION_MS);
-    checkLocal(config, TopicKeys.RETENTION_BYTES, LOCAL_RETENTION_BYTES);
+    checkLocal(config, TopicKeys.RETENTION_MS, TopicKeys.LOCAL_RETENTION_MS);
+    checkLocal(config, TopicKeys.RETENTION_BYTES, TopicKeys.LOCAL_RETENTION_BYTES);
   }
 
   private static void checkLocal(Config config, ConfigKey<Long> ofAll, ConfigKey<Long> ofLocal) {

@@ -12,6 +12,8 @@ import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.StoreKeys;
 import io.millrace.metadata.record.AbortTransactionRecord;
 import io.millrace.metadata.record.AccessControlEntryRecord;
+import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.metadata.record.ArchiveWriterRecord;
 import io.millrace.metadata.record.BeginTransactionRecord;
 import io.millrace.metadata.record.BrokerRegistrationChangeRecord;
 import io.millrace.metadata.record.ClearElrRecord;
@@ -23,6 +25,7 @@ import io.millrace.metadata.record.FeatureLevelRecord;
 import io.millrace.metadata.record.FenceBrokerRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.NoOpRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.ProducerIdsRecord;
@@ -161,6 +164,8 @@ public final class KafkaMetadata implements MetadataLog.Follower {
           FeatureLevelRecord _,
           ZkMigrationStateRecord _,
           NoOpRecord _ -> {}
+      // Kafka has no such records.
+      case ArchiveRecord _, ArchiveWriterRecord _, PartitionArchiveRecord _ -> {}
       case BeginTransactionRecord _, AbortTransactionRecord _, EndTransactionRecord _ ->
           throw new IllegalStateException("a transaction within another: " + record);
     }

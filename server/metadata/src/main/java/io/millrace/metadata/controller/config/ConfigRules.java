@@ -86,7 +86,16 @@ final class ConfigRules {
           .keySet()
           .forEach(name -> relevant.remove(name, before.get(name)));
       switch (resource.type()) {
-        case TOPIC -> TopicConfigs.check(relevant, brokers);
+        case TOPIC -> {
+          TopicConfigs.check(relevant, brokers);
+          TieringRules.check(
+              TopicConfigs.effective(brokers, before),
+              TopicConfigs.effective(brokers, relevant),
+              image
+                  .topic(resource.name())
+                  .map(topic -> image.archive().of(topic.id()).values())
+                  .orElse(List.of()));
+        }
         case GROUP -> GroupConfigs.check(relevant, brokers);
         case CLIENT_METRICS -> Config.of(table(resource), relevant);
         case BROKER, BROKER_LOGGER -> {

@@ -1,0 +1,122 @@
+package io.millrace.metadata.archive;
+
+import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.metadata.record.ArchiveWriterRecord;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// The catalog of what the cluster has in its object store: a part of the cluster's image. An
+/// upload counts once it is here.
+///
+/// @param writers the last report of each broker that uploads
+/// @param topics the archives of the partitions, by topic id and index
+/// @param extents the number of all extents
+public record Archive(
+    ArchiveRecord state,
+    PSortedMap<Integer, ArchiveWriterRecord> writers,
+    PSortedMap<Uuid, PSortedMap<Integer, PartitionArchive>> topics,
+    int extents) {
+  /// The feature that a node advertises in its registration.
+  public static final String FEATURE = "millrace.archive";
+
+  public static final Archive NONE =
+      new Archive(ArchiveRecord.builder().build(), TreePMap.empty(), TreePMap.empty(), 0);
+
+  /// Whether a broker has given the archive its id.
+  public boolean hasBegun() {
+    return !state.id().equals(Uuid.ZERO);
+  }
+
+  /// The partitions of a topic that anything is known of, by index.
+  public PSortedMap<Integer, PartitionArchive> of(Uuid topicId) {
+    return topics.getOrDefault(topicId, TreePMap.empty());
+  }
+
+  public PartitionArchive of(Uuid topicId, int partition) {
+    return of(topicId).getOrDefault(partition, PartitionArchive.NONE);
+  }
+
+  /// The archives of all partitions.
+  public Stream<PartitionArchive> partitions() {
+    return topics.values().stream().flatMap(each -> each.values().stream());
+  }
+
+  /// The extents of all partitions.
+  public Stream<Extent> allExtents() {
+    return partitions().flatMap(each -> each.extents().stream());
+  }
+
+  /// Whether an object belongs to the source of a restore.
+  public boolean isBorrowed(StoredObject object) {
+    return !object.archive().equals(state.id());
+  }
+
+  /// The time up to which this catalog restores everything; -1 if there is none yet. Transactions
+  /// take longer to become restorable than other records.
+  public long restorableMs() {
+    boolean hasLaterTransactions =
+        allExtents().anyMatch(each -> each.maxCommitMs() > state.transactionsMs())
+            || partitions().anyMatch(each -> each.openFrom() >= 0);
+    return hasLaterTransactions
+        ? Math.min(state.transactionsMs(), state.completeMs())
+        : state.completeMs();
+  }
+
+  /// The records that drop a topic, and have its bytes removed from the store without delay.
+  ///
+  /// @param offset that of the image
+  public List<MetadataRecord> recordsToPurge(Uuid topicId, long offset) {
+    return topics.containsKey(topicId)
+        ? List.of(recordToDrop(topicId), state.toBuilder().purgedOffset(offset + 1).build())
+        : List.of();
+  }
+
+  /// The record that drops all partitions of a topic.
+  public static PartitionArchiveRecord recordToDrop(Uuid topicId) {
+    return PartitionArchiveRecord.builder().topicId(topicId).partitionId(-1).build();
+  }
+
+  public Archive apply(ArchiveRecord record) {
+    return new Archive(record, writers, topics, extents);
+  }
+
+  public Archive apply(ArchiveWriterRecord record) {
+    return new Archive(state, writers.plus(record.brokerId(), record), topics, extents);
+  }
+
+  public Archive apply(PartitionArchiveRecord record) {
+    PSortedMap<Integer, PartitionArchive> topic = of(record.topicId());
+    if (record.partitionId() < 0) {
+      int removed = topic.values().stream().mapToInt(each -> each.extents().size()).sum();
+      return new Archive(state, writers, topics.minus(record.topicId()), extents - removed);
+    }
+    PartitionArchive before = of(record.topicId(), record.partitionId());
+    PartitionArchive after = before.after(record);
+    return new Archive(
+        state,
+        writers,
+        topics.plus(record.topicId(), topic.plus(record.partitionId(), after)),
+        extents + after.extents().size() - before.extents().size());
+  }
+
+  /// The records that rebuild this catalog from scratch. None without a store, so that earlier
+  /// versions can read the snapshots of such a cluster.
+  public List<MetadataRecord> toRecords() {
+    List<MetadataRecord> records = new ArrayList<>(writers.values());
+    if (hasBegun()) {
+      records.add(state);
+    }
+    topics.forEach(
+        (id, partitions) ->
+            partitions.forEach((index, each) -> records.addAll(each.toRecords(id, index))));
+    return records;
+  }
+}

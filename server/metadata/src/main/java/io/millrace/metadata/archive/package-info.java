@@ -1,0 +1,5 @@
+/// The catalog of what the cluster has in its object store.
+@NullMarked
+package io.millrace.metadata.archive;
+
+import org.jspecify.annotations.NullMarked;
