@@ -64,7 +64,10 @@ public enum OwnField {
   FINISHED_COUNT(10_017),
   /// In a snapshot of that state: 1 if the preceding updates repeat its ranges, so that the
   /// snapshot replaces only the epochs.
-  RANGES_IN_UPDATES(10_018);
+  RANGES_IN_UPDATES(10_018),
+
+  /// In a marker to write: when its transaction was decided, in milliseconds since the Unix epoch.
+  DECIDED_MS(10_019);
 
   /// The value of a missing field. It is not written.
   public static final long ABSENT = -1;

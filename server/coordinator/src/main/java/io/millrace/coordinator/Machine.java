@@ -64,5 +64,17 @@ public interface Machine {
   }
 
   /// The control record that ends a transaction.
-  record EndMarker(long producerId, short producerEpoch, int coordinatorEpoch, boolean isCommit) {}
+  ///
+  /// @param decidedMs when its coordinator decided it; -1 if that is unknown. All markers of the
+  ///   transaction carry this timestamp, so that a restore can keep or drop them together
+  record EndMarker(
+      long producerId,
+      short producerEpoch,
+      int coordinatorEpoch,
+      boolean isCommit,
+      long decidedMs) {
+    public EndMarker(long producerId, short producerEpoch, int coordinatorEpoch, boolean isCommit) {
+      this(producerId, producerEpoch, coordinatorEpoch, isCommit, -1);
+    }
+  }
 }

@@ -93,7 +93,7 @@ final class RecordBatcher {
         newBatch(marker.producerId(), marker.producerEpoch())
             .control(true)
             .appendEndTransaction(
-                wallMs,
+                marker.decidedMs() < 0 ? wallMs : marker.decidedMs(),
                 marker.isCommit() ? ControlRecordType.COMMIT : ControlRecordType.ABORT,
                 marker.coordinatorEpoch())
             .build());

@@ -143,6 +143,20 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
     }
   }
 
+  /// Returns the earliest decision among the commits that may lack markers; `Long.MAX_VALUE` if
+  /// there is none.
+  record OldestCommit() implements TransactionCommand<Long> {
+    @Override
+    public Decision<Long> decide(TransactionMachine machine, Now now) {
+      return Decision.reply(
+          machine.all().stream()
+              .filter(each -> each.state() == TransactionState.PREPARE_COMMIT)
+              .mapToLong(Transaction::updatedMs)
+              .min()
+              .orElse(Long.MAX_VALUE));
+    }
+  }
+
   /// Completes a transaction whose markers are written. Returns false if this leader is no longer
   /// responsible for it.
   record Complete(Ending ending) implements TransactionCommand<Boolean> {

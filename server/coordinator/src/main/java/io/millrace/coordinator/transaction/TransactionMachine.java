@@ -381,7 +381,8 @@ public final class TransactionMachine implements Machine {
                 preparing.producer().id(),
                 preparing.producer().epoch(),
                 context.leaderEpoch(),
-                preparing.state() == TransactionState.PREPARE_COMMIT),
+                preparing.state() == TransactionState.PREPARE_COMMIT,
+                preparing.updatedMs()),
             preparing.clientVersion());
     return () -> followUps.finish(context.commands(), ending);
   }
