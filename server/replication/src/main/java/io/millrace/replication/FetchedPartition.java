@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EpochEndOffset;
 import java.util.List;
@@ -32,10 +33,15 @@ public record FetchedPartition(
   public record Offsets(long highWatermark, long lastStable, long logStart) {
     static final Offsets UNKNOWN = new Offsets(-1, -1, -1);
 
-    /// The last stable offset is read first, so that it is never above the high watermark.
-    static Offsets of(HostedPartition partition) {
+    /// The last stable offset is read first, so that it is never above the high watermark. A
+    /// replica is told where the local log starts.
+    static Offsets of(HostedPartition partition, boolean isForReplica) {
       long lastStable = partition.lastStableOffset();
-      return new Offsets(partition.highWatermark(), lastStable, partition.log().logStartOffset());
+      PartitionLog log = partition.log();
+      return new Offsets(
+          partition.highWatermark(),
+          lastStable,
+          isForReplica ? log.logStartOffset() : log.firstOffset());
     }
   }
 
@@ -62,7 +68,7 @@ public record FetchedPartition(
     return new FetchedPartition(
         key,
         ErrorCode.NONE,
-        Offsets.of(partition),
+        Offsets.of(partition, false),
         Optional.empty(),
         RecordData.EMPTY,
         false,

@@ -13,6 +13,8 @@ import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.producer.VerificationGuard;
 import io.millrace.storage.segment.EpochEndOffset;
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
 /// has ended.
 public final class FollowedPartition implements HostedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
+  private static final int MAX_WAITS_FOR_STORE = 3;
 
   private final Replica replica;
   private final PartitionLog log;
@@ -57,6 +60,10 @@ public final class FollowedPartition implements HostedPartition {
 
   private volatile int uncleanEpoch;
   private volatile boolean closed;
+
+  /// How often this role has waited for the store although the leader had the records.
+  @GuardedBy("lock")
+  private int waitsForStore;
 
   /// The position of this replica, as a fetch states it.
   ///
@@ -216,6 +223,9 @@ public final class FollowedPartition implements HostedPartition {
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
       return reset(answer.logStartOffset());
     }
+    if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
+      return resume(answer.logStartOffset()).orElse(Progress.RETRY);
+    }
     if (error != ErrorCode.NONE) {
       LOG.debug("Broker {} returned {} for {}", leader, error, name());
       return Progress.RETRY;
@@ -225,16 +235,65 @@ public final class FollowedPartition implements HostedPartition {
       return truncate(diverging.epoch(), diverging.endOffset());
     }
     leaderHighWatermark = answer.highWatermark();
+    RemoteLog remote = log.remote();
+    boolean keepsOlderRecords = remote != null && !mayDivergeBelow(answer.logStartOffset());
+    if (remote != null && (!keepsOlderRecords || skipsLocalRecords(remote))) {
+      Optional<Progress> resumed = resume(answer.logStartOffset());
+      if (resumed.isPresent()) {
+        return resumed.get();
+      }
+    }
     boolean isAdmitted = isAdmitted(answer.records());
     if (isAdmitted) {
       append(answer.records(), answer.logStartOffset(), flushes);
     }
-    if (answer.logStartOffset() > log.logStartOffset()) {
+    if (!keepsOlderRecords && answer.logStartOffset() > log.logStartOffset()) {
       log.followLogStartOffset(Math.min(answer.logStartOffset(), log.logEndOffset()));
       hasNewStart = true;
     }
     replica.raise(Math.min(answer.highWatermark(), log.logEndOffset()));
     return isAdmitted ? Progress.CONTINUE : Progress.RETRY;
+  }
+
+  /// Whether this log has uncommitted records that the leader cannot compare with its own, because
+  /// it has none of that age on disk. A log that goes beyond `leaderStart` has passed the
+  /// comparison.
+  private boolean mayDivergeBelow(long leaderStart) {
+    return log.logStartOffset() < leaderStart
+        && log.logEndOffset() <= leaderStart
+        && (replica.highWatermark() < log.logEndOffset() || log.latestEpoch() < uncleanEpoch);
+  }
+
+  private boolean skipsLocalRecords(RemoteLog remote) {
+    return log.logStartOffset() == log.logEndOffset()
+        && log.logEndOffset() < remote.endOffset()
+        && remote.skipsLocalRecords();
+  }
+
+  /// Restarts the log where the store ends (KIP-405, KIP-1023). Returns empty if that is not
+  /// possible now, and not worth waiting for.
+  @GuardedBy("lock")
+  private Optional<Progress> resume(long leaderStart) throws IOException {
+    RemoteLog remote = log.remote();
+    // This broker's metadata may be older than the leader's.
+    if (remote == null || remote.endOffset() < leaderStart || !log.admitsCopies(false)) {
+      return Optional.empty();
+    }
+    Optional<ByteBuffer> producers;
+    try {
+      producers = remote.producers();
+    } catch (IOException e) {
+      boolean isUnderWay = e instanceof RemoteReadPending pending && !pending.hasFailed();
+      return isUnderWay && waitsForStore++ < MAX_WAITS_FOR_STORE
+          ? Optional.of(Progress.RETRY)
+          : Optional.empty();
+    }
+    replica.resetTo(remote.endOffset(), producers);
+    LOG.info(
+        "The log of {} starts at offset {}: the store has the earlier records",
+        name(),
+        remote.endOffset());
+    return Optional.of(Progress.CONTINUE);
   }
 
   private boolean isAdmitted(@Nullable RecordData records) {

@@ -10,6 +10,7 @@ import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.producer.VerificationGuard;
+import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -231,14 +232,14 @@ public final class LedPartition implements HostedPartition {
       boolean isCommit,
       short transactionVersion)
       throws IOException {
-    return appended(
-        log.appendMarker(
-            producerId,
-            producerEpoch,
-            coordinatorEpoch,
-            isCommit,
-            transactionVersion,
-            leaderEpoch));
+    EndMarker marker = new EndMarker(producerId, producerEpoch, coordinatorEpoch, isCommit);
+    return appendMarker(marker, -1, transactionVersion);
+  }
+
+  /// Writes a marker with the time of its decision; -1 if that is unknown.
+  public AppendResult appendMarker(EndMarker marker, long decidedMs, short transactionVersion)
+      throws IOException {
+    return appended(log.appendMarker(marker, decidedMs, transactionVersion, leaderEpoch));
   }
 
   private AppendResult appended(AppendResult result) {
@@ -360,8 +361,9 @@ public final class LedPartition implements HostedPartition {
 
   @GuardedBy("lock")
   private Optional<IsrChanges.Proposal> nextProposal() {
-    return inSync.propose(
-        Math.max(replica.highWatermark(), epochStart), log.logStartOffset(), log.logEndOffset());
+    // The replicas of a tiered partition take its start from the metadata, not from this log.
+    long start = log.remote() == null ? log.logStartOffset() : 0;
+    return inSync.propose(Math.max(replica.highWatermark(), epochStart), start, log.logEndOffset());
   }
 
   private void send(IsrChanges.Proposal proposal) {

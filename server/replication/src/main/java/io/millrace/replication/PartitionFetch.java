@@ -5,6 +5,9 @@ import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.log.ConsumerReads;
 import io.millrace.storage.log.OffsetOutOfRangeException;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.EpochEndOffset;
@@ -24,6 +27,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
 
   final PartitionKey key;
   private final FetchSession session;
+  private final Runnable onDownload = this::onChange;
   private @Nullable HostedPartition partition;
   private FetchPosition position;
   private FetchedPartition.Offsets told = FetchedPartition.Offsets.UNKNOWN;
@@ -129,14 +133,19 @@ final class PartitionFetch implements HostedPartition.Watcher {
       // whereas CORRUPT_MESSAGE is fatal to Kafka's consumer.
       return FetchedPartition.failed(key, ErrorCode.KAFKA_STORAGE_ERROR);
     } catch (IOException e) {
-      LOG.error("Cannot read {} at offset {}", current.name(), position.fetchOffset(), e);
+      if (position.fetchOffset()
+          >= current.log().logStartOffset()) { // else the download has logged it
+        LOG.error("Cannot read {} at offset {}", current.name(), position.fetchOffset(), e);
+      }
       return FetchedPartition.failed(key, ErrorCode.KAFKA_STORAGE_ERROR);
     }
   }
 
   private boolean isOutOfRange(HostedPartition current) {
     long offset = position.fetchOffset();
-    return offset < current.log().logStartOffset() || offset > current.log().logEndOffset();
+    PartitionLog log = current.log();
+    return offset < (session.reader().isReplica() ? log.logStartOffset() : log.firstOffset())
+        || offset > log.logEndOffset();
   }
 
   private FetchedPartition outOfRange(HostedPartition current) {
@@ -148,7 +157,13 @@ final class PartitionFetch implements HostedPartition.Watcher {
       return FetchedPartition.failed(key, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
     long start = session.reader().isReplica() ? current.log().logStartOffset() : -1;
-    return FetchedPartition.failed(key, ErrorCode.OFFSET_OUT_OF_RANGE, start);
+    RemoteLog remote = current.log().remote();
+    boolean isMoved =
+        position.fetchOffset() < start && remote != null && remote.endOffset() >= start;
+    return FetchedPartition.failed(
+        key,
+        isMoved ? ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE : ErrorCode.OFFSET_OUT_OF_RANGE,
+        start);
   }
 
   private FetchedPartition readAsConsumer(
@@ -261,7 +276,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
       int maxBytes,
       boolean atLeastOneBatch)
       throws IOException {
-    FetchedPartition.Offsets offsets = FetchedPartition.Offsets.of(current);
+    FetchedPartition.Offsets offsets =
+        FetchedPartition.Offsets.of(current, session.reader().isReplica());
     if (divergence.isPresent() && divergence.get().endOffset() < 0) {
       // The client's epoch is unknown here, so the point of divergence cannot be determined.
       return outOfRange(current);
@@ -275,13 +291,20 @@ final class PartitionFetch implements HostedPartition.Watcher {
       end = current.log().logEndOffset();
     }
     readableEnd = Math.max(offsets.highWatermark(), end);
-    if (divergence.isEmpty() && position.fetchOffset() < end && release.isNever()) {
-      records = readRecords(current, limits, end, maxBytes, atLeastOneBatch);
-      isCut = records instanceof LogSlice slice ? slice.isCut() : !atLeastOneBatch;
-    }
     List<AbortedTransaction> aborted = List.of();
-    if (isCommittedOnly && records instanceof LogSlice slice) {
-      aborted = aborted(current, slice);
+    try {
+      if (divergence.isEmpty() && position.fetchOffset() < end && release.isNever()) {
+        records = readRecords(current, limits, end, maxBytes, atLeastOneBatch);
+        isCut = records instanceof LogSlice slice ? slice.isCut() : !atLeastOneBatch;
+      }
+      if (isCommittedOnly && records instanceof LogSlice slice) {
+        aborted = aborted(current, slice);
+      }
+    } catch (RemoteReadPending pending) {
+      // The fetch goes on as if the partition had no records yet, so other partitions do not wait.
+      pending.whenDone(onDownload);
+      records = RecordData.EMPTY;
+      isCut = false;
     }
     return new FetchedPartition(
         key,

@@ -2,6 +2,8 @@ package io.millrace.replication;
 
 import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The replica of a partition that this broker hosts: its log and its high watermark.
@@ -95,12 +97,17 @@ public final class Replica {
   /// Deletes all records and continues the log at `offset`. All records below it are committed.
   /// Called by the role, or while there is none.
   public void resetTo(long offset) throws IOException {
+    resetTo(offset, Optional.empty());
+  }
+
+  /// The same, with a snapshot of the producers as of `offset`.
+  public void resetTo(long offset, Optional<ByteBuffer> producers) throws IOException {
     if (highWatermark > offset) {
       // Set first, because the truncation's checkpoint stores it. With the old value, records
       // replicated since would count as committed after a crash.
       highWatermark = offset;
     }
-    log.truncateFullyAndStartAt(offset);
+    log.restartAt(offset, producers);
     highWatermark = offset;
   }
 

@@ -131,7 +131,7 @@ final class BatchReader {
     NavigableSet<Long> wanted = new TreeSet<>(offsets).headSet(bound, false);
     Set<Long> present = new HashSet<>();
     for (Long next = wanted.isEmpty() ? null : wanted.first(); next != null; ) {
-      BatchCursor found = next < log.logStartOffset() ? null : find(next, 0);
+      BatchCursor found = next < log.firstOffset() ? null : find(next, 0);
       if (found != null && !found.isControl()) {
         try (RecordScanner records = found.scan(DecompressionLimit.UNLIMITED)) {
           while (records.next()) {

@@ -1,6 +1,7 @@
 package io.millrace.queue.partition;
 
 import io.millrace.coordinator.share.StateRange;
+import io.millrace.host.Clock;
 import io.millrace.metadata.config.GroupKeys;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.Compression;
@@ -10,11 +11,14 @@ import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.RecordCursor;
 import io.millrace.queue.window.QueuePolicy;
 import io.millrace.replication.LedPartition;
+import io.millrace.storage.log.RemoteReadPending;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -30,6 +34,9 @@ final class DeadLetterRound {
   /// less, because it may fit once it is compressed again.
   private static final int COMPRESSIBLE_BYTES = 16 << 20;
 
+  private static final Duration STORE_WAIT = Duration.ofSeconds(30);
+
+  private final Clock clock;
   private final LedPartition led;
   private final QueuePolicy.DeadLetterTopic topic;
   private final DeadLetterSink sink;
@@ -43,12 +50,14 @@ final class DeadLetterRound {
 
   /// @param whenWritten gets the offsets of the records that the dead-letter topic has committed
   DeadLetterRound(
+      Clock clock,
       LedPartition led,
       QueuePolicy.DeadLetterTopic topic,
       DeadLetterSink sink,
       DeadLetter letter,
       Consumer<List<Long>> whenWritten) {
     this.led = led;
+    this.clock = clock;
     this.topic = topic;
     this.sink = sink;
     this.letter = letter;
@@ -70,9 +79,7 @@ final class DeadLetterRound {
     while (!left.isEmpty()) {
       long offset = left.firstKey();
       BatchCursor source =
-          topic.copiesRecords() && offset >= led.log().logStartOffset()
-              ? reader.find(offset, 0)
-              : null;
+          topic.copiesRecords() && offset >= led.log().firstOffset() ? findSource(offset) : null;
       if (source != null && source.baseOffset() <= offset) {
         copy(source, left.headMap(source.lastOffset(), true));
       }
@@ -84,6 +91,12 @@ final class DeadLetterRound {
     }
     flush();
     return problem;
+  }
+
+  private @Nullable BatchCursor findSource(long offset) throws IOException, InterruptedException {
+    return RemoteReadPending.await(
+            clock, clock.deadlineIn(STORE_WAIT), () -> Optional.ofNullable(reader.find(offset, 0)))
+        .orElse(null);
   }
 
   /// Copies the dead records of a batch, and removes them from `left`.

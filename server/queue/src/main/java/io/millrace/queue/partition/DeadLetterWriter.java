@@ -97,6 +97,7 @@ final class DeadLetterWriter {
     }
     DeadLetter letter = new DeadLetter(key, led.name().topic(), services.host().clock().wallMs());
     return new DeadLetterRound(
+            services.host().clock(),
             led,
             topic,
             services.deadLetters(),

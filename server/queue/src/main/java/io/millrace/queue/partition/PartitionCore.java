@@ -118,7 +118,7 @@ final class PartitionCore implements DeadLetterWriter.Source {
     }
     boolean isChanged = !next.equals(open.policy());
     open.setPolicy(next);
-    long lost = open.startAt(led.log().logStartOffset());
+    long lost = open.startAt(led.log().firstOffset());
     if (lost > 0) {
       LOG.warn(
           "{} offsets of {} were deleted before share group {} finished them. Raise the topic's"

@@ -20,6 +20,7 @@ import io.millrace.replication.HostedPartition;
 import io.millrace.replication.IsolationLevel;
 import io.millrace.replication.LedPartition;
 import io.millrace.storage.log.OffsetOutOfRangeException;
+import io.millrace.storage.log.RemoteReadPending;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -57,6 +58,7 @@ public final class SharePartition {
   private final QueueServices services;
   private final GroupPolicy policy;
   private final PartitionCore core;
+  private final Runnable onDownload = this::wakeFetches;
   private final StoredState state;
   private final DeadLetterWriter deadLetters;
   private final HostedPartition.Watcher watcher = this::onLogChange;
@@ -272,6 +274,9 @@ public final class SharePartition {
       hasMore = source.fill(acquisition, batches, demand, end, now);
     } catch (OffsetOutOfRangeException e) {
       LOG.debug("{} has lost records while they were read: {}", led.name(), e.getMessage());
+    } catch (RemoteReadPending pending) {
+      pending.whenDone(onDownload);
+      hasMore = false;
     } catch (IOException e) {
       if (acquisition.count() == 0) {
         // The log has reported the damage, and is being repaired.
@@ -282,6 +287,15 @@ public final class SharePartition {
     services.counters().add(QueueCounters.Event.DELIVERED, acquisition.count());
     return new Delivery(
         acquisition.finish(), acquisition.count(), batches, () -> undo(acquisition), hasMore, null);
+  }
+
+  private void wakeFetches() {
+    withWindow(
+        (_, _) -> {
+          core.waiters.noteChange();
+          return true;
+        },
+        () -> false);
   }
 
   private void undo(Acquisition acquisition) {
@@ -304,6 +318,9 @@ public final class SharePartition {
         (_, _) -> {
           try {
             return source == null ? 0 : source.availableBytes(end, enough);
+          } catch (RemoteReadPending pending) {
+            pending.whenDone(onDownload);
+            return 0;
           } catch (IOException | OffsetOutOfRangeException e) {
             return enough; // the fetch reports it
           }

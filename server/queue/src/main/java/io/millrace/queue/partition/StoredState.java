@@ -5,9 +5,11 @@ import io.millrace.coordinator.share.ShareStateCommand;
 import io.millrace.coordinator.share.StateEpochs;
 import io.millrace.coordinator.share.StateRange;
 import io.millrace.coordinator.share.StateResult;
+import io.millrace.host.Clock;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.queue.window.QueuePolicy;
 import io.millrace.replication.LedPartition;
+import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.TimestampAndOffset;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// by one task.
 final class StoredState {
   private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
+  private static final Duration STORE_WAIT = Duration.ofSeconds(5);
   private static final String BY_DURATION = "by_duration:";
   private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
@@ -94,7 +97,7 @@ final class StoredState {
   private long validEnd() throws FencedException, InterruptedException {
     int lastLeaderEpoch = retry(this::summarize).epochs().leaderEpoch();
     long end = lastLeaderEpoch < 0 ? -1 : led.log().endOffsetForEpoch(lastLeaderEpoch).endOffset();
-    return Math.max(led.log().logStartOffset(), end < 0 ? led.log().logEndOffset() : end);
+    return Math.max(led.log().firstOffset(), end < 0 ? led.log().logEndOffset() : end);
   }
 
   private StateResult summarize() throws InterruptedException {
@@ -112,20 +115,26 @@ final class StoredState {
   }
 
   /// Applies `share.auto.offset.reset`.
-  private StateResult chooseStart(String reset) {
+  private StateResult chooseStart(String reset) throws InterruptedException {
     if (!led.isHighWatermarkCurrent()) {
       return StateResult.failed(
           ErrorCode.OFFSET_NOT_AVAILABLE, "the new leader does not know its high watermark yet");
     }
     long end = led.highWatermark();
-    long start = reset.equals("earliest") ? led.log().logStartOffset() : end;
+    long start = reset.equals("earliest") ? led.log().firstOffset() : end;
     if (reset.startsWith(BY_DURATION)) {
       long nowMs = services.host().clock().wallMs();
       Duration age = Duration.parse(reset.substring(BY_DURATION.length()));
       long sinceMs = age.compareTo(Duration.ofMillis(nowMs)) < 0 ? nowMs - age.toMillis() : 0;
       try {
+        Clock clock = services.host().clock();
         start =
-            led.log().offsetForTimestamp(sinceMs, end).map(TimestampAndOffset::offset).orElse(end);
+            RemoteReadPending.await(
+                    clock,
+                    clock.deadlineIn(STORE_WAIT),
+                    () -> led.log().offsetForTimestamp(sinceMs, end))
+                .map(TimestampAndOffset::offset)
+                .orElse(end);
       } catch (IOException e) {
         return StateResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage());
       }

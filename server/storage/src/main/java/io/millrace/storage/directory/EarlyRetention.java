@@ -54,7 +54,8 @@ final class EarlyRetention {
   }
 
   private static void add(PartitionLog log, PriorityQueue<Candidate> candidates) {
-    if (LogRetention.mayDeleteEarly(log.view())) {
+    // In a tiered partition, that could cut a hole between the store and the local log.
+    if (log.remote() == null && LogRetention.mayDeleteEarly(log.view())) {
       candidates.add(new Candidate(log, log.view().segments().first()));
     }
   }

@@ -45,6 +45,18 @@ public final class BatchHeader {
     return bytes.putInt(CRC, (int) checksum.getValue());
   }
 
+  /// Turns a whole batch into one without a producer or a transaction.
+  public static void forgetProducer(ByteBuffer buffer, int at) {
+    buffer.putShort(
+        at + CHECKED_FROM, (short) (buffer.getShort(at + CHECKED_FROM) & ~TRANSACTIONAL_FLAG));
+    buffer.putLong(at + PRODUCER_ID, RecordBatches.NO_PRODUCER_ID);
+    buffer.putShort(at + PRODUCER_EPOCH, RecordBatches.NO_PRODUCER_EPOCH);
+    buffer.putInt(at + BASE_SEQUENCE, RecordBatches.NO_SEQUENCE);
+    CRC32C checksum = new CRC32C();
+    checksum.update(buffer.slice(at + CHECKED_FROM, (int) sizeInBytes(buffer, at) - CHECKED_FROM));
+    buffer.putInt(at + CRC, (int) checksum.getValue());
+  }
+
   /// The size of the whole batch, with its header.
   public static long sizeInBytes(ByteBuffer buffer, int at) {
     return (long) RecordBatches.LOG_OVERHEAD + buffer.getInt(at + LENGTH);

@@ -13,4 +13,8 @@ public record AppendResult(
     long logStartOffset,
     boolean duplicate) {
   public static final long FORGOTTEN = -1;
+
+  AppendResult withLogStartOffset(long offset) {
+    return new AppendResult(baseOffset, lastOffset, logAppendTimeMs, offset, duplicate);
+  }
 }

@@ -150,7 +150,7 @@ public final class LogReader {
   }
 
   /// Whether, judging by the header at `at`, the batch may have no record at or after `offset`.
-  static boolean mayLackRecords(ByteBuffer header, int at, long offset) {
+  public static boolean mayLackRecords(ByteBuffer header, int at, long offset) {
     int count = BatchHeader.recordCount(header, at);
     return count == 0
         || (BatchHeader.baseOffset(header, at) < offset

@@ -5,10 +5,12 @@ import io.millrace.host.DiskFullException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.CompactedOffset;
 import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -62,6 +64,22 @@ public final class LogReshaping {
         home.checkpoints().noteChanged();
       }
       return count;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Deletes the segments of a tiered partition that have outlived their local retention, and end
+  /// at or below `bound`.
+  public void deleteUploaded(LogConfig.Retention local, long bound, long nowMs) throws IOException {
+    lock.lock();
+    try {
+      if (guarded
+              .ifOpen(state -> LogRetention.deleteUploaded(state, home, local, bound, nowMs))
+              .orElse(0)
+          > 0) {
+        home.checkpoints().noteChanged();
+      }
     } finally {
       lock.unlock();
     }
@@ -179,14 +197,14 @@ public final class LogReshaping {
 
   /// Removes the batch that holds `offset` and all after it, durably. With `isReset` it removes all
   /// batches, and the log then starts and ends at `offset`.
-  void truncate(long offset, boolean isReset) throws IOException {
+  void truncate(long offset, boolean isReset, Optional<ByteBuffer> producers) throws IOException {
     lock.lock();
     try {
       // 0 may mean an unreadable file, whose offset may be above the truncation point: drop it.
       boolean staysCompacted = !isReset && compactedTo() > 0 && compactedTo() <= offset;
       compactedTo = staysCompacted ? compactedTo : 0;
       revision++;
-      var cut = new LogTruncation.Cut(offset, isReset, staysCompacted);
+      var cut = new LogTruncation.Cut(offset, isReset, staysCompacted, producers);
       guarded.write(state -> LogTruncation.run(home, path, state, cut, lookUps)).end();
     } catch (DamagedBatchException e) {
       home.damages().add(partition, e.segmentOffset());

@@ -25,9 +25,25 @@ public final class LogRetention {
   /// stays if there is no space for another.
   static int run(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
     rollIfOld(state, home, nowMs);
-    LogConfig.Retention config = state.config().retention();
+    return delete(state, home, state.config().retention(), state.committedOffset(), nowMs);
+  }
+
+  /// Applies the local retention of a tiered partition to its segments up to `bound`. An expired
+  /// active segment is rolled, because it may not be uploaded before.
+  static int deleteUploaded(
+      LogState state, LogHome home, LogConfig.Retention local, long bound, long nowMs)
+      throws LogDirectoryFailedException {
+    if (state.segments().count() == 1 && isExpired(state.segments().active(), local, nowMs)) {
+      roll(state, home, nowMs);
+    }
+    return delete(state, home, local, Math.min(bound, state.committedOffset()), nowMs);
+  }
+
+  private static int delete(
+      LogState state, LogHome home, LogConfig.Retention config, long bound, long nowMs)
+      throws LogDirectoryFailedException {
     LogSegments segments = state.segments();
-    int count = deletable(segments, config, state.startOffset(), state.committedOffset(), nowMs);
+    int count = deletable(segments, config, state.startOffset(), bound, nowMs);
     try {
       if (count == segments.count() && !tryRoll(state, nowMs)) {
         count--;

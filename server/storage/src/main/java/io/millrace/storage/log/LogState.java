@@ -362,6 +362,10 @@ public final class LogState implements LogView {
     return nextOffsetAfterLoss;
   }
 
+  void reserveBelow(long offset) {
+    nextOffsetAfterLoss = Math.max(nextOffsetAfterLoss, offset);
+  }
+
   /// Notes that a leader assigns the offsets. So the offsets of records that were lost here no
   /// longer matter.
   void noteReplicated() {

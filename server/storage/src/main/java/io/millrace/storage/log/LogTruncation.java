@@ -5,10 +5,12 @@ import io.millrace.host.DiskFullException;
 import io.millrace.storage.checkpoint.CompactedOffset;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.ProducerReplay;
+import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.segment.CorruptIndexException;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.LinkedSegments;
@@ -18,9 +20,11 @@ import io.millrace.storage.segment.SegmentScanner;
 import io.millrace.storage.segment.SegmentState;
 import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +54,9 @@ final class LogTruncation {
   /// @param offset the batch that holds it and all later ones are removed
   /// @param isReset whether everything is removed; the log then starts and ends at `offset`
   /// @param staysCompacted whether the [CompactedOffset] still holds afterwards
-  record Cut(long offset, boolean isReset, boolean staysCompacted) {}
+  /// @param producers for a reset, the snapshot of the producers as of `offset`
+  record Cut(
+      long offset, boolean isReset, boolean staysCompacted, Optional<ByteBuffer> producers) {}
 
   private LogTruncation(LogHome home, Path path, LogState state) {
     this.home = home;
@@ -70,7 +76,7 @@ final class LogTruncation {
       state.segments().active().file().drain();
       truncation.mark(cut.staysCompacted());
       if (cut.isReset() || cut.offset() <= state.segments().first().baseOffset()) {
-        truncation.resetTo(cut.offset());
+        truncation.resetTo(cut.offset(), cut.producers());
       } else {
         truncation.cutAt(cut.offset(), lookUps);
       }
@@ -221,14 +227,19 @@ final class LogTruncation {
     return cut;
   }
 
-  private void resetTo(long offset) throws IOException {
+  private void resetTo(long offset, Optional<ByteBuffer> producers) throws IOException {
     // The new segment may need the name of an old file.
     List<Segment> old = state.segments().toList();
     hasBegun = true;
     deleteLater(old);
+    if (producers.isPresent()) {
+      // The segment comes last, so that no crash leaves it without its producers.
+      var _ = removeSnapshotsAbove(-1);
+      SmallFile.replace(disk, ProducerSnapshot.path(path, offset), producers.get().duplicate());
+    }
     Segment empty = create(offset, old);
-    // The snapshots describe the producers and transactions of the removed records.
-    state.restartWith(empty, removeSnapshotsAbove(-1));
+    // Other snapshots describe the producers and transactions of the removed records.
+    state.restartWith(empty, removeSnapshotsAbove(producers.isPresent() ? offset : -1));
   }
 
   /// Creates the new segment. If there is no space, the old segments are deleted immediately.

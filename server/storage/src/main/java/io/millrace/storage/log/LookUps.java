@@ -82,10 +82,16 @@ final class LookUps {
 
   /// The first record below `upperBoundOffset` with this timestamp or a later one.
   Optional<TimestampAndOffset> first(long timestamp, long upperBoundOffset) throws IOException {
+    return first(timestamp, 0, upperBoundOffset);
+  }
+
+  /// The same from `from` on.
+  Optional<TimestampAndOffset> first(long timestamp, long from, long upperBoundOffset)
+      throws IOException {
     return run(
         log.startOffset(),
         false,
-        () -> times.first(timestamp, log.startOffset(), upperBoundOffset));
+        () -> times.first(timestamp, Math.max(from, log.startOffset()), upperBoundOffset));
   }
 
   /// The first record that has the largest timestamp.

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The log of one partition: an append-only sequence of record batches with ascending offsets.
@@ -61,7 +62,7 @@ public final class PartitionLog {
   private final LogView view;
 
   private final FlushedLog flushed = new Flushed();
-  private final LookUps lookUps;
+  private final TieredReads reads;
   private final LogReshaping reshaping;
   private final LogDamage damage;
   private volatile AppendRules rules;
@@ -97,7 +98,8 @@ public final class PartitionLog {
     this.guarded = new GuardedState(path, home.failure(), state);
     this.view = state;
     this.damage = new LogDamage(view, home.host().disk(), path, opened.findings());
-    this.lookUps = new LookUps(path, view, clock, guarded::rebuildIndexes);
+    LookUps lookUps = new LookUps(path, view, clock, guarded::rebuildIndexes);
+    this.reads = new TieredReads(view, lookUps);
     this.reshaping = new LogReshaping(home, partition, path, guarded, lookUps);
   }
 
@@ -153,9 +155,25 @@ public final class PartitionLog {
 
   // --- Offsets
 
-  /// The offset of the first record that may be read.
+  /// The offset of the first record in the local log. Clients see [#firstOffset].
   public long logStartOffset() {
     return view.startOffset();
+  }
+
+  /// The offset of the first record that may be read, from either tier.
+  public long firstOffset() {
+    RemoteLog remote = remote();
+    return remote == null ? view.startOffset() : remote.startOffset();
+  }
+
+  /// The present part of the partition in the object store; null if it is not tiered.
+  public @Nullable RemoteLog remote() {
+    return reads.remote();
+  }
+
+  /// Sets the source of [#remote], which must be cheap and take no lock.
+  public void attach(Supplier<@Nullable RemoteLog> remote) {
+    reads.attach(remote);
   }
 
   /// The offset that the next record gets.
@@ -192,7 +210,7 @@ public final class PartitionLog {
   /// watermark, which has to be read first.
   public long firstUnstableOffset() {
     long first = view.firstUndecidedOffset();
-    return first == UndecidedTransactions.NONE ? first : Math.max(first, view.startOffset());
+    return first == UndecidedTransactions.NONE ? first : Math.max(first, firstOffset());
   }
 
   /// The latest leader epoch; -1 if none is known.
@@ -239,6 +257,12 @@ public final class PartitionLog {
           LogAppends.skipTo(state, state.nextOffsetAfterLoss(), leaderEpoch, clock.wallMs());
           return start;
         });
+  }
+
+  /// Makes the next leader skip the offsets below `offset`, which another cluster may have
+  /// assigned.
+  public void reserveBelow(long offset) {
+    guarded.change(state -> state.reserveBelow(offset));
   }
 
   /// Rejects appends of `leaderEpoch` and earlier epochs from now on. Appends in progress have
@@ -290,7 +314,9 @@ public final class PartitionLog {
       beginAt(BatchHeader.baseOffset(batches, batches.position()));
     }
     boolean isFlushDeferred = flushes != null && flushes.defer(this);
-    return guarded.append(batch, leaderEpoch, origin, guard, nowMs, isFlushDeferred);
+    AppendResult result = guarded.append(batch, leaderEpoch, origin, guard, nowMs, isFlushDeferred);
+    RemoteLog remote = remote();
+    return remote == null ? result : result.withLogStartOffset(remote.startOffset());
   }
 
   /// Lets an empty log begin with the first batch that a leader sends. This batch may begin below
@@ -318,9 +344,16 @@ public final class PartitionLog {
       int leaderEpoch)
       throws IOException {
     EndMarker marker = new EndMarker(producerId, producerEpoch, coordinatorEpoch, isCommit);
+    return appendMarker(marker, -1, transactionVersion, leaderEpoch);
+  }
+
+  /// Appends a marker with the time of its decision as its timestamp, unless that is -1.
+  public AppendResult appendMarker(
+      EndMarker marker, long decidedMs, short transactionVersion, int leaderEpoch)
+      throws IOException {
+    long timestamp = decidedMs < 0 ? clock.wallMs() : decidedMs;
     return guarded.write(
-        state ->
-            LogAppends.ofMarker(state, marker, transactionVersion, leaderEpoch, clock.wallMs()));
+        state -> LogAppends.ofMarker(state, marker, transactionVersion, leaderEpoch, timestamp));
   }
 
   /// Whether [#appendMarker] would find the marker in the log and not write it again. Throws the
@@ -421,14 +454,14 @@ public final class PartitionLog {
   /// is larger. A slice comes from one segment, so there may be more to read. It is empty if there
   /// is nothing between `offset` and the bound.
   ///
-  /// Throws [OffsetOutOfRangeException] if `offset` is not between the log start offset and the log
-  /// end offset.
+  /// Throws [OffsetOutOfRangeException] if `offset` is not between the first offset and the log end
+  /// offset. This and the other look-ups throw [RemoteReadPending] while they wait for the store.
   public LogSlice read(long offset, int maxBytes, long upperBoundOffset, boolean atLeastOneBatch)
       throws IOException {
     try {
-      return lookUps.read(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
+      return reads.read(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
     } catch (IOException e) {
-      if (!isOffline()) {
+      if (!isOffline() && offset >= view.startOffset()) {
         home.damages().add(partition, offset);
       }
       throw e;
@@ -438,19 +471,19 @@ public final class PartitionLog {
   /// The first record below `upperBoundOffset` whose timestamp is at or after `timestamp`.
   public Optional<TimestampAndOffset> offsetForTimestamp(long timestamp, long upperBoundOffset)
       throws IOException {
-    return lookUps.first(timestamp, upperBoundOffset);
+    return reads.first(timestamp, upperBoundOffset);
   }
 
   /// The first record that has the largest timestamp in the log.
   public Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException {
-    return lookUps.max();
+    return reads.max();
   }
 
   /// The aborted transactions that may have records from `fetchOffset` up to `upperBound`, in the
   /// order of their markers.
   public List<AbortedTransaction> abortedTransactions(long fetchOffset, long upperBound)
       throws IOException {
-    return lookUps.aborted(fetchOffset, upperBound);
+    return reads.aborted(fetchOffset, upperBound);
   }
 
   // --- Deleting
@@ -489,7 +522,7 @@ public final class PartitionLog {
   /// log diverges from the leader's.
   public void truncateTo(long offset) throws IOException {
     if (offset < view.endOffset()) {
-      reshaping.truncate(offset, false);
+      reshaping.truncate(offset, false, Optional.empty());
     } else {
       // Epochs that began at the end of the log have no record here, and the leader may not know
       // them.
@@ -505,7 +538,12 @@ public final class PartitionLog {
 
   /// Removes all records, durably. The log then starts and ends at `offset`.
   public void truncateFullyAndStartAt(long offset) throws IOException {
-    reshaping.truncate(offset, true);
+    restartAt(offset, Optional.empty());
+  }
+
+  /// Like [#truncateFullyAndStartAt], with a snapshot of the producers as of `offset`.
+  public void restartAt(long offset, Optional<ByteBuffer> producers) throws IOException {
+    reshaping.truncate(offset, true, producers);
   }
 
   /// Returns the number of truncations so far, after waiting for one in progress. So if two calls

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Finds records of a log by their timestamps. Takes no lock.
-final class TimeLookup {
+public final class TimeLookup {
   private final LogView log;
   private final LogReader reader;
 
@@ -97,7 +97,8 @@ final class TimeLookup {
     }
   }
 
-  private static @Nullable TimestampAndOffset firstIn(
+  /// The first such record in the batch that `bytes` begin with; null if it has none.
+  public static @Nullable TimestampAndOffset firstIn(
       ByteBuffer bytes, long timestamp, long startOffset) {
     BatchCursor batch = RecordBatches.over(bytes);
     if (!batch.next()) {

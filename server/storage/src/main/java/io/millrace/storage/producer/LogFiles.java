@@ -174,6 +174,10 @@ public final class LogFiles {
     return deleted;
   }
 
+  public boolean hasSnapshot(long offset) {
+    return snapshots.contains(offset);
+  }
+
   /// Offsets of the producer snapshots, ascending.
   List<Long> snapshots() {
     return Collections.unmodifiableList(snapshots);

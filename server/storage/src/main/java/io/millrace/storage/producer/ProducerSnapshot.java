@@ -43,7 +43,11 @@ public final class ProducerSnapshot {
   }
 
   public static ByteBuffer encode(ProducerStates states) {
-    Collection<ProducerState> all = states.all();
+    return encode(states.all());
+  }
+
+  /// Encodes some producers, which are ordered from the least recently used.
+  public static ByteBuffer encode(Collection<ProducerState> all) {
     int size =
         CHECKED_FROM
             + 4
@@ -96,11 +100,16 @@ public final class ProducerSnapshot {
       Disk disk, Path directory, long offset, ProducerStates states, long nowMs)
       throws IOException {
     Optional<ByteBuffer> content = SmallFile.read(disk, path(directory, offset));
-    if (content.isEmpty() || !isIntact(content.get())) {
+    return content.isPresent() && read(content.get(), states, nowMs);
+  }
+
+  /// The same for a snapshot that fills a buffer.
+  public static boolean read(ByteBuffer content, ProducerStates states, long nowMs) {
+    if (!isIntact(content)) {
       return false;
     }
     try {
-      decode(content.get(), states, nowMs);
+      decode(content, states, nowMs);
       return true;
     } catch (BufferUnderflowException | IllegalArgumentException writtenWrong) {
       states.clear();

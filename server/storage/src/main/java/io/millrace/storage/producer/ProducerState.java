@@ -56,7 +56,7 @@ public final class ProducerState {
   }
 
   /// The first offset of the open transaction, -1 if there is none.
-  long currentTransactionFirstOffset() {
+  public long currentTransactionFirstOffset() {
     return currentTransactionFirstOffset;
   }
 

@@ -82,7 +82,12 @@ final class RecoveredProducers {
   /// [DamagedBatchException] if a segment has to be salvaged first.
   Collected collect(LogFiles files, List<Segment> segments, long endOffset) throws IOException {
     ProducerStates states = new ProducerStates(maxProducers);
-    if (!areThere) {
+    // A crash may have come between a restart from the store and its checkpoint.
+    boolean isRestarted =
+        lastSnapshot < 0
+            && segments.getFirst().baseOffset() == endOffset
+            && files.hasSnapshot(endOffset);
+    if (!areThere && !isRestarted) {
       return new Collected(states, -1);
     }
     ProducerReplay replay = replay(segments, states).load(files, endOffset);

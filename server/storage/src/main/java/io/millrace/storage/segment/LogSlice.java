@@ -67,6 +67,17 @@ public final class LogSlice implements RecordData, Closeable {
     return new LogSlice(owner, file, List.of(range), endOffset, isCut, isSparse);
   }
 
+  /// A slice of batches in memory, which other data follows.
+  public static LogSlice inMemory(ByteBuffer batches, long endOffset, boolean isSparse) {
+    return new LogSlice(
+        null,
+        new MemoryFile(batches),
+        List.of(new Range(0, batches.remaining())),
+        endOffset,
+        true,
+        isSparse);
+  }
+
   /// Returns a slice of some parts of this one. It takes over the file.
   public LogSlice narrowTo(List<Range> parts, boolean hasMoreBehind) {
     return new LogSlice(owner.getAndSet(null), file, parts, endOffset, hasMoreBehind, false);

@@ -1,0 +1,57 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Deadline;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.TimestampAndOffset;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/// The part of a tiered partition that is in the object store, as of one moment. It overlaps the
+/// local log, and has only committed records.
+///
+/// Reads never wait for the store. One that lacks data starts a download and throws
+/// [RemoteReadPending]; the caller tries again later.
+public interface RemoteLog {
+  /// The log start offset of the partition.
+  long startOffset();
+
+  /// The offset after the last one in the store.
+  long endOffset();
+
+  /// The first offset of the transactions that are open at the end; -1 if there is none.
+  long openFrom();
+
+  /// The leader epoch of the record at `offset`, as far as that is known without a download; else
+  /// -1.
+  int epochAt(long offset);
+
+  /// Reads as [PartitionLog#read] does, but at least one batch. The slice is empty only if no batch
+  /// is left below the bound.
+  LogSlice read(long offset, int maxBytes, long bound) throws IOException;
+
+  /// The aborted transactions that end in the store, and may have records in this range.
+  List<AbortedTransaction> abortedTransactions(long from, long bound) throws IOException;
+
+  /// The first record below `bound` whose timestamp is at or after `timestamp`.
+  Optional<TimestampAndOffset> offsetForTimestamp(long timestamp, long bound) throws IOException;
+
+  /// The largest timestamp; -1 if there is none.
+  long maxTimestamp();
+
+  /// Estimates the timestamp at `offset` without a download; -1 if there is none.
+  long estimateTimestamp(long offset);
+
+  /// The producer snapshot as of the end; empty if there are no producers.
+  Optional<ByteBuffer> producers() throws IOException;
+
+  /// Whether an empty replica should begin at the end, although its leader has earlier records.
+  boolean skipsLocalRecords();
+
+  /// Raises the log start offset for all replicas, and returns when this broker's metadata show it.
+  ErrorCode deleteBefore(long offset, int leaderEpoch, Deadline deadline)
+      throws InterruptedException;
+}
