@@ -212,19 +212,21 @@ public final class BrokerServer {
           new SchemasPart(node, controller, security, coordinators.topics(), locator, peers);
       registry = Optional.of(schemas.registry());
       Observer observer = connections.observer();
+      ArchivePart archive =
+          new ArchivePart(node, controller, self, partitions, coordinators.transactions());
       ReplicasPart replicas =
           new ReplicasPart(
               node,
               controller,
               self,
               peers,
-              partitions,
+              archive,
               coordinators,
               observer.traffic(),
               schemas.checks());
       QueuesPart queues =
           new QueuesPart(node, metadata, locator, coordinators, replicas.producer(), peers);
-      parts.addAll(List.of(replicas, coordinators, queues, schemas));
+      parts.addAll(List.of(replicas, coordinators, queues, schemas, archive));
       parts.add(
           new WebPart(
               node, security, observer, partitions, List.of(coordinators.lags(), queues.lags())));

@@ -39,6 +39,7 @@ import java.util.List;
 /// The replicas on this broker, which clients write to and read from.
 final class ReplicasPart implements Part {
   private final Partitions partitions;
+  private final ArchivePart archive;
 
   /// Opens the replicas and makes them leaders or followers, according to the metadata.
   private final ImageListener placement;
@@ -56,17 +57,17 @@ final class ReplicasPart implements Part {
   private final List<Route<?>> routes = new ArrayList<>();
 
   /// @param self the registration of this broker
-  /// @param partitions the partitions that this broker leads or follows
   ReplicasPart(
       Node node,
       ControllerPart controller,
       BrokerLifecycle self,
       BrokerPeers peers,
-      Partitions partitions,
+      ArchivePart archive,
       CoordinatorsPart coordinators,
       Traffic traffic,
       BatchCheck check) {
-    this.partitions = partitions;
+    this.partitions = archive.partitions();
+    this.archive = archive;
     Host host = node.host();
     ClusterMetadata metadata = controller.metadata();
     isrChanges = new ControllerIsrChanges(host, node.id(), self::brokerEpoch, controller.channel());
@@ -88,7 +89,8 @@ final class ReplicasPart implements Part {
         new LocalPartitions(
             new ReplicaRoles(
                 replication.context(), replication.fetchers(), partitions, coordinators),
-            new LocalPartitions.Storage(node.directories(), assignments, moves),
+            new LocalPartitions.Storage(
+                node.directories(), assignments, moves, archive.remoteLogs(), archive.seeding()),
             node.settings());
     unopened = new UnopenedReview(host, local, controller.runtime()::announceAgain);
     // Without another node, the metadata is never out of date.
@@ -117,7 +119,7 @@ final class ReplicasPart implements Part {
             verification,
             check,
             sessions,
-            node.config().fetch().maxBytes(),
+            node.config().fetch(),
             metadata,
             traffic,
             host.clock()));
@@ -157,6 +159,7 @@ final class ReplicasPart implements Part {
 
   @Override
   public void onImage(ImageDelta delta) {
+    archive.beforePlacement();
     placement.onImage(delta);
     checks.onImage(delta);
     metrics.onImage(delta);

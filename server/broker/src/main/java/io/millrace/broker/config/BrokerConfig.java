@@ -23,6 +23,7 @@ public record BrokerConfig(
   public static BrokerConfig of(ServerProperties properties, Machine machine) {
     GroupProtocols.check(properties);
     AccessSettings.check(properties);
+    StoreSetting.check(properties);
     NodeConfig node = NodeConfig.of(properties, machine);
     NetworkConfig network = NetworkConfig.of(properties, node, machine);
     ListenerPrefixes.check(properties, node, network);
@@ -32,7 +33,7 @@ public record BrokerConfig(
         QuorumConfig.of(properties, node, network, machine),
         StorageConfig.of(properties),
         TopicDefaults.of(properties),
-        FetchLimits.of(properties),
+        FetchLimits.of(properties, machine),
         PushSettings.of(properties),
         properties.config());
   }

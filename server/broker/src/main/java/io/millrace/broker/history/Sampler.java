@@ -88,7 +88,7 @@ public final class Sampler {
                 History.Kind.PARTITION, topic, partition.name().partition(), "records-in"),
             log.logEndOffset());
         long[] sums = stored.computeIfAbsent(topic, _ -> new long[2]);
-        sums[0] += log.logEndOffset() - log.logStartOffset();
+        sums[0] += log.logEndOffset() - log.firstOffset();
         sums[1] += log.sizeInBytes();
       }
     }

@@ -5,6 +5,7 @@ import io.millrace.host.Clock;
 import io.millrace.replication.HostedPartition;
 import io.millrace.replication.IsolationLevel;
 import io.millrace.storage.log.ConsumerReads;
+import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.util.OptionalDouble;
@@ -30,8 +31,12 @@ public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
   }
 
   private static LogSlice.Heads heads(HostedPartition partition, long offset, long end) {
-    long from = Math.max(offset, partition.log().logStartOffset());
-    if (from < end) {
+    long from = Math.max(offset, partition.log().firstOffset());
+    RemoteLog remote = partition.log().remote();
+    if (remote != null && from < partition.log().logStartOffset()) {
+      // Watching a lag must not cause downloads.
+      return new LogSlice.Heads(remote.estimateTimestamp(from), 0, 0);
+    } else if (from < end) {
       try (LogSlice slice =
           ConsumerReads.read(partition.log(), from, SAMPLED_BYTES, end, true).slice()) {
         return slice.heads();

@@ -247,7 +247,7 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
         ofExporter + "oldest_offset",
         "Offset of the first record.",
         led,
-        each -> each.partition.log().logStartOffset());
+        each -> each.partition.log().firstOffset());
     write(page, ofExporter + "in_sync_replica", "Replicas in sync.", led, Led::inSync);
     write(
         page,

@@ -23,6 +23,8 @@ import io.millrace.storage.directory.LogOpenings;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.tiering.read.RemoteLogs;
+import io.millrace.tiering.read.Seeding;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,7 +60,8 @@ public final class LocalPartitions implements ImageListener {
   private final Set<TopicPartition> unreadable = new HashSet<>();
 
   /// Other replicas whose logs could not be opened, because the disk is full, or because it has
-  /// errors and no other replica has all committed records. They are retried with the next image.
+  /// errors and no other replica has all committed records; and leaders that wait for the object
+  /// store. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
 
   private volatile boolean hasUnopened;
@@ -67,8 +70,13 @@ public final class LocalPartitions implements ImageListener {
   ///
   /// @param assignments notifies the controller of replicas that are not where the metadata says
   /// @param moves replicas that are being moved to another directory
+  /// @param remote connects logs with the object store
   public record Storage(
-      LogDirectories directories, DirectoryAssignments assignments, ReplicaMoves moves) {}
+      LogDirectories directories,
+      DirectoryAssignments assignments,
+      ReplicaMoves moves,
+      RemoteLogs remote,
+      Seeding seeding) {}
 
   public LocalPartitions(ReplicaRoles roles, Storage storage, BrokerSettings settings) {
     this.roles = roles;
@@ -274,6 +282,8 @@ public final class LocalPartitions implements ImageListener {
       }
       if (!placement.hasLeader() || !tryPrepareForRole(name, replica, placement)) {
         roles.end(name);
+      } else if (placement.leader() == brokerId && !trySeed(name, replica, placement)) {
+        unopened.add(name);
       } else if (placement.leader() == brokerId) {
         roles.lead(name, replica, registration, config.get(BrokerKeys.MIN_INSYNC_REPLICAS));
       } else {
@@ -294,6 +304,16 @@ public final class LocalPartitions implements ImageListener {
       }
       reportUnopened(name, topic.id(), placement);
     }
+  }
+
+  /// Returns whether a replica has what it needs from the object store to lead.
+  private boolean trySeed(TopicPartition name, Replica replica, Partition placement)
+      throws IOException {
+    if (roles.leads(name, placement.leaderEpoch())) {
+      return true;
+    }
+    roles.end(name);
+    return storage.seeding().tryPrepare(replica, placement);
   }
 
   /// Reports to the controller that the log of a replica cannot be opened, so that another replica
@@ -392,6 +412,7 @@ public final class LocalPartitions implements ImageListener {
       roles.end(name);
       Optional<PartitionLog> moved = storage.moves().finish(name);
       if (moved.isPresent()) {
+        storage.remote().attach(moved.get());
         Replica next = new Replica(moved.get());
         next.throttle(replica.throttled());
         hosted.put(name, next);
@@ -413,6 +434,7 @@ public final class LocalPartitions implements ImageListener {
 
   private Replica host(PartitionLog log, Config config) {
     TopicPartition name = log.partition();
+    storage.remote().attach(log);
     Replica replica = new Replica(log);
     replica.throttle(throttled(config, name.partition()));
     hosted.put(name, replica);

@@ -73,6 +73,11 @@ public final class ReplicaRoles {
     listener.onLeading(partition);
   }
 
+  /// Whether this broker leads a partition in that epoch.
+  boolean leads(TopicPartition name, int leaderEpoch) {
+    return partitions.find(name).filter(led -> led.leaderEpoch() == leaderEpoch).isPresent();
+  }
+
   /// Makes a replica follow the leader of its partition, or notifies a follower of changes within
   /// its epoch.
   void follow(TopicPartition name, Replica replica, PartitionRegistration registration) {

@@ -12,6 +12,7 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.ByTopic;
+import io.millrace.protocol.OwnField;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -150,6 +151,7 @@ public final class ClusterTransactionMarkers implements TransactionMarkers {
                     .transactionResult(marker.end().isCommit())
                     .coordinatorEpoch(marker.end().coordinatorEpoch())
                     .transactionVersion((byte) marker.transactionVersion())
+                    .unknownTaggedFields(OwnField.DECIDED_MS.of(marker.end().decidedMs()))
                     .topics(
                         ByTopic.indexes(
                             led,

@@ -16,6 +16,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
+import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,16 +89,14 @@ public final class LocalTransactionMarkers implements TransactionMarkers {
   private Written append(
       LedPartition partition, Machine.EndMarker marker, short transactionVersion) {
     try {
+      EndMarker written =
+          new EndMarker(
+              marker.producerId(),
+              marker.producerEpoch(),
+              marker.coordinatorEpoch(),
+              marker.isCommit());
       long end =
-          partition
-                  .appendMarker(
-                      marker.producerId(),
-                      marker.producerEpoch(),
-                      marker.coordinatorEpoch(),
-                      marker.isCommit(),
-                      transactionVersion)
-                  .lastOffset()
-              + 1;
+          partition.appendMarker(written, marker.decidedMs(), transactionVersion).lastOffset() + 1;
       return () -> partition.awaitCommitted(end, clock.deadlineIn(COMMIT_LIMIT));
     } catch (InvalidBatchException e) {
       return () -> e.errorCode();

@@ -23,6 +23,7 @@ public final class Transactions {
   private final TransactionMarkers ownMarkers;
   private final LostMarkers lostMarkers;
   private final CoordinatorVerification verification;
+  private final DecisionClock decisions;
 
   /// @param partitions the partitions that this broker leads
   /// @param groups writes the markers into `__consumer_offsets`
@@ -51,9 +52,10 @@ public final class Transactions {
                 producerIds.next() instanceof ProducerIds.Next.Id(long id)
                     ? OptionalLong.of(id)
                     : OptionalLong.empty());
+    decisions = new DecisionClock(host.clock(), settings.nodeId(), metadata);
     coordinator =
         new Coordinator<>(
-            host,
+            host.with(decisions),
             StateTopics.TRANSACTIONS,
             TransactionMachine.SCHEMAS,
             metadata,
@@ -86,6 +88,11 @@ public final class Transactions {
 
   public Coordinator<TransactionMachine> coordinator() {
     return coordinator;
+  }
+
+  /// See [DecisionClock#settle].
+  public OptionalLong settledMs() throws InterruptedException {
+    return decisions.settle(coordinator);
   }
 
   /// Writes markers into the partitions that this broker leads.

@@ -8,7 +8,10 @@ import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
@@ -52,6 +55,18 @@ public record Archive(
   /// The extents of all partitions.
   public Stream<Extent> allExtents() {
     return partitions().flatMap(each -> each.extents().stream());
+  }
+
+  /// The objects that several partitions share, and of which a part no longer counts. That part
+  /// leaves the store when the others have been rewritten.
+  public Set<StoredObject> partlyDeadObjects() {
+    Map<StoredObject, Long> live = new HashMap<>();
+    allExtents()
+        .filter(each -> each.bytes() + (long) each.indexBytes() < each.stored().bytes())
+        .forEach(
+            each -> live.merge(each.stored(), each.bytes() + (long) each.indexBytes(), Long::sum));
+    live.entrySet().removeIf(each -> each.getValue() == each.getKey().bytes());
+    return live.keySet();
   }
 
   /// Whether an object belongs to the source of a restore.

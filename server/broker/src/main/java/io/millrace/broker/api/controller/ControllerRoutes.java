@@ -2,6 +2,7 @@ package io.millrace.broker.api.controller;
 
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.api.ControllerLink;
+import io.millrace.broker.api.ControllerReply;
 import io.millrace.broker.api.Guard;
 import io.millrace.broker.api.LocalController;
 import io.millrace.broker.api.Route;
@@ -63,6 +64,7 @@ public record ControllerRoutes(
     all.add(forNodes(new AlterPartitionHandler(runtime, clock)));
     all.add(forNodes(new AssignReplicasToDirsHandler(runtime, clock)));
     all.add(forNodes(new AllocateProducerIdsHandler(runtime, clock)));
+    all.add(forNodes(new AlterArchiveHandler(new ControllerReply(runtime, clock))));
     all.addAll(topics.atController());
     all.addAll(settings.atController());
     all.addAll(cluster.atController());

@@ -14,6 +14,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.log.RemoteLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,13 +54,22 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     boolean isDone() {
-      return partition == null || partition.lowWatermark() >= offset;
+      return partition == null
+          || (partition.log().remote() == null && partition.lowWatermark() >= offset);
     }
 
     DeleteRecordsResponse.DeleteRecordsPartitionResult await(Deadline deadline)
         throws InterruptedException {
       if (partition == null) {
         return result(UNKNOWN_LOW_WATERMARK, error);
+      }
+      RemoteLog remote = partition.log().remote();
+      if (remote != null) {
+        // The metadata hold the start of a tiered partition, whichever replica leads it.
+        ErrorCode outcome = remote.deleteBefore(offset, partition.leaderEpoch(), deadline);
+        return result(
+            outcome == ErrorCode.NONE ? partition.log().firstOffset() : UNKNOWN_LOW_WATERMARK,
+            outcome);
       }
       ErrorCode outcome = partition.awaitDeleted(offset, deadline);
       return outcome == ErrorCode.NOT_LEADER_OR_FOLLOWER

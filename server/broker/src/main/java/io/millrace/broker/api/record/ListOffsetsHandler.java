@@ -4,6 +4,8 @@ import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ListOffsetsRequest;
@@ -13,8 +15,11 @@ import io.millrace.replication.IsolationLevel;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.TimestampAndOffset;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,8 +57,14 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
 
   private final PartitionLocator partitions;
 
-  public ListOffsetsHandler(PartitionLocator partitions) {
+  private final Clock clock;
+  private final Duration defaultTimeout;
+
+  /// @param defaultTimeout how long a request without a timeout waits for the object store
+  public ListOffsetsHandler(PartitionLocator partitions, Clock clock, Duration defaultTimeout) {
     this.partitions = partitions;
+    this.clock = clock;
+    this.defaultTimeout = defaultTimeout;
   }
 
   @Override
@@ -63,16 +74,48 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
 
   @Override
   public Reply handle(ListOffsetsRequest request, RequestContext context) {
+    List<RemoteReadPending> pending = new ArrayList<>();
+    ListOffsetsResponse response = answer(request, context.version(), pending);
+    if (pending.isEmpty()) {
+      return new Reply.Now(response);
+    }
+    Deadline deadline =
+        clock.deadlineIn(
+            request.timeoutMs() > 0 ? Duration.ofMillis(request.timeoutMs()) : defaultTimeout);
+    return new Reply.Later(() -> await(request, context.version(), deadline));
+  }
+
+  /// Repeats the look-ups while their downloads go on, all at the same time.
+  private ListOffsetsResponse await(ListOffsetsRequest request, short version, Deadline deadline)
+      throws InterruptedException {
+    while (true) {
+      List<RemoteReadPending> pending = new ArrayList<>();
+      ListOffsetsResponse response = answer(request, version, pending);
+      if (pending.isEmpty() || clock.isPast(deadline)) {
+        return response;
+      }
+      pending.getLast().await(clock, deadline);
+    }
+  }
+
+  /// @param pending receives the reasons of the partitions that are answered with a timeout
+  private ListOffsetsResponse answer(
+      ListOffsetsRequest request, short version, List<RemoteReadPending> pending) {
     Set<PartitionKey> duplicates = duplicates(request);
     List<ListOffsetsResponse.ListOffsetsTopicResponse> topics = new ArrayList<>();
     for (ListOffsetsRequest.ListOffsetsTopic topic : request.topics()) {
       List<ListOffsetsResponse.ListOffsetsPartitionResponse> found = new ArrayList<>();
       for (ListOffsetsRequest.ListOffsetsPartition partition : topic.partitions()) {
         PartitionKey key = PartitionKey.byName(topic.name(), partition.partitionIndex());
-        found.add(
-            duplicates.contains(key)
-                ? failed(partition, ErrorCode.INVALID_REQUEST)
-                : find(key, partition, request, context.version()));
+        try {
+          found.add(
+              duplicates.contains(key)
+                  ? failed(partition, ErrorCode.INVALID_REQUEST)
+                  : find(key, partition, request, version));
+        } catch (RemoteReadPending e) {
+          pending.add(e);
+          found.add(failed(partition, ErrorCode.REQUEST_TIMED_OUT));
+        }
       }
       topics.add(
           ListOffsetsResponse.ListOffsetsTopicResponse.builder()
@@ -80,7 +123,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
               .partitions(found)
               .build());
     }
-    return new Reply.Now(ListOffsetsResponse.builder().topics(topics).build());
+    return ListOffsetsResponse.builder().topics(topics).build();
   }
 
   private static Set<PartitionKey> duplicates(ListOffsetsRequest request) {
@@ -101,7 +144,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
       PartitionKey key,
       ListOffsetsRequest.ListOffsetsPartition wanted,
       ListOffsetsRequest request,
-      short version) {
+      short version)
+      throws RemoteReadPending {
     Optional<? extends HostedPartition> found =
         request.replicaId() == DEBUGGING_CONSUMER
             ? partitions.findHosted(key)
@@ -135,7 +179,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
       ListOffsetsRequest.ListOffsetsPartition wanted,
       long end,
       boolean isCertain,
-      short version) {
+      short version)
+      throws RemoteReadPending {
     try {
       TimestampAndOffset found = find(partition.log(), wanted.timestamp(), end);
       if (found.equals(NONE) && wanted.timestamp() > LATEST && !isCertain) {
@@ -147,6 +192,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
           .offset(found.offset())
           .leaderEpoch(version >= 4 ? found.leaderEpoch() : -1)
           .build();
+    } catch (RemoteReadPending e) {
+      throw e;
     } catch (IOException e) {
       LOG.error("Cannot look for an offset in {}", partition.name(), e);
       return failed(wanted, ErrorCode.KAFKA_STORAGE_ERROR);
@@ -183,18 +230,31 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
     if (timestamp == LATEST) {
       return new TimestampAndOffset(-1, end, log.latestEpoch());
     }
-    if (timestamp == EARLIEST || timestamp == EARLIEST_LOCAL) {
-      return new TimestampAndOffset(-1, log.logStartOffset(), log.epochAt(log.logStartOffset()));
-    }
-    if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
-      // There is no tiered storage.
-      return NONE;
+    RemoteLog remote = log.remote();
+    if (timestamp == EARLIEST) {
+      return at(log, log.firstOffset());
+    } else if (timestamp == EARLIEST_LOCAL) {
+      return at(log, Math.max(log.firstOffset(), log.logStartOffset()));
+    } else if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
+      return remote == null || remote.endOffset() == remote.startOffset()
+          ? NONE
+          : at(log, remote.endOffset() - (timestamp == LATEST_TIERED ? 1 : 0));
     }
     Optional<TimestampAndOffset> found =
         timestamp == MAX_TIMESTAMP
             ? log.offsetOfMaxTimestamp()
             : log.offsetForTimestamp(timestamp, end);
     return found.filter(record -> record.offset() < end).orElse(NONE);
+  }
+
+  private static TimestampAndOffset at(PartitionLog log, long offset) {
+    RemoteLog remote = log.remote();
+    return new TimestampAndOffset(
+        -1,
+        offset,
+        remote == null || offset >= log.logStartOffset()
+            ? log.epochAt(offset)
+            : remote.epochAt(offset));
   }
 
   private static ListOffsetsResponse.ListOffsetsPartitionResponse failed(

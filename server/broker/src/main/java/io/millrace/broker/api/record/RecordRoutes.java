@@ -2,6 +2,7 @@ package io.millrace.broker.api.record;
 
 import io.millrace.broker.api.Route;
 import io.millrace.broker.api.TopicIds;
+import io.millrace.broker.config.FetchLimits;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.replicas.PartitionLocator;
@@ -15,14 +16,13 @@ public final class RecordRoutes {
   private RecordRoutes() {}
 
   /// Returns all routes.
-  ///
-  /// @param maxFetchBytes the maximum size of a fetch response
+
   public static List<Route<?>> all(
       PartitionLocator locator,
       ProduceVerification verification,
       BatchCheck check,
       FetchSessions sessions,
-      int maxFetchBytes,
+      FetchLimits limits,
       ClusterMetadata metadata,
       Traffic traffic,
       Clock clock) {
@@ -30,8 +30,9 @@ public final class RecordRoutes {
     return List.of(
         new Route<>(
             new ProduceHandler(locator, clock, verification, check, traffic), guards::produce),
-        new Route<>(new FetchHandler(sessions, clock, maxFetchBytes), guards::fetch),
-        new Route<>(new ListOffsetsHandler(locator), guards::listOffsets),
+        new Route<>(new FetchHandler(sessions, clock, limits.maxBytes()), guards::fetch),
+        new Route<>(
+            new ListOffsetsHandler(locator, clock, limits.storeTimeout()), guards::listOffsets),
         new Route<>(new OffsetForLeaderEpochHandler(locator), guards::offsetForLeaderEpoch),
         new Route<>(new DeleteRecordsHandler(locator, clock), guards::deleteRecords),
         new Route<>(new DescribeProducersHandler(locator), guards::describeProducers),

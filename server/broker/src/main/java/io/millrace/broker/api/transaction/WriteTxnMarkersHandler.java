@@ -6,6 +6,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.transaction.TransactionMarkers;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.OwnField;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -55,7 +56,8 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
               marker.producerId(),
               marker.producerEpoch(),
               marker.coordinatorEpoch(),
-              marker.transactionResult());
+              marker.transactionResult(),
+              OwnField.DECIDED_MS.in(marker.unknownTaggedFields()));
       Iterator<ErrorCode> errors =
           markers.write(partitions, end, marker.transactionVersion()).iterator();
       results.add(

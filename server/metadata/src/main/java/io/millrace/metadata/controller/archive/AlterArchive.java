@@ -63,13 +63,16 @@ public record AlterArchive(int brokerId, long brokerEpoch, List<MetadataRecord> 
     return image
         .nodes()
         .firstWithout(Archive.FEATURE, brokerId)
-        .map(
-            node ->
-                Outcome.failed(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "node %d runs an older version, which knows no store. Upgrade it first, or unregister it"
-                        .formatted(node)))
+        .map(AlterArchive::outdated)
         .orElseGet(() -> BrokerEpoch.check(image, brokerId, brokerEpoch));
+  }
+
+  /// The refusal during a rolling upgrade.
+  public static Outcome outdated(int node) {
+    return Outcome.failed(
+        ErrorCode.UNSUPPORTED_VERSION,
+        "node %d runs an older version, which knows no store. Upgrade it first, or unregister it"
+            .formatted(node));
   }
 
   private Outcome add(MetadataRecord change, ClusterImage image, List<MetadataRecord> records) {
@@ -82,7 +85,9 @@ public record AlterArchive(int brokerId, long brokerEpoch, List<MetadataRecord> 
       // Objects below that number may have been swept as orphans. This also refuses a request that
       // arrives twice, or late.
       long next = nextNumber(archive);
-      if (writer.nextNumber() <= next || ownObjects().anyMatch(each -> each.number() < next)) {
+      if (writer.nextNumber() <= next
+          || writer.brokerEpoch() != brokerEpoch
+          || ownObjects().anyMatch(each -> each.number() < next || each.writer() != brokerEpoch)) {
         return Outcome.failed(
             ErrorCode.INVALID_UPDATE_VERSION, "a later upload was committed first");
       }

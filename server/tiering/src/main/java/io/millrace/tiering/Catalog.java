@@ -1,0 +1,51 @@
+package io.millrace.tiering;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.message.ErrorCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/// A broker's access to the cluster's metadata, which hold the catalog of the store.
+public interface Catalog extends CommittedMetadata {
+  /// The newest image that this broker has opened its logs for.
+  ClusterImage inForce();
+
+  /// The epoch of this broker's registration.
+  long brokerEpoch();
+
+  /// Has the controller decide on changes. After a success, [#committed] shows them. After a
+  /// timeout, they may still take effect.
+  Outcome alter(List<MetadataRecord> changes, boolean isRestore, Deadline deadline)
+      throws InterruptedException;
+
+  /// Like [#alter], for changes that have to succeed.
+  default void commit(Clock clock, List<MetadataRecord> changes, boolean isRestore)
+      throws Refused, InterruptedException {
+    Outcome outcome = alter(changes, isRestore, clock.deadlineIn(Duration.ofSeconds(30)));
+    if (!outcome.isDone()) {
+      throw new Refused(outcome);
+    }
+  }
+
+  /// Says that the controller has not committed a change.
+  final class Refused extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private final ErrorCode error;
+
+    public Refused(Outcome outcome) {
+      super(outcome.message());
+      this.error = outcome.error();
+    }
+
+    public ErrorCode error() {
+      return error;
+    }
+  }
+}

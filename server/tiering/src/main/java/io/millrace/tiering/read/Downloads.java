@@ -1,0 +1,163 @@
+package io.millrace.tiering.read;
+
+import io.millrace.host.Host;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.tiering.TieringSettings;
+import io.millrace.tiering.bucket.Buckets;
+import io.millrace.tiering.bucket.Pace;
+import io.millrace.tiering.extent.ExtentIndex;
+import io.millrace.tiering.extent.ExtentReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/// The indexes and blocks of extents, from a node's caches. Methods throw [RemoteReadPending] until
+/// a download has ended.
+public final class Downloads implements Closeable {
+  /// How far a reader that goes from block to block is read ahead.
+  private static final int AHEAD_BYTES = 32 << 20;
+
+  private static final int AHEAD_EXTENTS = 8;
+
+  private final ExtentReader reader;
+  private final Pace pace;
+  private final DownloadCache<ExtentIndex> indexes;
+  private final DownloadCache<ByteBuffer> blocks;
+
+  public Downloads(Host host, Buckets buckets, TieringSettings settings) {
+    Supplier<Config> config = settings.broker();
+    IntSupplier workers = () -> config.get().get(BrokerKeys.REMOTE_LOG_READER_THREADS);
+    int queued = config.get().get(BrokerKeys.REMOTE_LOG_READER_MAX_PENDING_TASKS);
+    long indexBytes =
+        Math.min(
+            settings.cacheBytes() / 4,
+            config.get().get(BrokerKeys.REMOTE_LOG_INDEX_FILE_CACHE_TOTAL_SIZE_BYTES));
+    reader = new ExtentReader(buckets);
+    pace =
+        new Pace(
+            host.clock(),
+            () -> config.get().get(BrokerKeys.REMOTE_LOG_MANAGER_FETCH_MAX_BYTES_PER_SECOND));
+    indexes = new DownloadCache<>(host, new DownloadCache.Limits(indexBytes, workers, queued));
+    blocks =
+        new DownloadCache<>(
+            host, new DownloadCache.Limits(settings.cacheBytes() - indexBytes, workers, queued));
+  }
+
+  /// For work that waits for the store, and bypasses the caches.
+  public ExtentReader reader() {
+    return reader;
+  }
+
+  /// The heap that the caches take.
+  public long cachedBytes() {
+    return indexes.usedBytes() + blocks.usedBytes();
+  }
+
+  public ExtentIndex index(Extent extent) throws IOException {
+    ExtentIndex index = indexes.get(indexOf(extent), () -> List.of(reader.index(extent)));
+    indexes.release(indexOf(extent));
+    return index;
+  }
+
+  /// Starts to download an index that will be needed soon.
+  public void prefetchIndex(Extent extent) {
+    var _ = indexes.prefetch(List.of(indexOf(extent)), () -> List.of(reader.index(extent)));
+  }
+
+  /// Keeps the index of an extent that was just written, since the next one continues it.
+  public void remember(Extent extent, ExtentIndex index) {
+    indexes.put(indexOf(extent), index);
+  }
+
+  /// The batches of a block, which others share.
+  public ByteBuffer block(Extent extent, ExtentIndex.Block block) throws IOException {
+    return blocks.get(itemOf(extent, block), download(extent, List.of(block))).duplicate();
+  }
+
+  /// Lets a block be evicted before those that nobody has read yet.
+  public void release(Extent extent, ExtentIndex.Block block) {
+    blocks.release(itemOf(extent, block));
+  }
+
+  /// Starts to download what follows a block that was read to its end.
+  ///
+  /// @param extents that of the block, and those after it
+  /// @param bound no block from this offset on is needed
+  void readAhead(List<Extent> extents, ExtentIndex index, int block, long bound) {
+    boolean isSequential =
+        block == 0 || blocks.has(itemOf(extents.getFirst(), index.blocks().get(block - 1)));
+    long left = isSequential ? AHEAD_BYTES : 1;
+    for (int i = 0;
+        i < Math.min(extents.size(), AHEAD_EXTENTS)
+            && left > 0
+            && extents.get(i).baseOffset() < bound;
+        i++) {
+      Extent extent = extents.get(i);
+      ExtentIndex known = i == 0 ? index : indexes.find(indexOf(extent));
+      if (known == null) {
+        prefetchIndex(extent);
+        left -= extent.bytes();
+      } else {
+        left =
+            readAhead(
+                extent, known, i == 0 ? block + 1 : 0, Math.min(bound, extent.endOffset()), left);
+      }
+    }
+  }
+
+  /// Returns how much is left to read ahead. Requests are aligned, so that they stay large while
+  /// the reader advances by single blocks.
+  private long readAhead(Extent extent, ExtentIndex index, int from, long bound, long bytes) {
+    int end = Math.min(index.blocks().size(), index.blockOf(bound - 1) + 1);
+    long left = bytes;
+    for (int first = from, next; first < end && left > 0; first = next) {
+      next =
+          Math.min(
+              end,
+              first + ExtentReader.BLOCKS_PER_REQUEST - first % ExtentReader.BLOCKS_PER_REQUEST);
+      List<ExtentIndex.Block> group = index.blocks().subList(first, next);
+      if (!blocks.prefetch(
+          group.stream().map(each -> itemOf(extent, each)).toList(), download(extent, group))) {
+        return 0;
+      }
+      left -= group.stream().mapToLong(ExtentIndex.Block::bytes).sum();
+    }
+    return left;
+  }
+
+  private DownloadCache.Download<ByteBuffer> download(
+      Extent extent, List<ExtentIndex.Block> wanted) {
+    return () -> {
+      pace.await(wanted.stream().mapToLong(ExtentIndex.Block::bytes).sum());
+      List<ByteBuffer> shared = reader.blocks(extent, wanted);
+      // Copies, so that evicting a block frees its memory.
+      return shared.size() == 1
+          ? shared
+          : shared.stream()
+              .map(each -> ByteBuffer.allocate(each.remaining()).put(each).flip())
+              .toList();
+    };
+  }
+
+  private static DownloadCache.Item indexOf(Extent extent) {
+    // Decoded, an index takes about twice its size.
+    return new DownloadCache.Item(
+        extent.stored(), extent.position() + extent.bytes(), 2 * extent.indexBytes());
+  }
+
+  private static DownloadCache.Item itemOf(Extent extent, ExtentIndex.Block block) {
+    return new DownloadCache.Item(
+        extent.stored(), extent.position() + block.position(), block.bytes());
+  }
+
+  @Override
+  public void close() {
+    indexes.close();
+    blocks.close();
+  }
+}

@@ -1,0 +1,166 @@
+package io.millrace.tiering.read;
+
+import io.millrace.host.Deadline;
+import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.TimestampAndOffset;
+import io.millrace.tiering.Catalog;
+import io.millrace.tiering.TieringSettings;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Gives each replica the view of its partition in the store, as the newest metadata have it.
+public record RemoteLogs(Catalog catalog, Downloads downloads, TieringSettings settings) {
+  /// Lets reads of a log go on in the store whenever its partition is tiered.
+  public void attach(PartitionLog log) {
+    log.attach(new Source(this, log.topicId(), log.partition().partition()));
+  }
+
+  /// Looks the partition up again only when the catalog has changed: every append and fetch asks.
+  private static final class Source implements Supplier<@Nullable RemoteLog> {
+    private final RemoteLogs logs;
+    private final Uuid topicId;
+    private final int partition;
+
+    /// Weak, or an idle replica would keep an old catalog alive.
+    private record Seen(WeakReference<Archive> catalog, @Nullable RemoteLog log) {}
+
+    private volatile @Nullable Seen seen;
+
+    Source(RemoteLogs logs, Uuid topicId, int partition) {
+      this.logs = logs;
+      this.topicId = topicId;
+      this.partition = partition;
+    }
+
+    @Override
+    public @Nullable RemoteLog get() {
+      Archive now = logs.catalog.committed().archive();
+      if (now.topics().isEmpty()) {
+        return null;
+      }
+      Seen last = seen;
+      if (last == null || !last.catalog.refersTo(now)) {
+        PartitionArchive archive = now.of(topicId, partition);
+        last =
+            new Seen(
+                new WeakReference<>(now),
+                archive.isTiered()
+                    ? new View(this, new ArchivedLog(archive, logs.downloads))
+                    : null);
+        seen = last;
+      }
+      return last.log;
+    }
+  }
+
+  private record View(Source source, ArchivedLog log) implements RemoteLog {
+    @Override
+    public long startOffset() {
+      return log.archive().start();
+    }
+
+    @Override
+    public long endOffset() {
+      return log.archive().end();
+    }
+
+    @Override
+    public long openFrom() {
+      return log.archive().openFrom();
+    }
+
+    @Override
+    public int epochAt(long offset) {
+      List<Extent> extents = log.archive().extents();
+      int index = log.archive().indexOf(offset);
+      if (index == extents.size()) {
+        return -1;
+      }
+      int last = extents.get(index).lastEpoch();
+      boolean isKnown =
+          last == 0
+              || offset == extents.get(index).endOffset() - 1
+              || (index > 0 && extents.get(index - 1).lastEpoch() == last);
+      return isKnown ? last : -1;
+    }
+
+    @Override
+    public LogSlice read(long offset, int maxBytes, long bound) throws IOException {
+      return log.read(offset, maxBytes, bound);
+    }
+
+    @Override
+    public List<AbortedTransaction> abortedTransactions(long from, long bound) throws IOException {
+      return log.abortedTransactions(from, bound);
+    }
+
+    @Override
+    public Optional<TimestampAndOffset> offsetForTimestamp(long timestamp, long bound)
+        throws IOException {
+      return log.offsetForTimestamp(timestamp, bound);
+    }
+
+    @Override
+    public long maxTimestamp() {
+      return log.archive().extents().stream().mapToLong(Extent::maxTimestamp).max().orElse(-1);
+    }
+
+    @Override
+    public long estimateTimestamp(long offset) {
+      return log.estimateTimestamp(offset);
+    }
+
+    @Override
+    public Optional<ByteBuffer> producers() throws IOException {
+      List<Extent> extents = log.archive().extents();
+      return extents.isEmpty() || !extents.getLast().hasProducers()
+          ? Optional.empty()
+          : Optional.of(log.downloads().index(extents.getLast()).producers());
+    }
+
+    @Override
+    public boolean skipsLocalRecords() {
+      return source
+          .logs
+          .settings
+          .broker()
+          .get()
+          .get(BrokerKeys.FOLLOWER_FETCH_LAST_TIERED_OFFSET_ENABLE);
+    }
+
+    @Override
+    public ErrorCode deleteBefore(long offset, int leaderEpoch, Deadline deadline)
+        throws InterruptedException {
+      MetadataRecord change =
+          PartitionArchiveRecord.builder()
+              .topicId(source.topicId)
+              .partitionId(source.partition)
+              .leaderEpoch(leaderEpoch)
+              .startOffset(offset)
+              .build();
+      ErrorCode error =
+          offset <= startOffset()
+              ? ErrorCode.NONE
+              : source.logs.catalog.alter(List.of(change), false, deadline).error();
+      return error == ErrorCode.NONE || error == ErrorCode.NOT_LEADER_OR_FOLLOWER
+          ? error
+          : ErrorCode.REQUEST_TIMED_OUT;
+    }
+  }
+}

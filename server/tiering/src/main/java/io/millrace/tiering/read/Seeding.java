@@ -1,0 +1,123 @@
+package io.millrace.tiering.read;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.replication.Replica;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.producer.AppendOrigin;
+import io.millrace.tiering.Catalog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Prepares a replica that is about to lead, if the store is ahead of it: after a restore, an
+/// unclean election, or the loss of a disk. Each call does what is possible without waiting.
+///
+/// @param tryAgain is called when a download has ended
+public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
+  private static final Logger LOG = LoggerFactory.getLogger(Seeding.class);
+
+  /// Returns whether the replica may lead now. It must have no role.
+  public boolean tryPrepare(Replica replica, Partition placement) throws IOException {
+    PartitionLog log = replica.log();
+    ClusterImage image = catalog.committed();
+    PartitionArchive archive = image.archive().of(log.topicId(), log.partition().partition());
+    if (!archive.isTiered() && archive.restored().end() < 0) {
+      return true;
+    }
+    // With newer metadata, the catalog may have the uploads of a later leader.
+    if (image
+        .partition(log.partition())
+        .filter(now -> now.leaderEpoch() == placement.leaderEpoch())
+        .isEmpty()) {
+      return false;
+    }
+    boolean isReady =
+        archive.isTiered() ? tryResume(replica, archive, placement) : tryDownload(replica, archive);
+    log.reserveBelow(archive.restored().nextOffset());
+    return isReady;
+  }
+
+  /// The store has committed records, so in a tiered partition it wins over any replica.
+  private boolean tryResume(Replica replica, PartitionArchive archive, Partition placement)
+      throws IOException {
+    PartitionLog log = replica.log();
+    Extent last = archive.extents().isEmpty() ? null : archive.extents().getLast();
+    boolean diverges =
+        last != null && placement.uncleanEpoch() > last.lastEpoch() && !isIn(log, last);
+    if (log.logEndOffset() >= archive.end() && !diverges) {
+      return true;
+    }
+    Optional<ByteBuffer> producers = Optional.empty();
+    try {
+      if (last != null && last.hasProducers()) {
+        producers = Optional.of(downloads.index(last).producers());
+      }
+    } catch (IOException e) {
+      return await(log, e);
+    }
+    if (log.logEndOffset() > log.logStartOffset()) {
+      LOG.warn(
+          "{} lacks records that the store has. Its local log restarts at offset {}, where the store ends",
+          log.partition(),
+          archive.end());
+    }
+    replica.resetTo(archive.end(), producers);
+    return true;
+  }
+
+  /// Whether a log has the records that an extent ends with, as far as its leader epochs tell.
+  public static boolean isIn(PartitionLog log, Extent extent) {
+    long last = extent.endOffset() - 1;
+    return last < log.logEndOffset()
+        && (last < log.logStartOffset()
+            || extent.lastEpoch() < 0
+            || log.epochAt(last) == extent.lastEpoch());
+  }
+
+  /// Compaction needs all records on disk. They are stored without their producers and
+  /// transactions, which ended with the cluster that was backed up.
+  private boolean tryDownload(Replica replica, PartitionArchive archive) throws IOException {
+    PartitionLog log = replica.log();
+    long end = archive.restored().end();
+    if (log.logEndOffset() < Math.min(archive.start(), end)) {
+      replica.resetTo(archive.start());
+    }
+    while (log.logEndOffset() < end) {
+      ByteBuffer batches;
+      try {
+        batches = new ArchivedLog(archive, downloads).readCommitted(log.logEndOffset(), end);
+      } catch (IOException e) {
+        return await(log, e);
+      }
+      if (!batches.hasRemaining()) {
+        break;
+      }
+      for (int at = 0; at < batches.limit(); at += (int) BatchHeader.sizeInBytes(batches, at)) {
+        BatchHeader.forgetProducer(batches, at);
+      }
+      log.home().reserve().admit(DiskReserve.Use.COPIED);
+      log.append(batches, 0, AppendOrigin.REPLICATION);
+    }
+    return true;
+  }
+
+  private boolean await(PartitionLog log, IOException reason) {
+    if (reason instanceof RemoteReadPending pending && !pending.hasFailed()) {
+      pending.whenDone(tryAgain);
+    } else {
+      LOG.warn(
+          "{} is offline until the store delivers its records: {}",
+          log.partition(),
+          reason.getMessage());
+    }
+    return false;
+  }
+}

@@ -1,0 +1,168 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.coordinator.RecordSchemas;
+import io.millrace.coordinator.group.GroupMachine;
+import io.millrace.coordinator.group.record.LegacyOffsetCommitKey;
+import io.millrace.coordinator.group.record.LegacyOffsetCommitValue;
+import io.millrace.coordinator.group.record.OffsetCommitKey;
+import io.millrace.coordinator.group.record.OffsetCommitValue;
+import io.millrace.coordinator.share.ShareStateMachine;
+import io.millrace.coordinator.share.record.ShareSnapshotKey;
+import io.millrace.coordinator.share.record.ShareSnapshotValue;
+import io.millrace.coordinator.share.record.ShareUpdateKey;
+import io.millrace.coordinator.share.record.ShareUpdateValue;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.MessageReader;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.DecompressionLimit;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.protocol.record.RecordCursor;
+import io.millrace.tiering.read.ArchivedLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the offsets of groups from the backup of the coordinators' topics. Members, and what a
+/// share group has finished after its start offset, end with the cluster.
+///
+/// Offsets are taken as of the restored time. A later commit may stand for work whose results were
+/// not backed up any more. Each instance is used once.
+final class GroupOffsets {
+  private static final String OFFSETS = "__consumer_offsets";
+  private static final String SHARE_STATE = "__share_group_state";
+
+  private final Backup backup;
+  private final long restoredMs;
+  private final Map<Key, Value> values = new LinkedHashMap<>();
+
+  private record Key(String group, boolean isShareGroup, String topic, int partition) {}
+
+  /// @param topicId zero if the commit does not say
+  private record Value(long offset, String metadata, Uuid topicId) {}
+
+  GroupOffsets(Backup backup) {
+    this.backup = backup;
+    this.restoredMs = backup.restoredMs() < 0 ? Long.MAX_VALUE : backup.restoredMs();
+  }
+
+  /// Returns the offsets in these topics. None is beyond the end of its restored partition.
+  List<RestoredOffset> in(List<RestorePlan.RestoredTopic> topics)
+      throws IOException, InterruptedException {
+    replay(OFFSETS, GroupMachine.SCHEMAS);
+    replay(SHARE_STATE, ShareStateMachine.SCHEMAS);
+    Map<String, RestorePlan.RestoredTopic> byName = new HashMap<>();
+    topics.forEach(each -> byName.put(each.topic().name(), each));
+    List<RestoredOffset> offsets = new ArrayList<>();
+    values.forEach(
+        (key, value) -> {
+          RestorePlan.RestoredTopic topic = byName.get(key.topic);
+          if (topic != null
+              && key.partition < topic.partitions().size()
+              && value.offset >= 0
+              && (value.topicId.isZero() || value.topicId.equals(topic.topic().id()))) {
+            offsets.add(
+                RestoredOffset.builder()
+                    .groupId(key.group)
+                    .isShareGroup(key.isShareGroup)
+                    .topic(key.topic)
+                    .partition(key.partition)
+                    .offset(
+                        Math.min(
+                            value.offset, topic.partitions().get(key.partition).restored().end()))
+                    .metadata(value.metadata)
+                    .build());
+          }
+        });
+    return offsets;
+  }
+
+  private void replay(String name, RecordSchemas schemas) throws IOException, InterruptedException {
+    Uuid id = backup.image().topic(name).map(Topic::id).orElse(Uuid.ZERO);
+    for (PartitionArchive archive : backup.image().archive().of(id).values()) {
+      long end = archive.end();
+      ArchivedLog log =
+          new ArchivedLog(
+              new PartitionCut(backup, archive).endingAt(end, end, false), backup.downloads());
+      for (long offset = archive.start(); offset < end; ) {
+        long from = offset;
+        BatchCursor batch = RecordBatches.over(backup.await(() -> log.readCommitted(from, end)));
+        offset = end;
+        while (batch.next()) {
+          apply(batch, archive.start(), schemas);
+          offset = batch.nextOffset();
+        }
+      }
+    }
+  }
+
+  private void apply(BatchCursor batch, long start, RecordSchemas schemas) throws IOException {
+    try (RecordCursor record = batch.records(DecompressionLimit.UNLIMITED)) {
+      while (record.next()) {
+        ByteBuffer key = record.key();
+        // Only the transactions that are restored are left, whatever the clock said.
+        boolean isLate = !batch.isTransactional() && record.timestamp() > restoredMs;
+        if (key != null && record.offset() >= start) {
+          apply(key, record.value(), isLate, schemas);
+        }
+      }
+    } catch (RuntimeException e) {
+      throw new IOException(
+          "the offsets of groups in the backup cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /// The keys of offsets and of share state are the types 0 and 1 of their topics.
+  private void apply(
+      ByteBuffer rawKey, @Nullable ByteBuffer rawValue, boolean isLate, RecordSchemas schemas) {
+    short type = rawKey.getShort();
+    Key key = type > 1 ? null : keyOf(schemas.readKey(type, new MessageReader(rawKey.slice())));
+    // After compaction, a late value may be all that is left of a key.
+    if (key == null || (isLate && values.containsKey(key))) {
+      return;
+    } else if (rawValue == null) {
+      values.remove(key);
+      return;
+    }
+    short version = rawValue.getShort();
+    ApiMessage value = schemas.readValue(type, version, new MessageReader(rawValue.slice()));
+    if (value instanceof OffsetCommitValue commit) {
+      values.put(key, new Value(commit.offset(), commit.metadata(), commit.topicId()));
+    } else if (value instanceof LegacyOffsetCommitValue commit) {
+      values.put(key, new Value(commit.offset(), commit.metadata(), Uuid.ZERO));
+    } else if (value instanceof ShareSnapshotValue state) {
+      values.put(key, new Value(state.startOffset(), "", Uuid.ZERO));
+    } else if (value instanceof ShareUpdateValue state && state.startOffset() >= 0) {
+      values.put(key, new Value(state.startOffset(), "", Uuid.ZERO));
+    }
+  }
+
+  private @Nullable Key keyOf(ApiMessage key) {
+    if (key instanceof OffsetCommitKey commit) {
+      return new Key(commit.group(), false, commit.topic(), commit.partition());
+    } else if (key instanceof LegacyOffsetCommitKey commit) {
+      return new Key(commit.group(), false, commit.topic(), commit.partition());
+    } else if (key instanceof ShareSnapshotKey state) {
+      return shareKey(state.groupId(), state.topicId(), state.partition());
+    }
+    return key instanceof ShareUpdateKey state
+        ? shareKey(state.groupId(), state.topicId(), state.partition())
+        : null;
+  }
+
+  private @Nullable Key shareKey(String group, Uuid topicId, int partition) {
+    return backup
+        .image()
+        .topic(topicId)
+        .map(topic -> new Key(group, true, topic.name(), partition))
+        .orElse(null);
+  }
+}

@@ -1,0 +1,292 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.StoreAddress;
+import io.millrace.metadata.Acl;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.TopicNames;
+import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.StoreKeys;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.record.AccessControlEntryRecord;
+import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
+import io.millrace.metadata.record.PartitionRecord;
+import io.millrace.metadata.record.ProducerIdsRecord;
+import io.millrace.metadata.record.UserScramCredentialRecord;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.tiering.Catalog;
+import io.millrace.tiering.TieringSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Fills a cluster from a backup. It writes only metadata: the partitions refer to the extents
+/// where they are, and their leaders copy those later. Run again, it goes on where it had ended.
+///
+/// @param defaults the broker settings that provide the defaults of topics, for an image
+/// @param ownTopics the topics that an empty cluster may have created by itself
+public record Restore(
+    Host host,
+    Catalog catalog,
+    TieringSettings settings,
+    Function<ClusterImage, Config> defaults,
+    Set<String> ownTopics) {
+  private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
+
+  /// Clients that outlive the old cluster ignore leaders with lower epochs than they have seen.
+  private static final int SKIPPED_EPOCHS = 10_000;
+
+  /// Producer ids follow the clock. This is a day of them, in case the old cluster's was ahead.
+  private static final long SKIPPED_PRODUCER_IDS = 8_640_000_000L;
+
+  private static final int RECORDS_PER_COMMIT = 2_000;
+  private static final Duration BEGINNING = Duration.ofSeconds(20);
+
+  /// Restores, and returns the offsets that the caller has to commit for the groups.
+  public RestoreClusterResponse run(Backup.Choice choice) throws IOException, InterruptedException {
+    Uuid own = checkStore(choice);
+    try (Backup backup = Backup.open(host, choice, own)) {
+      RestorePlan plan = RestorePlan.of(backup, defaults.apply(backup.image()));
+      List<RestorePlan.RestoredTopic> missing = missing(plan, backup);
+      LOG.info(
+          "Restoring {} topics from archive {} at {}",
+          missing.size(),
+          backup.id(),
+          choice.address());
+      List<ArchiveRecord.Source> sources =
+          new ArrayList<>(backup.image().archive().state().sources());
+      sources.removeIf(each -> each.id().equals(own));
+      sources.add(
+          ArchiveRecord.Source.builder().id(backup.id()).url(choice.address().toString()).build());
+      checkSources(plan, sources);
+      commit(
+          List.of(
+              ArchiveRecord.builder().isRestoring(true).sources(sources).build(),
+              ProducerIdsRecord.builder()
+                  .brokerId(-1)
+                  .brokerEpoch(-1)
+                  .nextProducerId(backup.newest().producerIds().next() + SKIPPED_PRODUCER_IDS)
+                  .build()));
+      // Protection comes before the records that it is for.
+      commit(choice.topics().isEmpty() ? access(backup) : List.of());
+      for (RestorePlan.RestoredTopic topic : missing) {
+        create(topic, backup);
+      }
+      commit(List.of(ArchiveRecord.builder().build()));
+      return RestoreClusterResponse.builder()
+          .archiveId(backup.id())
+          .restoredMs(backup.restoredMs())
+          .topics(plan.topics().size())
+          .partitions((int) plan.partitions().count())
+          .bytes(plan.bytes())
+          .offsets(plan.offsets())
+          .notes(backup.notes())
+          .build();
+    }
+  }
+
+  /// Returns the id of this cluster's archive.
+  private Uuid checkStore(Backup.Choice choice) throws IOException, InterruptedException {
+    if (!settings.broker().get().isGiven(BrokerKeys.REMOTE_STORAGE_URL)) {
+      throw refusal(
+          "this cluster has no store. Start all its nodes with remote.storage.url, which may be that of the backup");
+    }
+    checkServer(choice.address());
+    Deadline deadline = host.clock().deadlineIn(BEGINNING);
+    while (!catalog.committed().archive().hasBegun()) {
+      if (host.clock().isPast(deadline)) {
+        throw refusal(
+            "the store of this cluster does not work yet. 'millrace backup status' says why");
+      }
+      host.clock().sleep(Duration.ofMillis(100));
+    }
+    Uuid own = catalog.committed().archive().state().id();
+    if (own.equals(choice.archive())) {
+      throw refusal(
+          "a cluster cannot be restored from its own backup. Use 'millrace topic undelete', or restore into a new cluster");
+    }
+    return own;
+  }
+
+  /// Brokers sign their requests, so neither a client nor a backup may send them elsewhere.
+  private void checkServer(StoreAddress source) throws Catalog.Refused {
+    StoreAddress own = settings.address().orElseThrow();
+    if (!own.hasServerOf(source)) {
+      throw refusal(
+          "brokers restore only from the server of their own store, %s. Copy the objects of %s there"
+              .formatted(own, source));
+    }
+  }
+
+  private void checkSources(RestorePlan plan, List<ArchiveRecord.Source> sources)
+      throws Catalog.Refused {
+    Set<Uuid> used = new HashSet<>();
+    plan.partitions()
+        .forEach(each -> each.extents().forEach(extent -> used.add(extent.stored().archive())));
+    for (ArchiveRecord.Source source : sources) {
+      if (used.contains(source.id())) {
+        checkServer(StoreAddress.parse(source.url()));
+      }
+    }
+  }
+
+  /// Returns the topics that are not there yet, and refuses a cluster that has others in their way.
+  private List<RestorePlan.RestoredTopic> missing(RestorePlan plan, Backup backup)
+      throws Catalog.Refused {
+    ClusterImage image = catalog.committed();
+    for (Topic topic :
+        backup.choice().topics().isEmpty() ? image.topics().all() : List.<Topic>of()) {
+      if (!TopicNames.isInternal(topic.name())
+          && !ownTopics.contains(topic.name())
+          && backup.image().topic(topic.id()).isEmpty()) {
+        throw refusal(
+            "this cluster is not empty: it has topic '%s'. Delete that, or restore single topics with --topic"
+                .formatted(topic.name()));
+      }
+    }
+    List<RestorePlan.RestoredTopic> missing = new ArrayList<>();
+    for (RestorePlan.RestoredTopic each : plan.topics()) {
+      String name = each.topic().name();
+      Optional<Topic> present = image.topic(name);
+      if (present.isEmpty()) {
+        missing.add(each);
+      } else if (present.get().id().equals(each.topic().id()) || ownTopics.contains(name)) {
+        backup.notes().add("Topic '%s' is there already, and stays as it is".formatted(name));
+      } else {
+        throw refusal("this cluster has another topic '%s'. Delete that first".formatted(name));
+      }
+    }
+    return missing;
+  }
+
+  private static Catalog.Refused refusal(String message) {
+    return new Catalog.Refused(Outcome.failed(ErrorCode.INVALID_REQUEST, message));
+  }
+
+  /// Users, ACLs, quotas, and the settings that belong to no topic or single node.
+  private List<MetadataRecord> access(Backup backup) {
+    ClusterImage present = catalog.committed();
+    List<MetadataRecord> records = new ArrayList<>();
+    Set<Acl> rules = new HashSet<>(present.accessRules().byId().values());
+    for (MetadataRecord record : backup.image().clients().toRecords()) {
+      if (record instanceof UserScramCredentialRecord user
+          && !present.passwords().of(user.name()).isEmpty()) {
+        String note =
+            "User '%s' keeps the password that it has in this cluster".formatted(user.name());
+        if (!backup.notes().contains(note)
+            && present
+                .passwords()
+                .find(user.name(), user.mechanism())
+                .filter(user::equals)
+                .isEmpty()) {
+          backup.notes().add(note);
+        }
+      } else if (!(record instanceof AccessControlEntryRecord rule
+          && rules.contains(backup.image().accessRules().byId().get(rule.id())))) {
+        records.add(record);
+      }
+    }
+    backup
+        .image()
+        .settings()
+        .byResource()
+        .forEach(
+            (resource, values) -> {
+              boolean isOfNode =
+                  resource.type() == ConfigResource.Type.BROKER
+                      && !resource.equals(ConfigResource.ALL_BROKERS);
+              values.forEach(
+                  (name, value) -> {
+                    // Files may be at other paths here.
+                    if (isOfNode
+                        || (resource.type() == ConfigResource.Type.BROKER
+                            && StoreKeys.contains(name))) {
+                      backup
+                          .notes()
+                          .add(
+                              "Setting %s of %s is left out: it belongs to the old machines"
+                                  .formatted(name, resource));
+                    } else if (resource.type() != ConfigResource.Type.TOPIC) {
+                      records.add(resource.toRecord(name, value));
+                    }
+                  });
+            });
+    return records;
+  }
+
+  private void create(RestorePlan.RestoredTopic restored, Backup backup)
+      throws IOException, InterruptedException {
+    Topic topic = restored.topic();
+    int brokers =
+        (int)
+            catalog.committed().brokers().values().stream()
+                .filter(each -> !each.mode().isLeaving())
+                .count();
+    int factor = Math.min(topic.replicationFactor(), brokers);
+    if (factor < topic.replicationFactor()) {
+      backup
+          .notes()
+          .add(
+              "Topic '%s' has %d replicas instead of %d: this cluster has no more brokers"
+                  .formatted(topic.name(), factor, topic.replicationFactor()));
+    }
+    List<MetadataRecord> extents = new ArrayList<>(List.of(Archive.recordToDrop(topic.id())));
+    List<MetadataRecord> creation = new ArrayList<>(List.of(topic.toRecord()));
+    restored
+        .settings()
+        .forEach(
+            (name, value) ->
+                creation.add(ConfigResource.topic(topic.name()).toRecord(name, value)));
+    Topic latest = backup.newest().topic(topic.id()).orElse(topic);
+    for (int index = 0; index < topic.partitionCount(); index++) {
+      extents.addAll(restored.partitions().get(index).toRecords(topic.id(), index));
+      int epoch = Objects.requireNonNull(latest.partition(index)).leaderEpoch() + SKIPPED_EPOCHS;
+      creation.add(
+          PartitionRecord.builder()
+              .replicas(Collections.nCopies(factor, 0))
+              .leaderEpoch(epoch)
+              .build());
+    }
+    // A small topic takes one request.
+    if (extents.stream().mapToInt(Restore::weight).sum() > RECORDS_PER_COMMIT) {
+      commit(extents);
+      extents.clear();
+    }
+    extents.addAll(creation);
+    catalog.commit(host.clock(), extents, true);
+  }
+
+  private static int weight(MetadataRecord record) {
+    return record instanceof PartitionArchiveRecord partition
+        ? 1 + partition.extents().size() / 4
+        : 1;
+  }
+
+  private void commit(List<? extends MetadataRecord> records)
+      throws IOException, InterruptedException {
+    for (int from = 0, to = 0; from < records.size(); from = to) {
+      for (int weight = 0; to < records.size() && weight < RECORDS_PER_COMMIT; to++) {
+        weight += weight(records.get(to));
+      }
+      catalog.commit(host.clock(), List.copyOf(records.subList(from, to)), true);
+    }
+  }
+}

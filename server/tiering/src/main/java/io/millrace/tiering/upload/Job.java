@@ -1,0 +1,21 @@
+package io.millrace.tiering.upload;
+
+import io.millrace.replication.LedPartition;
+
+/// An extent to write.
+///
+/// @param to where it ends, unless an append is full before
+/// @param bytes its expected size
+record Job(LedPartition led, Source source, long from, long to, long bytes) {
+  /// Where the batches come from.
+  enum Source {
+    /// The log, after the end of the archive.
+    APPEND,
+    /// The log, which must have exactly what the replaced extents have.
+    COPY,
+    /// The log, from which compaction has removed records since they were uploaded.
+    COMPACTED,
+    /// The extents that are replaced.
+    STORE
+  }
+}

@@ -1,0 +1,52 @@
+package io.millrace.tiering.upload;
+
+import io.millrace.replication.HostedPartition;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes the local segments of tiered partitions, on leaders and followers. It trusts only the
+/// catalog, so nothing leaves a disk before its upload is committed.
+public record LocalRetention(Site site) {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalRetention.class);
+
+  /// Looks at all replicas once.
+  public void run() {
+    Map<String, TopicPolicy> policies = new HashMap<>();
+    List<HostedPartition> hosted = new ArrayList<>(site.partitions().led());
+    hosted.addAll(site.partitions().followed());
+    for (HostedPartition each : hosted) {
+      RemoteLog remote = each.log().remote();
+      try {
+        if (remote != null && !each.log().isOffline() && !each.log().hangs()) {
+          run(
+              each.log(),
+              remote,
+              policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(site, name)));
+        }
+      } catch (IOException e) {
+        LOG.warn("Cannot delete the uploaded segments of {}: {}", each.name(), e.getMessage());
+      }
+    }
+  }
+
+  private void run(PartitionLog log, RemoteLog remote, TopicPolicy policy) throws IOException {
+    if (remote.startOffset() > log.logStartOffset()
+        && remote.startOffset() <= log.view().committedOffset()) {
+      log.followLogStartOffset(remote.startOffset());
+    }
+    if (policy.isTiered() && !policy.isCopyDisabled()) {
+      // Only the local log can tell how a transaction ends that is still open in the store.
+      long bound = remote.openFrom() < 0 ? remote.endOffset() : remote.openFrom();
+      log.reshaping()
+          .deleteUploaded(
+              policy.localRetention(log.config().retention()), bound, site.clock().wallMs());
+    }
+  }
+}

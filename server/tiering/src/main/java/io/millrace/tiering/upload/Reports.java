@@ -1,0 +1,76 @@
+package io.millrace.tiering.upload;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.record.ArchiveWriterRecord;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Numbers the objects of a broker, and commits its changes. Each commit settles all earlier
+/// numbers: such an object is in the catalog, or an orphan for good. So orphans are swept without a
+/// clock. Used by one task.
+final class Reports {
+  private static final int CHANGES_PER_COMMIT = 5_000;
+
+  private final Site site;
+
+  /// Follows the clock, so that metadata that were put back do not lead to the same names again.
+  private long nextNumber;
+
+  Reports(Site site) {
+    this.site = site;
+    this.nextNumber = site.clock().wallMs() * 1_000;
+  }
+
+  /// The next object, without its size.
+  StoredObject newObject() {
+    ClusterImage image = site.catalog().committed();
+    return StoredObject.builder()
+        .archive(image.archive().state().id())
+        .writer(site.catalog().brokerEpoch())
+        .number(nextNumber++)
+        .seenOffset(image.offset())
+        .partBytes(site.settings().partBytes())
+        .createdMs(site.clock().wallMs())
+        .build();
+  }
+
+  /// Commits the extents of a wave, which have to go together.
+  void commit(List<MetadataRecord> changes) throws IOException, InterruptedException {
+    if (!changes.isEmpty()) {
+      send(changes, _ -> {});
+    }
+  }
+
+  /// Commits any number of changes without objects.
+  void commitAll(List<MetadataRecord> changes) throws IOException, InterruptedException {
+    for (int i = 0; i < changes.size(); i += CHANGES_PER_COMMIT) {
+      commit(changes.subList(i, Math.min(changes.size(), i + CHANGES_PER_COMMIT)));
+    }
+  }
+
+  /// Changes what the cluster knows of this broker's rounds.
+  void report(Consumer<ArchiveWriterRecord.Builder> news) throws IOException, InterruptedException {
+    send(List.of(), news);
+  }
+
+  private void send(List<MetadataRecord> changes, Consumer<ArchiveWriterRecord.Builder> news)
+      throws IOException, InterruptedException {
+    ArchiveWriterRecord.Builder writer =
+        site
+            .archive()
+            .writers()
+            .getOrDefault(
+                site.brokerId(), ArchiveWriterRecord.builder().brokerId(site.brokerId()).build())
+            .toBuilder()
+            .brokerEpoch(site.catalog().brokerEpoch())
+            .nextNumber(++nextNumber);
+    news.accept(writer);
+    List<MetadataRecord> all = new ArrayList<>(changes);
+    all.add(writer.build());
+    site.catalog().commit(site.clock(), all, false);
+  }
+}

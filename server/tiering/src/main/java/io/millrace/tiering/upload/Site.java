@@ -1,0 +1,36 @@
+package io.millrace.tiering.upload;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Host;
+import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.config.Config;
+import io.millrace.replication.Partitions;
+import io.millrace.tiering.Catalog;
+import io.millrace.tiering.TieringSettings;
+import io.millrace.tiering.bucket.Buckets;
+import io.millrace.tiering.read.Downloads;
+import java.util.function.Function;
+
+/// What the uploads of a broker work with.
+///
+/// @param topics the effective settings of a topic, by name
+public record Site(
+    Host host,
+    int brokerId,
+    Catalog catalog,
+    TieringSettings settings,
+    Function<String, Config> topics,
+    Partitions partitions,
+    Downloads downloads) {
+  Clock clock() {
+    return host.clock();
+  }
+
+  Archive archive() {
+    return catalog.committed().archive();
+  }
+
+  Buckets buckets() {
+    return downloads.reader().buckets();
+  }
+}

@@ -1,0 +1,103 @@
+package io.millrace.tiering.upload;
+
+import io.millrace.host.Deadline;
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.protocol.Uuid;
+import io.millrace.tiering.bucket.Bucket;
+import io.millrace.tiering.bucket.Keys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes sure that a broker's address leads to the store of its cluster, before it uploads there.
+/// Otherwise a typing error on one node, or a directory that the nodes do not share, would scatter
+/// the records. Used by one task.
+final class StoreCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreCheck.class);
+  private static final Duration BEGINNING = Duration.ofSeconds(5);
+
+  private final Site site;
+
+  /// The id for the archive, if this broker begins it.
+  private final Uuid proposedId;
+
+  private boolean isProbed;
+  private boolean isPassed;
+
+  StoreCheck(Site site) {
+    this.site = site;
+    // A positive first half never begins with a dash, which would look like an option.
+    this.proposedId =
+        new Uuid(site.host().entropy().nextLong() >>> 1 | 1, site.host().entropy().nextLong());
+  }
+
+  /// Has the check repeated, after a failure of the store.
+  void reset() {
+    isPassed = false;
+  }
+
+  void ensure() throws IOException, InterruptedException {
+    if (isPassed) {
+      return;
+    }
+    Bucket bucket = site.buckets().own();
+    if (!isProbed) {
+      bucket.probe("probes/" + proposedId);
+    }
+    Uuid id = ensureBegun(bucket);
+    try {
+      bucket.get(Keys.marker(id), 0, 1);
+    } catch (NoSuchFileException e) {
+      throw new IOException(
+          "%s lacks %s, so it is not the store of this cluster. Give all nodes the same remote.storage.url, and copy the objects along when it changes"
+              .formatted(bucket.address(), Keys.marker(id)),
+          e);
+    }
+    if (!isProbed) {
+      LOG.info("The store at {} works, and holds archive {}", bucket.address(), id);
+    }
+    isProbed = true;
+    isPassed = true;
+  }
+
+  /// One broker creates the marker, and only while the store has nothing that could be missed.
+  private Uuid ensureBegun(Bucket bucket) throws IOException, InterruptedException {
+    Deadline deadline = site.clock().deadlineIn(BEGINNING);
+    while (true) {
+      ClusterImage image = site.catalog().committed();
+      Archive archive = image.archive();
+      int first =
+          image.brokers().values().stream()
+              .filter(Broker::isActive)
+              .mapToInt(Broker::id)
+              .min()
+              .orElse(-1);
+      Uuid id = archive.hasBegun() ? archive.state().id() : proposedId;
+      if (first == site.brokerId() && archive.extents() == 0) {
+        bucket.put(
+            Keys.marker(id),
+            StandardCharsets.UTF_8.encode("An archive of Millrace. Do not delete this.\n"));
+        if (!archive.hasBegun()) {
+          site.catalog()
+              .commit(site.clock(), List.of(ArchiveRecord.builder().id(id).build()), false);
+        }
+        return site.archive().state().id();
+      } else if (archive.hasBegun()) {
+        return id;
+      } else if (site.clock().isPast(deadline)) {
+        throw new IOException(
+            "broker "
+                + first
+                + " has not begun the archive yet. Check its remote.storage.url and its log");
+      }
+      site.clock().sleep(BEGINNING.dividedBy(50));
+    }
+  }
+}

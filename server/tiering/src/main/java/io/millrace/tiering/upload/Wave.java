@@ -1,0 +1,231 @@
+package io.millrace.tiering.upload;
+
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
+import io.millrace.replication.LedPartition;
+import io.millrace.storage.log.OffsetOutOfRangeException;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.producer.ProducerState;
+import io.millrace.storage.segment.LogSlice;
+import io.millrace.tiering.bucket.ObjectWriter;
+import io.millrace.tiering.bucket.Pace;
+import io.millrace.tiering.bucket.Parts;
+import io.millrace.tiering.bucket.StoreFailure;
+import io.millrace.tiering.extent.ExtentIndex;
+import io.millrace.tiering.extent.ExtentWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Extents that are uploaded together, and then committed in one request. Small ones share an
+/// object, so the number of requests follows the bytes and not the partitions.
+///
+/// Used once, by one task.
+final class Wave implements AutoCloseable {
+  private static final int READ_BYTES = 1 << 20;
+  private static final long ALONE_BYTES = 4 << 20;
+  private static final long FULL_BYTES = 256 << 20;
+  private static final int FULL_EXTENTS = 4_000;
+
+  /// The size of an extent has to fit four bytes.
+  private static final int MAX_EXTENT_BYTES = 3 << 29;
+
+  private static final Duration INDEX_WAIT = Duration.ofMinutes(2);
+  private static final Logger LOG = LoggerFactory.getLogger(Wave.class);
+
+  private final Site site;
+  private final Reports reports;
+  private final Parts parts;
+  private final List<Done> done = new ArrayList<>();
+  private final Map<ObjectWriter, StoredObject> finished = new IdentityHashMap<>();
+  private @Nullable ObjectWriter shared;
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
+  private long bytes;
+
+  private record Done(LedPartition led, ExtentWriter.Written written, ObjectWriter object) {}
+
+  Wave(Site site, Reports reports, Pace pace) throws StoreFailure {
+    this.site = site;
+    this.reports = reports;
+    this.parts = new Parts(site.host().tasks(), site.buckets().own(), pace);
+  }
+
+  boolean isFull() {
+    return bytes >= FULL_BYTES || done.size() >= FULL_EXTENTS;
+  }
+
+  /// Writes an extent. After any exception but a [StoreFailure], the wave can go on without it.
+  void add(Job job, PartitionArchive archive) throws IOException, InterruptedException {
+    PartitionLog log = job.led().log();
+    long fullBytes = TopicPolicy.extentBytes(log.config(), archive);
+    boolean isAlone = job.bytes() >= Math.min(ALONE_BYTES, fullBytes / 2);
+    Optional<ExtentIndex> before = indexBefore(job, archive);
+    ObjectWriter object = isAlone ? newObject() : sharedObject();
+    ExtentWriter writer = new ExtentWriter(object, job.from(), before);
+    long end = job.to();
+    if (job.source() == Job.Source.STORE) {
+      copyExtents(job, archive, writer);
+    } else {
+      end = copyLog(job, job.source() == Job.Source.APPEND ? fullBytes : MAX_EXTENT_BYTES, writer);
+    }
+    if (job.source() != Job.Source.APPEND
+        && (end < job.to() || (job.source() == Job.Source.COPY && writer.bytes() != job.bytes()))) {
+      throw new IOException(
+          "the log differs from the store between offsets %d and %d"
+              .formatted(job.from(), job.to()));
+    }
+    int lastEpoch =
+        job.source() == Job.Source.APPEND
+            ? log.epochAt(end - 1)
+            : archive.extents().get(archive.indexOf(end - 1)).lastEpoch();
+    done.add(
+        new Done(
+            job.led(), writer.finish(end, lastEpoch, each -> isKept(each, log, archive)), object));
+    bytes += writer.bytes();
+    if (isAlone) {
+      finished.put(object, object.finish());
+    }
+  }
+
+  /// The extent whose producers a job continues, if there is one.
+  static Optional<Extent> extentBefore(Job job, PartitionArchive archive) {
+    int index = archive.indexOf(job.from()) - 1;
+    return index < 0
+        ? Optional.empty()
+        : Optional.of(archive.extents().get(index)).filter(Extent::hasProducers);
+  }
+
+  private Optional<ExtentIndex> indexBefore(Job job, PartitionArchive archive)
+      throws IOException, InterruptedException {
+    Optional<Extent> extent = extentBefore(job, archive);
+    try {
+      return extent.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              RemoteReadPending.await(
+                  site.clock(),
+                  site.clock().deadlineIn(INDEX_WAIT),
+                  () -> indexOrFailure(extent.get())));
+    } catch (RemoteReadPending | StoreFailure e) {
+      throw new StoreFailure(e.getMessage(), e);
+    } catch (IOException e) {
+      if (job.source() != Job.Source.APPEND) {
+        throw e;
+      }
+      // One lost object must not end the uploads of its partition for good.
+      LOG.error(
+          "Uploads of {} go on without the state of earlier producers: {}",
+          job.led().name(),
+          e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private ExtentIndex indexOrFailure(Extent extent) throws IOException {
+    try {
+      return site.downloads().index(extent);
+    } catch (RemoteReadPending pending) {
+      throw pending.hasFailed() ? new StoreFailure(pending.getMessage(), pending) : pending;
+    }
+  }
+
+  private static boolean isKept(
+      ProducerState producer, PartitionLog log, PartitionArchive archive) {
+    long first = producer.currentTransactionFirstOffset();
+    boolean isUndone =
+        first >= 0
+            && archive.restored().undone().stream()
+                .anyMatch(
+                    each ->
+                        each.producerId() == producer.producerId() && first <= each.lastOffset());
+    return !isUndone && (first >= archive.start() || log.hasProducer(producer.producerId()));
+  }
+
+  private void copyExtents(Job job, PartitionArchive archive, ExtentWriter writer)
+      throws IOException, InterruptedException {
+    for (Extent each :
+        archive.extents().subList(archive.indexOf(job.from()), archive.indexOf(job.to()))) {
+      site.downloads().reader().readAll(each, batches -> writer.add(batches, each.endOffset()));
+    }
+  }
+
+  /// Returns the offset up to which the log is copied.
+  private long copyLog(Job job, long maxBytes, ExtentWriter writer)
+      throws IOException, InterruptedException {
+    PartitionLog log = job.led().log();
+    while (writer.nextOffset() < job.to()) {
+      if (writer.bytes() >= maxBytes) {
+        return writer.nextOffset();
+      }
+      // Records below the local start have outlived their retention.
+      long offset = Math.max(writer.nextOffset(), log.logStartOffset());
+      try (LogSlice slice =
+          log.read(offset, Math.clamp(maxBytes - writer.bytes(), 1, READ_BYTES), job.to(), true)) {
+        if (slice.sizeInBytes() == 0) {
+          break;
+        }
+        buffer =
+            buffer.capacity() < slice.sizeInBytes()
+                ? ByteBuffer.allocate(Math.max(READ_BYTES, slice.sizeInBytes()))
+                : buffer;
+        slice.file().read(buffer.clear().limit(slice.sizeInBytes()), slice.position());
+        int before = writer.bytes();
+        if (!buffer.hasRemaining()) {
+          writer.add(buffer.flip(), job.to());
+        }
+        if (writer.bytes() == before) {
+          throw new IOException("the batch at offset " + offset + " cannot be read");
+        }
+      } catch (OffsetOutOfRangeException | RemoteReadPending e) {
+        throw new IOException("the log has changed during the upload", e);
+      }
+    }
+    return Math.max(job.to(), writer.nextOffset());
+  }
+
+  private ObjectWriter newObject() {
+    return new ObjectWriter(parts, reports.newObject());
+  }
+
+  private ObjectWriter sharedObject() {
+    if (shared == null) {
+      shared = newObject();
+    }
+    return shared;
+  }
+
+  /// Waits for the uploads, and returns the changes that make them count.
+  List<MetadataRecord> finish() throws IOException, InterruptedException {
+    if (shared != null) {
+      finished.put(shared, shared.finish());
+    }
+    parts.await();
+    List<MetadataRecord> changes = new ArrayList<>();
+    for (Done each : done) {
+      Extent extent =
+          each.written.extent().toBuilder()
+              .stored(Objects.requireNonNull(finished.get(each.object)))
+              .build();
+      site.downloads().remember(extent, each.written.index());
+      changes.add(Claim.changeOf(each.led).extents(List.of(extent)).build());
+    }
+    return changes;
+  }
+
+  @Override
+  public void close() {
+    parts.close();
+  }
+}
