@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /// An object store, such as a bucket of S3. Keys are relative to the store's address, and consist
-/// of letters, digits and `-_./`. Safe for use by several tasks at once.
+/// of letters, digits and `-_./` ([StoreKeys]). A key must not also be a folder of other keys, as
+/// `a` is of `a/b`. Safe for use by several tasks at once.
 ///
 /// Every call makes one attempt, and ends within a timeout. A call that failed may still take
 /// effect, even later. The message of an exception is one line for the operator.

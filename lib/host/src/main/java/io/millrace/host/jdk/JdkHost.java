@@ -6,13 +6,14 @@ import io.millrace.host.Entropy;
 import io.millrace.host.Host;
 import io.millrace.host.Http;
 import io.millrace.host.Net;
+import io.millrace.host.Stores;
 import io.millrace.host.Tasks;
 
 /// The real machine: system clocks, virtual threads, files and sockets of the JDK.
 public final class JdkHost implements Host {
   private final Clock clock = new JdkClock();
   private final Entropy entropy = new JdkEntropy();
-  private final Tasks tasks;
+  private final JdkTasks tasks;
   private final Disk disk = new JdkDisk();
   private final Net net;
 
@@ -31,7 +32,7 @@ public final class JdkHost implements Host {
     this(new JdkTasks(failureHandler, false), backlog);
   }
 
-  private JdkHost(Tasks tasks, int backlog) {
+  private JdkHost(JdkTasks tasks, int backlog) {
     this.tasks = tasks;
     this.net = new JdkNet(backlog);
   }
@@ -64,5 +65,10 @@ public final class JdkHost implements Host {
   @Override
   public Http http() {
     return new JdkHttp();
+  }
+
+  @Override
+  public Stores stores() {
+    return new JdkStores(this, tasks.failureHandler());
   }
 }

@@ -13,6 +13,10 @@ final class JdkTasks implements Tasks {
     this.areAllDedicated = areAllDedicated;
   }
 
+  FailureHandler failureHandler() {
+    return failureHandler;
+  }
+
   @Override
   public Task start(String name, Body body) {
     return areAllDedicated ? startDedicated(name, body) : start(Thread.ofVirtual(), name, body);
