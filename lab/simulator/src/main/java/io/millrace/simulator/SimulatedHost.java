@@ -2,8 +2,11 @@ package io.millrace.simulator;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Entropy;
+import io.millrace.host.StoreAddress;
+import io.millrace.host.Stores;
 import io.millrace.host.Tasks;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// A node: a machine with one process. The files on its disk outlive the process.
@@ -15,6 +18,7 @@ public final class SimulatedHost implements Node {
   private final SimulatedEntropy entropy;
   private final SimulatedDisk disk;
   private final SimulatedNet net;
+  private final Function<StoreAddress, SimulatedStore> stores;
   private final SimulatedTasks tasks = new SimulatedTasks();
   private boolean up = true;
   private boolean isPaused;
@@ -22,7 +26,14 @@ public final class SimulatedHost implements Node {
   private int deaths;
   private Predicate<Throwable> isFatal = _ -> false;
 
-  SimulatedHost(String name, Seed seed, Scheduler scheduler, Trace trace, Network network) {
+  SimulatedHost(
+      String name,
+      Seed seed,
+      Scheduler scheduler,
+      Trace trace,
+      Network network,
+      Function<StoreAddress, SimulatedStore> stores) {
+    this.stores = stores;
     this.name = name;
     this.scheduler = scheduler;
     this.trace = trace;
@@ -60,6 +71,11 @@ public final class SimulatedHost implements Node {
   @Override
   public SimulatedNet net() {
     return net;
+  }
+
+  @Override
+  public Stores stores() {
+    return address -> new StoreClient(this, stores.apply(address), scheduler);
   }
 
   @Override

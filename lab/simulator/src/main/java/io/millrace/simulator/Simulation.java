@@ -1,5 +1,6 @@
 package io.millrace.simulator;
 
+import io.millrace.host.StoreAddress;
 import io.millrace.host.Tasks;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class Simulation implements AutoCloseable {
   private final Network network;
   private final NetworkFaults networkFaults;
   private final Map<String, SimulatedHost> hosts = new TreeMap<>();
+  private final Map<String, SimulatedStore> stores = new TreeMap<>();
 
   public Simulation(long seed) {
     this.seed = new Seed(seed);
@@ -40,7 +42,13 @@ public final class Simulation implements AutoCloseable {
   /// it.
   public SimulatedHost host(String name) {
     return hosts.computeIfAbsent(
-        name, missing -> new SimulatedHost(missing, seed, scheduler, trace, network));
+        name, missing -> new SimulatedHost(missing, seed, scheduler, trace, network, this::store));
+  }
+
+  /// The object store at this address, which all hosts share. The first call creates it, empty.
+  public SimulatedStore store(StoreAddress address) {
+    return stores.computeIfAbsent(
+        address.toString(), _ -> new SimulatedStore(address, seed, scheduler, trace));
   }
 
   /// The faults of the network.
