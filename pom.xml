@@ -22,6 +22,7 @@
     <module>build/generator</module>
     <module>lib/host</module>
     <module>lab/simulator</module>
+    <module>lab/bucket</module>
     <module>lib/protocol</module>
     <module>lib/security</module>
     <module>lib/connection</module>
@@ -35,6 +36,7 @@
     <module>server/coordinator</module>
     <module>server/queue</module>
     <module>server/tiering</module>
+    <module>server/s3</module>
     <module>server/http</module>
     <module>server/registry</module>
     <module>lab/checker</module>
@@ -70,6 +72,7 @@
     <google-java-format.version>1.37.0</google-java-format.version>
     <jackson.version>2.22.3</jackson.version>
     <avro.version>1.12.2</avro.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <httpcore.version>5.4.4</httpcore.version>
     <protobuf.version>4.36.2</protobuf.version>
     <wire.version>7.2.2</wire.version>
@@ -250,6 +253,16 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-bucket</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
@@ -313,6 +326,41 @@
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>${json-schema-validator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -492,6 +540,8 @@
           <environmentVariables>
             <MILLRACE_JAVA_OPTS>${test.compiler}</MILLRACE_JAVA_OPTS>
             <KAFKA_JVM_PERFORMANCE_OPTS>${test.compiler} -XX:+UseSerialGC</KAFKA_JVM_PERFORMANCE_OPTS>
+            <!-- No test may ask the machine's cloud for credentials or a region. -->
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
           <systemPropertyVariables>
             <millrace.rounds>${tests.rounds}</millrace.rounds>

@@ -86,6 +86,12 @@
       <artifactId>millrace-schema</artifactId>
     </dependency>
     <dependency>
+      <!-- Last, so that the JVM opens the jars of the AWS SDK only when it needs them. -->
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-schema</artifactId>
       <version>${project.version}</version>

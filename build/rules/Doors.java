@@ -69,6 +69,7 @@ enum Doors {
           "io.millrace.rest.",
           "io.millrace.schema.",
           "io.millrace.bench.",
+          "io.millrace.bucket.",
           "io.millrace.chaos.",
           "io.millrace.nodes.",
           "io.millrace.simulator.",

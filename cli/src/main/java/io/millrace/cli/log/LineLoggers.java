@@ -26,6 +26,8 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
       // node is down. Our own code logs what matters.
       given.put("org.apache.ratis", Level.ERROR);
     }
+    // Failed requests are logged by their callers, and at DEBUG the SDK logs session tokens.
+    given.put("software.amazon.awssdk", Level.ERROR);
     // At DEBUG these log every request, so they must be enabled by name, as in Kafka.
     Level quiet = threshold.toInt() > Level.INFO.toInt() ? threshold : Level.INFO;
     given.put("io.millrace.broker.net.RequestLog", quiet);

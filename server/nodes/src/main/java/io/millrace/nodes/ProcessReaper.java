@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Stops the processes that are still running when this JVM exits, for whatever reason.
-final class ProcessReaper {
+public final class ProcessReaper {
   /// The processes, and how long each may take to shut down cleanly.
   private static final Map<Process, Duration> PROCESSES = new ConcurrentHashMap<>();
 
@@ -18,7 +18,8 @@ final class ProcessReaper {
 
   private ProcessReaper() {}
 
-  static void endWithThisJvm(Process process, Duration grace) {
+  /// Stops the process at exit, with SIGKILL after `grace`.
+  public static void endWithThisJvm(Process process, Duration grace) {
     PROCESSES.put(process, grace);
     var _ = process.onExit().thenRun(() -> PROCESSES.remove(process));
   }

@@ -9,6 +9,7 @@ import io.millrace.host.Disk;
 import io.millrace.host.Disk.OpenMode;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.host.StoreAddress;
 import io.millrace.host.Tasks;
 import java.io.EOFException;
 import java.io.IOException;
@@ -53,6 +54,14 @@ class JdkHostTest {
   @AfterEach
   void noUnexpectedFailures() {
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void aBucketNeedsModuleS3() {
+    assertThatThrownBy(
+            () -> host.stores().open(StoreAddress.parse("s3://b?endpoint=http://127.0.0.1:1")))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("add io.millrace:millrace-s3");
   }
 
   @Test

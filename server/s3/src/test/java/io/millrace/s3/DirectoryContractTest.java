@@ -1,0 +1,13 @@
+package io.millrace.s3;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirectoryContractTest extends JdkStoreContract {
+  @TempDir Path directory;
+
+  @Override
+  String address(String name) {
+    return directory.resolve(name).toUri().toString();
+  }
+}

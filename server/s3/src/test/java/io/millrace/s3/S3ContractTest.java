@@ -1,0 +1,20 @@
+package io.millrace.s3;
+
+import io.millrace.bucket.S3Server;
+import java.util.UUID;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(SharedServer.class)
+class S3ContractTest extends JdkStoreContract {
+  private final S3Server server;
+  private final UUID folder = UUID.randomUUID();
+
+  S3ContractTest(S3Server server) {
+    this.server = server;
+  }
+
+  @Override
+  String address(String name) {
+    return server.url(folder + "/" + name);
+  }
+}
