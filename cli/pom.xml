@@ -53,6 +53,10 @@
       <artifactId>millrace-storage</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-tiering</artifactId>
+    </dependency>
+    <dependency>
       <!-- Parses the responses of OAuth issuers. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>

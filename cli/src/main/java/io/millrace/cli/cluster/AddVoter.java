@@ -23,7 +23,7 @@ final class AddVoter extends AdminCommand {
   private String voter;
 
   @Override
-  void run(ClusterOperations client, PrintWriter out) throws IOException {
+  protected void run(ClusterOperations client, PrintWriter out) throws IOException {
     int at = voter.indexOf('@');
     int id = id(voter.substring(0, Math.max(0, at)));
     Net.Endpoint address = address("--voter", voter.substring(at + 1));

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /// A command that asks a running cluster. A failure is reported in one line.
-abstract class AdminCommand implements Callable<Integer> {
+public abstract class AdminCommand implements Callable<Integer> {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -41,7 +41,7 @@ abstract class AdminCommand implements Callable<Integer> {
     } catch (IOException | ClientException e) {
       spec.commandLine()
           .getErr()
-          .println("millrace: " + bootstrap + ": " + Printable.message(e.getMessage()));
+          .println("millrace: " + (asksCluster() ? bootstrap + ": " : "") + Printable.message(e.getMessage()));
       return ClusterCommand.FAILED;
     }
   }
@@ -60,11 +60,16 @@ abstract class AdminCommand implements Callable<Integer> {
   }
 
   /// Throws `IOException` with a message for the user if the cluster does not answer, or refuses.
-  abstract void run(ClusterOperations client, PrintWriter out)
+  protected abstract void run(ClusterOperations client, PrintWriter out)
       throws IOException, InterruptedException;
 
-  /// The exit code after [#run] has returned.
-  int exitCode() {
+  /// Whether a failure comes from the cluster, so that its message names that.
+protected boolean asksCluster() {
+  return true;
+}
+
+/// The exit code after [#run] has returned.
+  protected int exitCode() {
     return 0;
   }
 

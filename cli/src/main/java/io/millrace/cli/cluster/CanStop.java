@@ -25,7 +25,7 @@ final class CanStop extends AdminCommand {
   private boolean canStop;
 
   @Override
-  void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+  protected void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
     List<String> obstacles = client.stopObstacles(node);
     print(node, obstacles, out);
     if (waits && !obstacles.isEmpty()) {
@@ -46,7 +46,7 @@ final class CanStop extends AdminCommand {
   }
 
   @Override
-  int exitCode() {
+  protected int exitCode() {
     return canStop ? 0 : ClusterCommand.FAILED;
   }
 }

@@ -32,7 +32,7 @@ final class ClusterStatus extends AdminCommand {
   private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(5);
 
   @Override
-  void run(ClusterOperations client, PrintWriter out) throws IOException {
+  protected void run(ClusterOperations client, PrintWriter out) throws IOException {
     DescribeClusterResponse cluster = client.cluster();
     List<DescribeTopicPartitionsResponseTopic> topics = client.topics();
     Map<String, Integer> minIsr = minIsr(client, topics);
@@ -54,9 +54,24 @@ final class ClusterStatus extends AdminCommand {
     report.print(out, Instant.now(), ZoneId.systemDefault());
     directories.print(out);
     losses.print(out);
+printStore(client, out);
   }
 
-  /// Queries every unfenced broker, and reports those that do not respond in time.
+  /// Says nothing of a cluster without a store, or to a user who may not know.
+private static void printStore(ClusterOperations client, PrintWriter out) {
+  try {
+    client.backup().describe(BROKER_TIMEOUT).ifPresent(store -> {
+      out.println();
+      StoreReport.print(store, out);
+    });
+  } catch (ClusterOperations.RefusedException e) {
+    // The rest of the status is still useful.
+  } catch (IOException e) {
+    out.println("\nstore: unknown, because the broker does not respond");
+  }
+}
+
+/// Queries every unfenced broker, and reports those that do not respond in time.
   private static void askBrokers(
       ClusterOperations client,
       DescribeClusterResponse cluster,

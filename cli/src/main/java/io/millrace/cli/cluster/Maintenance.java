@@ -23,7 +23,7 @@ final class Maintenance extends AdminCommand {
   private boolean isOff;
 
   @Override
-  void run(ClusterOperations client, PrintWriter out) throws IOException {
+  protected void run(ClusterOperations client, PrintWriter out) throws IOException {
     if (isOff) {
       if (Drain.find(client.balance(0), broker)
           .filter(each -> each.mode() == BrokerMode.DRAINING.id())

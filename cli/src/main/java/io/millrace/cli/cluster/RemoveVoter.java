@@ -18,7 +18,7 @@ final class RemoveVoter extends AdminCommand {
   private int node;
 
   @Override
-  void run(ClusterOperations client, PrintWriter out) throws IOException {
+  protected void run(ClusterOperations client, PrintWriter out) throws IOException {
     List<Integer> voters =
         Remove.quorum(client).currentVoters().stream().map(each -> each.replicaId()).toList();
     if (!voters.contains(node) || !client.removeVoter(node)) {

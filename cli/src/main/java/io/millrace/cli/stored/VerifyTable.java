@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 
 /// Prints a table with a row for each partition, followed by the problems found.
-final class VerifyTable implements VerifyReport {
+public final class VerifyTable implements VerifyReport {
   private static final int LONGEST_NAME = 60;
 
   private final PrintWriter out;
@@ -144,7 +144,7 @@ final class VerifyTable implements VerifyReport {
         : "Offsets " + defect.fromOffset() + " to " + (defect.toOffset() - 1);
   }
 
-  static String size(long bytes) {
+  public static String size(long bytes) {
     if (bytes < 1000) {
       return bytes + " B";
     }

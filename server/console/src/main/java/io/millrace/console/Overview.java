@@ -1,5 +1,6 @@
 package io.millrace.console;
 
+import io.millrace.protocol.message.DescribeArchiveResponse;
 import io.millrace.client.Client;
 import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.Net;
@@ -46,6 +47,7 @@ final class Overview {
     }
     lines.flush();
     controller();
+store();
   }
 
   private void partitions(String clusterId) throws IOException {
@@ -176,7 +178,19 @@ final class Overview {
     }
   }
 
-  private void attention(boolean isUrgent, String text, String link) throws IOException {
+  private void store() throws IOException {
+  List<String> problems;
+  try {
+    problems = cluster.backup().describe(TIMEOUT).map(DescribeArchiveResponse::problems).orElse(List.of());
+  } catch (IOException e) {
+    return; // the brokers are listed as not responding, or as refusing this user
+  }
+  for (String problem : problems) {
+    attention(true, "Object store: " + problem, "#/nodes");
+  }
+}
+
+private void attention(boolean isUrgent, String text, String link) throws IOException {
     lines.add(new JsonLine().put("attention", text).put("isUrgent", isUrgent).put("link", link));
   }
 }

@@ -1,5 +1,12 @@
 package io.millrace.broker.replicas;
 
+import io.millrace.tiering.bucket.Buckets;
+import io.millrace.tiering.Catalog;
+import io.millrace.broker.archive.ControllerCatalog;
+import io.millrace.tiering.read.Downloads;
+import io.millrace.tiering.read.RemoteLogs;
+import io.millrace.tiering.read.Seeding;
+import io.millrace.tiering.TieringSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.ClusterImages;
@@ -78,14 +85,19 @@ class LocalPartitionsTest {
         };
     DirectoryAssignments assignments = new DirectoryAssignments(host, 1, () -> 1, controller);
     assignments.start();
-    local =
+    Catalog catalog = new ControllerCatalog(1, () -> 1, ClusterImages.committed(() -> image), controller, host.clock());
+TieringSettings settings = new TieringSettings(Optional.empty(), () -> BrokerConfigs.read(Map.of()), 0);
+Downloads downloads = new Downloads(host, new Buckets(host, Optional.empty(), () -> image.archive()), settings);
+local =
         new LocalPartitions(
             roles(),
             new LocalPartitions.Storage(
                 directories,
                 assignments,
                 new ReplicaMoves(
-                    host, 1, ClusterImages.committed(() -> image), directories, assignments)),
+                    host, 1, ClusterImages.committed(() -> image), directories, assignments),
+new RemoteLogs(catalog, downloads, settings),
+new Seeding(catalog, downloads, () -> {})),
             new BrokerSettings(1, BrokerConfigs.read(Map.of())));
   }
 

@@ -191,7 +191,7 @@ public final class Backup implements Closeable {
     return choice;
   }
 
-  ClusterImage image() {
+  public ClusterImage image() {
     return image;
   }
 

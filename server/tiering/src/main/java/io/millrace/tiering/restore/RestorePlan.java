@@ -87,7 +87,7 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
           .notes()
           .add("The backup has never been complete: partitions have what was uploaded of them");
     }
-    return new RestorePlan(topics, new GroupOffsets(backup).in(topics));
+    return new RestorePlan(topics, new SavedOffsets(backup).in(topics));
   }
 
   private static long assignedIn(ClusterImage image, Topic topic, int index) {

@@ -405,7 +405,19 @@ public final class ClusterOperations {
     return send(anyBroker(), api, 0, request, CONTROLLER_LIMIT);
   }
 
-  /// The cluster has answered with an error.
+  /// The operations on the cluster's object store.
+public BackupOperations backup() {
+  return new BackupOperations(this, cluster);
+}
+
+/// Sends a request of Millrace's own to any broker. Empty if that does not know the API.
+Optional<ApiMessage> trySend(ApiKey api, ApiMessage request, Duration timeout) throws IOException {
+  return cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api)
+      ? Optional.of(send(anyBroker(), api, 0, request, timeout))
+      : Optional.empty();
+}
+
+/// The cluster has answered with an error.
   public static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -557,7 +569,7 @@ public final class ClusterOperations {
     return chosen;
   }
 
-  private static void check(short errorCode, @Nullable String message) throws IOException {
+  static void check(short errorCode, @Nullable String message) throws IOException {
     ErrorCode error = ErrorCode.forCode(errorCode);
     if (error != ErrorCode.NONE) {
       throw new RefusedException(

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Offsets are taken as of the restored time. A later commit may stand for work whose results were
 /// not backed up any more. Each instance is used once.
-final class GroupOffsets {
+final class SavedOffsets {
   private static final String OFFSETS = "__consumer_offsets";
   private static final String SHARE_STATE = "__share_group_state";
 
@@ -49,7 +49,7 @@ final class GroupOffsets {
   /// @param topicId zero if the commit does not say
   private record Value(long offset, String metadata, Uuid topicId) {}
 
-  GroupOffsets(Backup backup) {
+  SavedOffsets(Backup backup) {
     this.backup = backup;
     this.restoredMs = backup.restoredMs() < 0 ? Long.MAX_VALUE : backup.restoredMs();
   }

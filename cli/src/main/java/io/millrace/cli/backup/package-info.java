@@ -1,0 +1,5 @@
+/// `millrace backup` and `millrace restore`.
+@NullMarked
+package io.millrace.cli.backup;
+
+import org.jspecify.annotations.NullMarked;

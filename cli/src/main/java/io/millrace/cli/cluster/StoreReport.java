@@ -1,0 +1,36 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.protocol.message.DescribeArchiveResponse;
+import java.io.PrintWriter;
+import io.millrace.schema.text.Printable;
+import io.millrace.cli.stored.VerifyTable;
+
+/// Prints the state of a cluster's object store and backup.
+public final class StoreReport {
+  private StoreReport() {}
+
+  public static void print(DescribeArchiveResponse store, PrintWriter out) {
+    if (!store.url().isEmpty()) {
+      out.printf(
+          "store %s: %s%s%s%n",
+          Printable.text(store.url()),
+          VerifyTable.size(store.bytes()),
+          store.archiveId().isZero() ? "" : " in archive " + store.archiveId(),
+          store.pendingBytes() == 0 ? "" : ", " + VerifyTable.size(store.pendingBytes()) + " waiting on local disks");
+      out.println("backup: " + backup(store));
+    }
+    if (store.borrowedBytes() > 0) {
+      out.printf("%s are still being copied from the backup that was restored: keep that%n", VerifyTable.size(store.borrowedBytes()));
+    }
+    store.problems().forEach(each -> out.println("PROBLEM: " + Printable.message(each)));
+  }
+
+  private static String backup(DescribeArchiveResponse store) {
+    if (!store.isBackupEnabled()) {
+      return "off";
+    }
+    return store.restorableAgeMs() < 0
+        ? "not complete yet"
+        : "restores everything up to %d s ago".formatted(Math.ceilDiv(store.restorableAgeMs(), 1000));
+  }
+}
