@@ -86,10 +86,10 @@
       <artifactId>millrace-schema</artifactId>
     </dependency>
     <dependency>
-      <!-- Last, so that the JVM opens the jars of the AWS SDK only when it needs them. -->
+      <!-- Loaded from lib/s3 when a bucket is opened. On the class path, its jars would slow every start. -->
       <groupId>io.millrace</groupId>
       <artifactId>millrace-s3</artifactId>
-      <scope>runtime</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -152,6 +152,19 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${distribution}/lib</outputDirectory>
               <excludeArtifactIds>error_prone_annotations</excludeArtifactIds>
+              <useBaseVersion>true</useBaseVersion>
+              <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+          <execution>
+            <id>s3</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <outputDirectory>${distribution}/lib/s3</outputDirectory>
               <useBaseVersion>true</useBaseVersion>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>

@@ -3,6 +3,7 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.millrace.nodes.FreePorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -35,6 +36,35 @@ final class DistributionIT {
           .contains("millrace-cli.jar")
           .noneMatch(name -> name.contains("kafka"));
     }
+  }
+
+  @Test
+  void findsTheAwsSdkOutsideItsClassPath() throws Exception {
+    Path program =
+        Files.writeString(
+            directory.resolve("Open.java"),
+            """
+            void main(String[] args) throws Exception {
+              IO.println(ClassLoader.getSystemResource("software/amazon/awssdk/core/SdkClient.class"));
+              var stores = io.millrace.host.jdk.JdkHost.brief((_, _) -> {}).stores();
+              try {
+                stores.open(io.millrace.host.StoreAddress.parse(args[0])).list("", "");
+              } catch (IOException e) {
+                IO.println(e.getMessage());
+              }
+            }
+            """);
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String address = "s3://bucket?region=none&endpoint=http://127.0.0.1:" + FreePorts.next();
+    String jar = LIBRARIES.resolve("millrace-cli.jar").toString();
+    Map<String, String> keys =
+        Map.of("AWS_ACCESS_KEY_ID", "made-up", "AWS_SECRET_ACCESS_KEY", "made-up");
+    assertThat(
+            output(
+                keys,
+                List.of(java, "-XX:TieredStopAtLevel=1", "-cp", jar, program.toString(), address)))
+        .startsWith("null")
+        .contains("cannot connect");
   }
 
   @Test

@@ -10,7 +10,6 @@ import io.millrace.host.store.TimedStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.ServiceLoader;
 
 /// Opens directories of this machine and buckets of S3.
 final class JdkStores implements Stores {
@@ -36,11 +35,11 @@ final class JdkStores implements Stores {
           host.clock(),
           host.tasks()::startDedicated);
     }
-    Optional<S3Provider> provider =
-        ServiceLoader.load(S3Provider.class, S3Provider.class.getClassLoader()).findFirst();
+    Optional<S3Provider> provider = S3Library.find();
     if (provider.isEmpty()) {
       throw new IOException(
-          address + ": the S3 client is missing: add io.millrace:millrace-s3 to the class path");
+          address
+              + ": the S3 client is missing: add io.millrace:millrace-s3 to the class path, or restore lib/s3 of the installation");
     }
     // Only on a virtual thread does an interrupt end a blocked write to a socket. So this does not
     // use the host's tasks, which are all platform threads in a short-lived program.
