@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -27,7 +28,7 @@ public final class SimulatedStore {
   private final SplittableRandom random;
   private final StoreFaults faults;
   private final TreeMap<String, byte[]> objects = new TreeMap<>();
-  private final long[] counts = new long[Request.values().length];
+  private final Map<Request, Long> counts = new EnumMap<>(Request.class);
   private long bytesRead;
   private long bytesWritten;
   private long latencyNanos = Duration.ofMillis(20).toNanos();
@@ -70,7 +71,7 @@ public final class SimulatedStore {
 
   /// The number of requests of a kind so far, failed ones included.
   public long count(Request request) {
-    return counts[request.ordinal()];
+    return counts.getOrDefault(request, 0L);
   }
 
   /// The bytes that gets have read so far.
@@ -132,7 +133,7 @@ public final class SimulatedStore {
   }
 
   void begin(Request request, String host) {
-    counts[request.ordinal()]++;
+    counts.merge(request, 1L, Long::sum);
     note(request.name(), host, 0);
   }
 

@@ -2,6 +2,8 @@ package io.millrace.s3;
 
 import io.millrace.bucket.S3Server;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(SharedServer.class)
@@ -16,5 +18,14 @@ class S3ContractTest extends JdkStoreContract {
   @Override
   String address(String name) {
     return server.url(folder + "/" + name);
+  }
+
+  /// A thousand requests take seconds.
+  @Override
+  @Test
+  @Tag("nightly")
+  @SuppressWarnings("JUnitMethodInvoked") // it only adds the tag
+  void manyKeysOfSeveralWritersAreListedInPagesAndDeletedAtOnce() throws Exception {
+    super.manyKeysOfSeveralWritersAreListedInPagesAndDeletedAtOnce();
   }
 }

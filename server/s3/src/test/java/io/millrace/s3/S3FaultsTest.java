@@ -188,6 +188,17 @@ class S3FaultsTest {
   }
 
   @Test
+  void aTruncatedListingContinuesWithItsTokenEvenIfEmpty() throws Exception {
+    Store store = open(url);
+    String truncated = "<ListBucketResult><IsTruncated>true</IsTruncated>%s</ListBucketResult>";
+    proxy.answer(200, truncated.formatted("<NextContinuationToken>two</NextContinuationToken>"));
+    assertThat(store.list("", "one")).isEqualTo(new Store.Page(List.of(), "two"));
+    assertThat(proxy.lastAnswered()).contains("continuation-token=one");
+    proxy.answer(200, truncated.formatted(""));
+    assertFails(() -> store.list("", ""), "no token");
+  }
+
+  @Test
   void aKeyThatWasNotDeletedFailsTheCall() throws Exception {
     proxy.answer(
         200,
