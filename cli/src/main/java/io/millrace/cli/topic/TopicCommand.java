@@ -23,13 +23,14 @@ public final class TopicCommand implements Callable<Integer> {
         .addSubcommand(new TopicSet())
         .addSubcommand(new TopicUnset())
         .addSubcommand(new TopicTrim())
-        .addSubcommand(new TopicDelete());
+        .addSubcommand(new TopicDelete())
+        .addSubcommand(new TopicUndelete());
   }
 
   @Override
   public Integer call() {
     throw new CommandLine.ParameterException(
         spec.commandLine(),
-        "Name a subcommand: list, create, describe, set, unset, trim or delete");
+        "Name a subcommand: list, create, describe, set, unset, trim, delete or undelete");
   }
 }

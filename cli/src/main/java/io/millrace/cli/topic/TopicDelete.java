@@ -3,10 +3,17 @@ package io.millrace.cli.topic;
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.cli.client.Glob;
 import io.millrace.client.Client;
+import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.client.error.ClientException;
+import io.millrace.protocol.message.ErrorCode;
 import java.io.PrintWriter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete",
     aliases = "rm",
-    description = "Deletes topics with all their records.",
+    description = "Deletes topics with all their records. They can be undeleted for a while.",
     mixinStandardHelpOptions = true)
 public final class TopicDelete extends ClientCommand {
   @Parameters(arity = "1..*", paramLabel = "NAME")
@@ -24,8 +31,27 @@ public final class TopicDelete extends ClientCommand {
   @Option(names = "--yes", description = "Skips the confirmation.")
   private boolean isSure;
 
+  @Option(
+      names = "--purge",
+      description = "Deletes them for good, together with the deleted topics of these names.")
+  private boolean isPurge;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "With --purge: only the deleted topic with this id.")
+  private @Nullable String id;
+
   @Override
   public int run(Client client, PrintWriter out) {
+    if (id != null && (!isPurge || names.size() > 1)) {
+      throw usageError("--id needs --purge and one name");
+    }
+    if (isPurge) {
+      return id == null
+          ? purge(client, out)
+          : purge(client, TopicUndelete.find(client, names.getFirst(), id), out);
+    }
     List<String> all = Glob.topics(client, names).stream().map(TopicView::name).toList();
     String what = "delete " + String.join(", ", all) + " with all records";
     if (!confirm(isSure, what)) {
@@ -34,6 +60,52 @@ public final class TopicDelete extends ClientCommand {
     for (String name : all) {
       client.admin().topics().delete(name);
       out.println("deleted " + name);
+    }
+    return OK;
+  }
+
+  private int purge(Client client, DeletedTopic topic, PrintWriter out) {
+    if (!confirm(isSure, "purge the deleted topic " + topic.name() + " for good")) {
+      return FAILED;
+    }
+    client.admin().topics().purge(topic);
+    out.println("purged " + topic.name());
+    return OK;
+  }
+
+  private int purge(Client client, PrintWriter out) {
+    List<DeletedTopic> trash = client.admin().topics().listDeleted();
+    Set<String> live = new LinkedHashSet<>();
+    Set<DeletedTopic> deleted = new LinkedHashSet<>();
+    for (String name : names) {
+      Glob pattern = new Glob(name);
+      List<DeletedTopic> found =
+          trash.stream().filter(topic -> pattern.matches(topic.name())).toList();
+      deleted.addAll(found);
+      try {
+        Glob.topics(client, List.of(name)).forEach(topic -> live.add(topic.name()));
+      } catch (ClientException.Refused e) {
+        if (found.isEmpty() || e.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+          throw e;
+        }
+      }
+    }
+    List<String> shown = new ArrayList<>(live);
+    deleted.forEach(
+        topic ->
+            shown.add(
+                topic.name()
+                    + " (deleted "
+                    + topic.deletedAt().truncatedTo(ChronoUnit.SECONDS)
+                    + ")"));
+    if (!confirm(isSure, "purge " + String.join(", ", shown) + " with all records, for good")) {
+      return FAILED;
+    }
+    Set<String> all = new LinkedHashSet<>(live);
+    deleted.forEach(topic -> all.add(topic.name()));
+    for (String name : all) {
+      client.admin().topics().purge(name);
+      out.println("purged " + name);
     }
     return OK;
   }

@@ -3,10 +3,12 @@ package io.millrace.cli.topic;
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.cli.client.Glob;
 import io.millrace.client.Client;
+import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.protocol.TopicPartition;
 import java.io.PrintWriter;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -32,12 +34,20 @@ public final class TopicList extends ClientCommand {
   @Option(names = "--sizes", description = "Adds record counts, and the size of all replicas.")
   private boolean hasSizes;
 
+  @Option(
+      names = "--deleted",
+      description = "Lists the deleted topics that can be undeleted instead.")
+  private boolean isDeleted;
+
   @Option(names = "-o", paramLabel = "FORMAT", description = "${COMPLETION-CANDIDATES}")
   private Output output = Output.table;
 
   @Override
   public int run(Client client, PrintWriter out) {
     Glob names = new Glob(pattern);
+    if (isDeleted) {
+      return listDeleted(client, names, out);
+    }
     List<TopicView> topics =
         client.admin().topics().list().stream()
             .filter(topic -> (isInternal || !topic.isInternal()) && names.matches(topic.name()))
@@ -60,6 +70,25 @@ public final class TopicList extends ClientCommand {
             Partitions.sum(topic, sizes));
       } else {
         rows.add(topic.name(), partitions, replicas);
+      }
+    }
+    rows.print(out, output);
+    return OK;
+  }
+
+  private int listDeleted(Client client, Glob names, PrintWriter out) {
+    if (hasSizes) {
+      throw usageError("--sizes is not available with --deleted");
+    }
+    Rows rows = new Rows("topic", "id", "partitions", "deleted", "expires");
+    for (DeletedTopic topic : client.admin().topics().listDeleted()) {
+      if (names.matches(topic.name())) {
+        rows.add(
+            topic.name(),
+            topic.id(),
+            topic.partitions(),
+            topic.deletedAt().truncatedTo(ChronoUnit.SECONDS),
+            topic.expiresAt().truncatedTo(ChronoUnit.SECONDS));
       }
     }
     rows.print(out, output);

@@ -64,7 +64,14 @@ public enum OwnField {
   FINISHED_COUNT(10_017),
   /// In a snapshot of that state: 1 if the preceding updates repeat its ranges, so that the
   /// snapshot replaces only the epochs.
-  RANGES_IN_UPDATES(10_018);
+  RANGES_IN_UPDATES(10_018),
+
+  /// In a RemoveTopicRecord: when the topic was deleted, if it goes to the trash.
+  DELETED_MS(10_025),
+  /// Bytes in a NoOpRecord: the id of a topic that the trash forgets.
+  PURGED_TOPIC(10_026),
+  /// Bytes in a NoOpRecord: one deletion of a topic, with transactions that have ended since.
+  DELETION(10_027);
 
   /// The value of a missing field. It is not written.
   public static final long ABSENT = -1;

@@ -231,6 +231,7 @@ public final class BrokerServer {
       parts.add(new ClusterPart(node, controller));
       parts.add(new StreamsPart(coordinators, connections));
       parts.add(new TelemetryPart(node, controller));
+      parts.add(new TrashPart(node, controller, coordinators, partitions, peers));
       security
           .audit()
           .ifPresent(queue -> parts.add(new AuditPart(node, queue, replicas.producer())));

@@ -84,7 +84,14 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
                 node.id(), self::brokerEpoch, controller.channel(), host.clock()));
     transactions =
         new Transactions(
-            host, node.settings(), metadata, partitions, groups, peers, markers, producerIds);
+            host,
+            node.settings(),
+            metadata,
+            partitions,
+            groups,
+            peers,
+            new Transactions.MarkerChannels(markers, controller.channel()),
+            producerIds);
     shares =
         new Coordinator<>(
             host,
@@ -182,6 +189,11 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
   @Override
   public void start() {
     all.forEach(Coordinator::start);
+  }
+
+  @Override
+  public void beforeLeading(LedPartition partition) {
+    transactions.undeleted().begin(partition);
   }
 
   @Override

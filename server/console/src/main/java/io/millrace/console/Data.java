@@ -17,6 +17,7 @@ final class Data {
       case "overview" -> new Overview(cluster, lines).write();
       case "chart" -> Charts.write(cluster, given, lines);
       case "topics" -> TopicPages.list(cluster, lines);
+      case "deleted-topics" -> TopicPages.listDeleted(cluster, lines);
       case "partitions" -> TopicPages.partitions(cluster, given.text("topic"), lines);
       case "settings" -> TopicPages.settings(cluster, SettingsOf.TOPIC, given.text("topic"), lines);
       case "records" -> RecordPages.read(lease.reader(), given, lines);
@@ -55,6 +56,7 @@ final class Data {
       case "page" -> new RecordSearch(lease, given).page(body, lines);
       case "create-topic" -> TopicPages.create(cluster, given);
       case "delete-topic" -> cluster.admin().topics().delete(given.text("topic"));
+      case "undelete-topic" -> TopicPages.undelete(cluster, given);
       case "set" -> TopicPages.set(cluster, SettingsOf.TOPIC, given.text("topic"), given);
       case "set-node" -> TopicPages.set(cluster, SettingsOf.BROKER, given.text("node"), given);
       case "grow" ->

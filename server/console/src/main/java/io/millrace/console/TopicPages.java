@@ -1,14 +1,17 @@
 package io.millrace.console;
 
 import io.millrace.client.Client;
+import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.admin.Setting;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.client.error.ClientException;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.offset.Position;
 import io.millrace.ops.text.SettingUnits;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.time.Instant;
@@ -44,6 +47,32 @@ final class TopicPages {
                       ? Partitions.sum(topic, sizes)
                       : UNKNOWN));
     }
+  }
+
+  static void listDeleted(Client client, Lines lines) throws IOException {
+    for (DeletedTopic topic : client.admin().topics().listDeleted().reversed()) {
+      lines.add(
+          new JsonLine()
+              .put("topic", topic.name())
+              .put("id", topic.id().toString())
+              .put("partitions", topic.partitions())
+              .put("deletedMs", topic.deletedAt().toEpochMilli())
+              .put("expiresMs", topic.expiresAt().toEpochMilli()));
+    }
+  }
+
+  static void undelete(Client client, Parameters given) {
+    String id = given.text("id");
+    DeletedTopic topic =
+        client.admin().topics().listDeleted().stream()
+            .filter(each -> each.id().toString().equals(id))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new ClientException.Refused(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                        "there is no deleted topic with id " + id));
+    client.admin().topics().undelete(topic, given.text("as", topic.name()));
   }
 
   static void partitions(Client client, String name, Lines lines) throws IOException {

@@ -1,6 +1,6 @@
 // The list of topics.
 import { all, change } from './api.js';
-import { MAX_ROWS, element, field, form, main, number, orUnknown, showCommand, size, table } from './dom.js';
+import { MAX_ROWS, button, element, field, form, main, number, orUnknown, showCommand, size, table } from './dom.js';
 
 export async function showTopics() {
   showCommand('topic', 'list', '--sizes');
@@ -16,6 +16,7 @@ export async function showTopics() {
   const more = element('p', { class: 'quiet' });
   const [nameLabel, name] = field('New topic', { required: true, autocomplete: 'off' });
   const [countLabel, count] = field('Partitions', { type: 'number', min: 1, value: 1 });
+  const deleted = element('section');
   main.replaceChildren(element('h1', {}, 'Topics'),
     element('div', { role: 'search' }, element('form', { onsubmit: (event) => event.preventDefault() }, findLabel, internalLabel)),
     list.node, more,
@@ -23,7 +24,8 @@ export async function showTopics() {
       showCommand('topic', 'create', name.value, '-p', count.value);
       await change('create-topic', { topic: name.value, partitions: count.value });
       location.hash = `#/topic/${encodeURIComponent(name.value)}`;
-    }, nameLabel, countLabel, element('button', {}, 'Create')));
+    }, nameLabel, countLabel, element('button', {}, 'Create')),
+    deleted);
   const topics = await all('topics');
   const show = () => {
     const text = find.value.toLowerCase();
@@ -38,4 +40,34 @@ export async function showTopics() {
   find.addEventListener('input', show);
   internal.addEventListener('change', show);
   show();
+  await showDeleted(deleted, topics);
+}
+
+/** The topics that can be undeleted, if there are any. */
+async function showDeleted(section, topics) {
+  const lines = await all('deleted-topics');
+  if (!lines.length) {
+    return;
+  }
+  const time = (ms) => new Date(ms).toLocaleString();
+  const list = table('Deleted topics', [
+    ['Topic', (line) => line.topic],
+    ['Partitions', (line) => number.format(line.partitions), 'number'],
+    ['Deleted', (line) => time(line.deletedMs)],
+    ['Kept until', (line) => time(line.expiresMs)],
+    ['', (line) => button('Undelete', () => undelete(line, topics), { 'aria-label': `Undelete ${line.topic}` })],
+  ]);
+  lines.slice(0, MAX_ROWS).forEach(list.add);
+  section.replaceChildren(element('h2', {}, 'Deleted topics'), list.node,
+    element('p', { class: 'quiet' }, lines.length > MAX_ROWS ? `${number.format(lines.length - MAX_ROWS)} older ones are not shown.` : ''));
+}
+
+async function undelete(line, topics) {
+  const name = topics.some((other) => other.topic === line.topic)
+    ? prompt(`Another topic has the name ${line.topic}. Undelete as:`, `${line.topic}-restored`) : line.topic;
+  if (name) {
+    showCommand('topic', 'undelete', line.topic, '--id', line.id, ...(name === line.topic ? [] : ['--as', name]));
+    await change('undelete-topic', { id: line.id, as: name });
+    location.hash = `#/topic/${encodeURIComponent(name)}`;
+  }
 }

@@ -32,10 +32,12 @@ import io.millrace.metadata.record.UnregisterBrokerRecord;
 import io.millrace.metadata.record.UnregisterControllerRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.metadata.record.ZkMigrationStateRecord;
+import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -62,10 +64,17 @@ public record ImageDelta(
     return missing(before, after);
   }
 
+  /// Whether the trash may have changed.
+  public boolean changesTrash() {
+    return !before.topics().trash().isSameAs(after.topics().trash()) || !deletedTopics().isEmpty();
+  }
+
   private List<Topic> missing(ClusterImage in, ClusterImage from) {
     List<Topic> found = new ArrayList<>();
     for (String name : changedTopics) {
-      in.topic(name).filter(topic -> from.topic(topic.id()).isEmpty()).ifPresent(found::add);
+      // A topic that was undeleted under another name counts as deleted and created.
+      Optional<Uuid> other = from.topic(name).map(Topic::id);
+      in.topic(name).filter(topic -> !other.equals(Optional.of(topic.id()))).ifPresent(found::add);
     }
     return found;
   }
@@ -139,7 +148,7 @@ public record ImageDelta(
         case ClearElrRecord clear -> topics = topics.apply(clear, changedTopics);
         case RemoveTopicRecord remove -> {
           ConfigResource resource = ConfigResource.topic(topics.existing(remove.topicId()).name());
-          topics = topics.apply(remove, changedTopics);
+          topics = topics.apply(remove, settings.of(resource), changedTopics);
           settings = settings.without(resource, changedConfigs);
         }
         case ConfigRecord config -> settings = settings.apply(config, changedConfigs);
@@ -162,12 +171,15 @@ public record ImageDelta(
         case ArchiveRecord state -> archive = archive.apply(state);
         case ArchiveWriterRecord writer -> archive = archive.apply(writer);
         case PartitionArchiveRecord partition -> archive = archive.apply(partition);
-        case NoOpRecord _ -> {}
+        case NoOpRecord other -> topics = topics.apply(other);
         case AbortTransactionRecord _,
             BeginTransactionRecord _,
             EndTransactionRecord _,
             ZkMigrationStateRecord _ ->
             throw new LaterRecordException(record);
+      }
+      if (record instanceof RegisterBrokerRecord || record instanceof RegisterControllerRecord) {
+        topics = topics.supportedBy(nodes);
       }
     }
 

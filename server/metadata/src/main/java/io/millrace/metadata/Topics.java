@@ -2,12 +2,12 @@ package io.millrace.metadata;
 
 import io.millrace.metadata.record.ClearElrRecord;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.protocol.Uuid;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -26,13 +26,20 @@ import org.pcollections.TreePMap;
 /// @param namesInMetrics the names that can collide, keyed by their form in metrics
 ///   ([TopicNames#inMetrics])
 /// @param replicaCounts the number of replicas on each broker that has any
+/// @param trash the deleted topics that can be undeleted
 public record Topics(
     PSortedMap<String, Topic> byName,
     HashPMap<Uuid, String> namesById,
     HashPMap<String, String> namesInMetrics,
-    PSortedMap<Integer, Integer> replicaCounts) {
+    PSortedMap<Integer, Integer> replicaCounts,
+    Trash trash) {
   static final Topics NONE =
-      new Topics(TreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), TreePMap.empty());
+      new Topics(
+          TreePMap.empty(),
+          HashTreePMap.empty(),
+          HashTreePMap.empty(),
+          TreePMap.empty(),
+          Trash.EMPTY);
 
   /// All topics, ordered by name.
   public Collection<Topic> all() {
@@ -51,6 +58,16 @@ public record Topics(
   public Optional<Topic> find(Uuid id) {
     @Nullable String name = namesById.get(id);
     return name == null ? Optional.empty() : find(name);
+  }
+
+  /// The topic with this id, if it exists or can be undeleted.
+  public Optional<Topic> findKept(Uuid id) {
+    return find(id).or(() -> trash.find(id).map(DeletedTopic::topic));
+  }
+
+  /// Whether the topic exists, or can be undeleted.
+  public boolean isKept(Uuid id) {
+    return namesById.containsKey(id) || trash.topics().containsKey(id);
   }
 
   /// The existing topic whose name would collide with this one in metrics.
@@ -72,7 +89,8 @@ public record Topics(
             TopicNames.hasCollisionCharacter(name)
                 ? namesInMetrics.plus(TopicNames.inMetrics(name), name)
                 : namesInMetrics,
-            replicaCounts)
+            replicaCounts,
+            trash.apply(record))
         .with(Topic.empty(record.name(), record.topicId()), changed);
   }
 
@@ -90,7 +108,8 @@ public record Topics(
     return with(topic, change.partitionId(), before.after(change), changed);
   }
 
-  Topics apply(RemoveTopicRecord remove, Set<String> changed) {
+  /// @param settings those of the topic, which go to the trash with it
+  Topics apply(RemoveTopicRecord remove, PSortedMap<String, String> settings, Set<String> changed) {
     Topic topic = existing(remove.topicId());
     changed.add(topic.name());
     PSortedMap<Integer, Integer> counts = replicaCounts;
@@ -101,7 +120,20 @@ public record Topics(
         byName.minus(topic.name()),
         namesById.minus(topic.id()),
         namesInMetrics.minus(TopicNames.inMetrics(topic.name())),
-        counts);
+        counts,
+        trash.apply(remove, topic, settings));
+  }
+
+  Topics apply(NoOpRecord record) {
+    return new Topics(byName, namesById, namesInMetrics, replicaCounts, trash.apply(record));
+  }
+
+  /// Empties the trash if a node has registered that does not know it. That node deletes logs, and
+  /// leaves the trash out of its snapshots.
+  Topics supportedBy(Nodes nodes) {
+    return trash.isEmpty() || nodes.firstWithout(Trash.FEATURE, -1).isEmpty()
+        ? this
+        : new Topics(byName, namesById, namesInMetrics, replicaCounts, Trash.EMPTY);
   }
 
   /// Clears the eligible leader replicas of one topic or, if the record has no name, of all topics.
@@ -118,7 +150,8 @@ public record Topics(
 
   private Topics with(Topic topic, Set<String> changed) {
     changed.add(topic.name());
-    return new Topics(byName.plus(topic.name(), topic), namesById, namesInMetrics, replicaCounts);
+    return new Topics(
+        byName.plus(topic.name(), topic), namesById, namesInMetrics, replicaCounts, trash);
   }
 
   private Topics with(Topic topic, int index, Partition partition, Set<String> changed) {
@@ -128,7 +161,7 @@ public record Topics(
         old.equals(partition.replicas())
             ? replicaCounts
             : counted(counted(replicaCounts, old, -1), partition.replicas(), 1);
-    return new Topics(byName, namesById, namesInMetrics, counts)
+    return new Topics(byName, namesById, namesInMetrics, counts, trash)
         .with(topic.with(index, partition), changed);
   }
 
@@ -144,7 +177,7 @@ public record Topics(
 
   /// The records that rebuild these topics from scratch.
   List<MetadataRecord> toRecords() {
-    List<MetadataRecord> records = new ArrayList<>();
+    List<MetadataRecord> records = trash.toRecords();
     for (Topic topic : all()) {
       records.add(topic.toRecord());
       topic

@@ -56,9 +56,11 @@ public final class Topics {
   private static final int NEWEST_DIRECTORIES = 4;
 
   private final Cluster cluster;
+  private final TrashRequests trash;
 
   public Topics(Cluster cluster) {
     this.cluster = cluster;
+    this.trash = new TrashRequests(cluster);
   }
 
   /// Returns all topics, sorted by name.
@@ -142,7 +144,7 @@ public final class Topics {
         .findFirst();
   }
 
-  /// Deletes a topic with all its records.
+  /// Deletes a topic with all its records. Millrace keeps it for a while: see [#undelete(String)].
   public void delete(String topic) {
     String what = "deleting topic '" + topic + "'";
     // Delete by id, so that a retry cannot delete a new topic with the same name.
@@ -181,6 +183,46 @@ public final class Topics {
         isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code() : error.code(),
         isGone ? "there is no such topic" : result.errorMessage());
     cluster.metadata().noteDeleted(topic, id);
+  }
+
+  /// Returns the deleted topics that can be undeleted, the oldest first. Kafka has none.
+  public List<DeletedTopic> listDeleted() {
+    return trash.list(null);
+  }
+
+  /// Brings back a deleted topic with its records, its settings and the offsets of its groups. It
+  /// is refused if several deleted topics have this name, or if the name is in use.
+  public void undelete(String topic) {
+    trash.undelete(trash.only(topic), topic);
+  }
+
+  /// Brings back the one deleted topic with this name under another name.
+  public void undelete(String topic, String newName) {
+    trash.undelete(trash.only(topic), newName);
+  }
+
+  /// Brings back a topic from [#listDeleted], under its own name or another.
+  public void undelete(DeletedTopic topic, String name) {
+    trash.undelete(topic, name);
+  }
+
+  /// Deletes a topic for good, and all deleted topics that had its name.
+  public void purge(String topic) {
+    List<DeletedTopic> deleted = trash.list(topic);
+    Optional<TopicView> live = find(topic);
+    if (!trash.isSupported() || (live.isEmpty() && deleted.isEmpty())) {
+      delete(topic);
+      // The queried broker may not have known the topic yet.
+      deleted = trash.list(topic);
+    } else {
+      live.ifPresent(found -> trash.purge(topic, found.id()));
+    }
+    deleted.forEach(this::purge);
+  }
+
+  /// Deletes a topic from [#listDeleted] for good.
+  public void purge(DeletedTopic topic) {
+    trash.purge(topic.name(), topic.id());
   }
 
   /// Increases a topic's partition count. Afterwards a key may map to a different partition.

@@ -23,10 +23,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -82,10 +83,10 @@ public final class Metadata implements Closeable {
   @GuardedBy("lock")
   private final NavigableMap<String, TopicError> topicErrors = new TreeMap<>();
 
-  /// The ids of the last topics that this client knows to be deleted. A lagging broker still
-  /// reports them.
+  /// The ids of the last topics that this client knows to be deleted, each with its highest leader
+  /// epoch. A lagging broker still reports them. A topic that was undeleted has a higher epoch.
   @GuardedBy("lock")
-  private final LinkedHashSet<Uuid> deleted = new LinkedHashSet<>();
+  private final LinkedHashMap<Uuid, Integer> deleted = new LinkedHashMap<>();
 
   @GuardedBy("lock")
   private boolean isNeeded = true;
@@ -355,10 +356,10 @@ public final class Metadata implements Closeable {
     try {
       Uuid cached = view.topicId(topic);
       if (!cached.isZero() && isGone.test(cached)) {
+        deleted.put(cached, highestEpoch(Objects.requireNonNull(view.topics().get(topic))));
         view = view.without(topic);
-        deleted.add(cached);
         if (deleted.size() > MAX_DELETED) {
-          deleted.removeFirst();
+          deleted.pollFirstEntry();
         }
       }
       if (wanted.containsKey(topic)) {
@@ -375,10 +376,27 @@ public final class Metadata implements Closeable {
   public boolean isDeleted(Uuid id) {
     lock.lock();
     try {
-      return deleted.contains(id);
+      return deleted.containsKey(id);
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Forgets the deletion of a topic that was undeleted. Returns false if it still counts as
+  /// deleted.
+  private boolean revive(TopicView topic) {
+    lock.lock();
+    try {
+      Integer lastEpoch = deleted.get(topic.id());
+      return lastEpoch == null
+          || (highestEpoch(topic) > lastEpoch && deleted.remove(topic.id()) != null);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static int highestEpoch(TopicView topic) {
+    return topic.partitions().stream().mapToInt(TopicView.Partition::leaderEpoch).max().orElse(-1);
   }
 
   /// The loop of the refresh task.
@@ -577,12 +595,13 @@ public final class Metadata implements Closeable {
     for (MetadataResponse.MetadataResponseTopic topic : response.topics()) {
       String name = String.valueOf(topic.name());
       ErrorCode error = ErrorCode.forCode(topic.errorCode());
-      if (error == ErrorCode.NONE && isDeleted(topic.topicId())) {
-        failed.put(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-      } else if (error == ErrorCode.NONE) {
-        topics.put(name, TopicView.of(topic));
-      } else {
+      TopicView found = error == ErrorCode.NONE ? TopicView.of(topic) : null;
+      if (found == null) {
         failed.put(name, error);
+      } else if (revive(found)) {
+        topics.put(name, found);
+      } else {
+        failed.put(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       }
     }
     ClusterView news =
@@ -645,7 +664,7 @@ public final class Metadata implements Closeable {
     ClusterView merged = view.with(news);
     // The topic may have been deleted since the response was checked.
     for (TopicView topic : news.topics().values()) {
-      if (deleted.contains(topic.id())) {
+      if (deleted.containsKey(topic.id())) {
         merged = merged.without(topic.name());
       }
     }

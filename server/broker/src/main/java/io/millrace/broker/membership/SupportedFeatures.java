@@ -5,6 +5,7 @@ import io.millrace.metadata.ClientRecords;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.SchemaSettings;
+import io.millrace.metadata.Trash;
 import io.millrace.metadata.archive.Archive;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,6 +88,7 @@ public final class SupportedFeatures {
     TreeMap<String, FeatureRange> ranges = new TreeMap<>(ranges());
     ranges.put(ClientRecords.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(SchemaSettings.FEATURE, new FeatureRange((short) 1, (short) 1));
+    ranges.put(Trash.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.FEATURE, new FeatureRange((short) 1, (short) 1));
     return ranges;
   }

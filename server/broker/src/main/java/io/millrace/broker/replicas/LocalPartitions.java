@@ -48,6 +48,7 @@ public final class LocalPartitions implements ImageListener {
   private final int brokerId;
   private final Storage storage;
   private final BrokerSettings settings;
+  private final DeletedReplicas deleted;
   private final TreeMap<TopicPartition, Replica> hosted = new TreeMap<>();
   private boolean hasTidied;
 
@@ -75,6 +76,7 @@ public final class LocalPartitions implements ImageListener {
     this.brokerId = roles.brokerId();
     this.storage = storage;
     this.settings = settings;
+    this.deleted = new DeletedReplicas(brokerId, storage.directories());
   }
 
   /// Once this broker serves, the logs of all its partitions with a leader are open. All other logs
@@ -118,11 +120,15 @@ public final class LocalPartitions implements ImageListener {
               (index, placement) -> {
                 TopicPartition name = new TopicPartition(topic.name(), index);
                 storage.moves().forget(name);
-                if (placement.isOn(brokerId)) {
+                if (placement.isOn(brokerId) && delta.after().topics().isKept(topic.id())) {
+                  release(name);
+                  deleted.keep(name, topic.id());
+                } else if (placement.isOn(brokerId)) {
                   delete(name);
                 }
               });
     }
+    deleted.follow(delta);
     openTogether(delta);
     for (String name : delta.changedTopics()) {
       delta.after().topic(name).ifPresent(topic -> place(topic, delta));
@@ -188,7 +194,7 @@ public final class LocalPartitions implements ImageListener {
   }
 
   private void addNewLogs(Topic topic, ImageDelta delta, LogOpenings openings) throws IOException {
-    Topic before = delta.before().topic(topic.id()).orElse(null);
+    Topic before = earlier(topic, delta).orElse(null);
     int known = before == null ? 0 : before.partitionCount();
     if (known == topic.partitionCount()) {
       return;
@@ -207,10 +213,15 @@ public final class LocalPartitions implements ImageListener {
     }
   }
 
+  /// The topic in the previous image, unless it had another name there.
+  private static Optional<Topic> earlier(Topic topic, ImageDelta delta) {
+    return delta.before().topic(topic.name()).filter(known -> known.id().equals(topic.id()));
+  }
+
   /// Gives the changed partitions of a topic their new roles.
   private void place(Topic topic, ImageDelta delta) {
     Config config = settings.topic(delta.after(), topic.name());
-    Optional<Topic> before = delta.before().topic(topic.id());
+    Optional<Topic> before = earlier(topic, delta);
     topic
         .partitions()
         .forEach(
@@ -432,12 +443,16 @@ public final class LocalPartitions implements ImageListener {
     return replicas.contains("*") || replicas.contains(partition + ":" + brokerId);
   }
 
-  private void delete(TopicPartition name) {
+  private void release(TopicPartition name) {
     roles.end(name);
     hosted.remove(name);
     unreadable.remove(name);
     unopened.remove(name);
     storage.moves().forget(name);
+  }
+
+  private void delete(TopicPartition name) {
+    release(name);
     try {
       storage.directories().deleteLog(name);
     } catch (IOException e) {

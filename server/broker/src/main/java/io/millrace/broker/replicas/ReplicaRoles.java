@@ -25,6 +25,9 @@ public final class ReplicaRoles {
 
   /// Notified of the partitions that this broker leads.
   public interface LeadershipListener {
+    /// The partition is open, but clients cannot find it yet.
+    default void beforeLeading(LedPartition partition) {}
+
     /// The partition is open, and clients can find it.
     void onLeading(LedPartition partition);
 
@@ -69,6 +72,7 @@ public final class ReplicaRoles {
           name,
           partition.log().logEndOffset());
     }
+    listener.beforeLeading(partition);
     partitions.add(partition);
     listener.onLeading(partition);
   }

@@ -58,7 +58,11 @@ public final class LostMarkers {
     if (partition.log().damage().cases().stream().noneMatch(RecoveryCase::isDamage)) {
       return;
     }
-    List<ActiveProducer> open = open(partition);
+    watch(partition, open(partition));
+  }
+
+  /// Aborts these open transactions of a partition if they do not end in time.
+  void watch(LedPartition partition, List<ActiveProducer> open) {
     if (open.isEmpty()) {
       return;
     }

@@ -1,10 +1,12 @@
 package io.millrace.broker.transactions;
 
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.peer.ControllerChannel;
 import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.broker.topics.StateTopics;
+import io.millrace.broker.trash.TrashChannel;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.transaction.MarkerDelivery;
@@ -22,7 +24,13 @@ public final class Transactions {
   private final Coordinator<TransactionMachine> coordinator;
   private final TransactionMarkers ownMarkers;
   private final LostMarkers lostMarkers;
+  private final UndeletedTransactions undeleted;
   private final CoordinatorVerification verification;
+
+  /// Where the ends of transactions go.
+  ///
+  /// @param controller records them for deleted topics
+  public record MarkerChannels(PeerConnections brokers, ControllerChannel controller) {}
 
   /// @param partitions the partitions that this broker leads
   /// @param groups writes the markers into `__consumer_offsets`
@@ -33,7 +41,7 @@ public final class Transactions {
       PartitionLocator partitions,
       Coordinator<GroupMachine> groups,
       PeerConnections peers,
-      PeerConnections markers,
+      MarkerChannels markers,
       ProducerIds producerIds) {
     ownMarkers = new LocalTransactionMarkers(partitions, groups, host.clock());
     lostMarkers =
@@ -43,10 +51,15 @@ public final class Transactions {
             () ->
                 settings.effective(metadata.committed()).get(BrokerKeys.TRANSACTION_MAX_TIMEOUT_MS),
             () -> areCoordinatorsAvailable(settings, metadata.committed()));
+    undeleted = new UndeletedTransactions(metadata, lostMarkers);
     MarkerDelivery delivery =
         new MarkerDelivery(
             host.clock(),
-            new ClusterTransactionMarkers(settings.nodeId(), metadata, ownMarkers, markers, host),
+            new DeletedTopicMarkers(
+                new ClusterTransactionMarkers(
+                    settings.nodeId(), metadata, ownMarkers, markers.brokers(), host),
+                metadata,
+                new TrashChannel(markers.controller(), host.clock())),
             () ->
                 producerIds.next() instanceof ProducerIds.Next.Id(long id)
                     ? OptionalLong.of(id)
@@ -91,6 +104,10 @@ public final class Transactions {
   /// Writes markers into the partitions that this broker leads.
   public TransactionMarkers ownMarkers() {
     return ownMarkers;
+  }
+
+  public UndeletedTransactions undeleted() {
+    return undeleted;
   }
 
   public LostMarkers lostMarkers() {

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /// Shortens a partition of `__share_group_state`, which cannot be compacted because updates build
 /// on each other. It appends the whole state again, after which all earlier records can be deleted.
-/// The state of deleted topics is left out.
+/// The state of topics that are deleted for good is left out.
 public final class Pruning {
   /// The number of obsolete records and ranges at which a partition is pruned ahead of its time, so
   /// that a new coordinator loads it quickly.
@@ -54,7 +54,7 @@ public final class Pruning {
     boolean hasDeletedTopics = false;
     for (var each : machine.entries.entrySet()) {
       size += 2 + each.getValue().state.rangeCount();
-      hasDeletedTopics |= isDue && !each.getKey().existsIn(image);
+      hasDeletedTopics |= isDue && !each.getKey().isKeptIn(image);
     }
     boolean paysOff = machine.appliedCount() > size + (isDue ? 0 : EARLY_COUNT);
     return Decision.reply(
@@ -76,7 +76,7 @@ public final class Pruning {
       }
       size += 1 + entry.state.rangeCount();
       records.addAll(
-          key.existsIn(image)
+          key.isKeptIn(image)
               ? StateRecords.restatement(
                   key, entry.epochs, entry.state, machine.context.limit(), now.wallMs())
               : List.of(StateRecords.tombstone(key)));

@@ -47,6 +47,11 @@ public record SharePartitionKey(String groupId, Uuid topicId, int partition)
         && image.topic(topicId).filter(topic -> partition < topic.partitionCount()).isPresent();
   }
 
+  /// Whether the partition exists, or can be undeleted.
+  boolean isKeptIn(ClusterImage image) {
+    return existsIn(image) || image.topics().trash().find(topicId).isPresent();
+  }
+
   @Override
   public int compareTo(SharePartitionKey other) {
     return ORDER.compare(this, other);

@@ -68,8 +68,7 @@ public final class MarkerDelivery implements TransactionFollowUps {
   /// Returns the partitions that still lack their marker.
   private List<TopicPartition> write(List<TopicPartition> partitions, Ending ending)
       throws InterruptedException {
-    List<ErrorCode> errors =
-        markers.write(partitions, ending.marker(), ending.transactionVersion());
+    List<ErrorCode> errors = markers.write(partitions, ending);
     List<TopicPartition> missing = new ArrayList<>();
     for (int i = 0; i < partitions.size(); i++) {
       TopicPartition partition = partitions.get(i);

@@ -16,11 +16,14 @@ public interface TransactionFollowUps {
   void abort(Commands<TransactionMachine> machine, TimedOut timedOut) throws InterruptedException;
 
   /// The end of a transaction, with the partitions that its marker goes to.
+  ///
+  /// @param startMs wall-clock time when the transaction began
   record Ending(
       String transactionalId,
       List<TopicPartition> partitions,
       Machine.EndMarker marker,
-      short transactionVersion) {}
+      short transactionVersion,
+      long startMs) {}
 
   /// An ongoing transaction that has timed out, identified by the producer that began it.
   record TimedOut(String transactionalId, long producerId, short producerEpoch) {}

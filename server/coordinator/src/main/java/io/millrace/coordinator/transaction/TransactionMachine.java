@@ -382,7 +382,8 @@ public final class TransactionMachine implements Machine {
                 preparing.producer().epoch(),
                 context.leaderEpoch(),
                 preparing.state() == TransactionState.PREPARE_COMMIT),
-            preparing.clientVersion());
+            preparing.clientVersion(),
+            preparing.startMs());
     return () -> followUps.finish(context.commands(), ending);
   }
 

@@ -21,4 +21,10 @@ public interface TransactionMarkers {
   List<ErrorCode> write(
       List<TopicPartition> partitions, Machine.EndMarker marker, short transactionVersion)
       throws InterruptedException;
+
+  /// Writes the marker of a transaction that this node coordinates, as above.
+  default List<ErrorCode> write(List<TopicPartition> partitions, TransactionFollowUps.Ending ending)
+      throws InterruptedException {
+    return write(partitions, ending.marker(), ending.transactionVersion());
+  }
 }

@@ -37,6 +37,12 @@ public record CheckpointedLog(
         partition, topicId, false, offsets, hasProducers, snapshotOffset, segments, epochs);
   }
 
+  /// Returns this state for a log that gets another name.
+  public CheckpointedLog renamed(TopicPartition name) {
+    return new CheckpointedLog(
+        name, topicId, isExact, offsets, hasProducers, snapshotOffset, segments, epochs);
+  }
+
   /// Returns this state with other segments that hold the same offsets.
   CheckpointedLog withSegments(List<SegmentState> others) {
     return new CheckpointedLog(

@@ -40,11 +40,15 @@ final class Housekeeping {
   private static final Duration JOURNAL_INTERVAL = Duration.ofMinutes(1);
   private static final int LOGS_PER_CHECKPOINT_INTERVAL = 25_000;
 
+  /// How long [EarlyRetention] waits for deleted topics to go first, which needs the controller.
+  private static final int TICKS_FOR_DELETED_TOPICS = 10;
+
   private final LogHome home;
   private final Clock clock;
   private final Path path;
   private final DirectoryPreparation preparation;
   private final LogDirectoryOptions options;
+  private final DeletedLogs deleted;
   private final Supplier<List<PartitionLog>> logs;
   private final Function<TopicPartition, Optional<PartitionLog>> byPartition;
   private final StopSignal stop;
@@ -58,11 +62,15 @@ final class Housekeeping {
   private Deadline expiryDue;
   private volatile boolean isRetentionSuspended;
 
+  /// The consecutive ticks at which the disk was short of space.
+  private int shortTicks;
+
   Housekeeping(
       LogHome home,
       Path path,
       DirectoryPreparation preparation,
       LogDirectoryOptions options,
+      DeletedLogs deleted,
       Supplier<List<PartitionLog>> logs,
       Function<TopicPartition, Optional<PartitionLog>> byPartition) {
     this.home = home;
@@ -70,6 +78,7 @@ final class Housekeeping {
     this.path = path;
     this.preparation = preparation;
     this.options = options;
+    this.deleted = deleted;
     this.logs = logs;
     this.byPartition = byPartition;
     this.stop = new StopSignal(clock);
@@ -129,6 +138,7 @@ final class Housekeeping {
     home.segments().note(path, sealedSegments, clock);
     home.reserve().review();
     boolean isShort = home.reserve().missingBytes() > 0;
+    shortTicks = isShort ? shortTicks + 1 : 0;
     if (!isRetentionSuspended && (isShort || clock.isPast(retentionDue))) {
       retentionDue = clock.deadlineIn(options.retentionCheckInterval());
       applyRetention(nowMs);
@@ -139,7 +149,8 @@ final class Housekeeping {
       }
       home.deletions().runEarly();
       home.reserve().review();
-      if (EarlyRetention.run(home, logs.get())) {
+      boolean isItsTurn = deleted.isEmpty() || shortTicks > TICKS_FOR_DELETED_TOPICS;
+      if (isItsTurn && EarlyRetention.run(home, logs.get())) {
         noteDeletions();
       }
     }

@@ -44,6 +44,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -69,6 +71,7 @@ public final class LogDirectory implements Closeable {
   private final LogRepairs repairs;
   private final LogLoader loader;
   private final FutureLogs futures;
+  private final DeletedLogs deleted;
   private final DirectoryStamp stamp;
   private final DirectoryWatch watch;
   private final Map<TopicPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
@@ -132,7 +135,9 @@ public final class LogDirectory implements Closeable {
     this.loader =
         new LogLoader(home, path, options.maxProducersPerPartition(), knownOffsets, preparation);
     this.futures = new FutureLogs(home, path, loader);
-    this.housekeeping = new Housekeeping(home, path, preparation, options, this::logs, this::log);
+    this.deleted = new DeletedLogs(home, path, loader);
+    this.housekeeping =
+        new Housekeeping(home, path, preparation, options, deleted, this::logs, this::log);
     this.compactor = new Compactor(home, this::logs);
     this.scrubber = new Scrubber(home, path, this::logs);
     this.repairs = new LogRepairs(home, this::log);
@@ -224,6 +229,8 @@ public final class LogDirectory implements Closeable {
         futures.noteLeft(name);
       } else if (name.endsWith(LogNames.STRAY_DIRECTORY)) {
         loader.strays().note(name);
+      } else if (name.endsWith(LogNames.TRASH_DIRECTORY)) {
+        deleted.note(name);
       } else if (LogNames.departed(name, LogNames.TRUNCATED_DIRECTORY).isPresent()) {
         home.truncated().noteLeft(name);
       }
@@ -380,6 +387,7 @@ public final class LogDirectory implements Closeable {
     }
     PartitionLog log = null;
     try {
+      deleted.bringBack(partition, topicId);
       log = loader.load(partition, topicId, config, checkpoints.state(partition));
     } finally {
       lock.lock();
@@ -423,9 +431,10 @@ public final class LogDirectory implements Closeable {
 
   /// Whether the log of a partition with this topic id is here, open or not.
   boolean has(TopicPartition partition, Uuid topicId) throws IOException {
-    if (!has(partition)) {
-      return false;
-    }
+    return has(partition) && topicIdOf(partition).filter(topicId::equals).isPresent();
+  }
+
+  private Optional<Uuid> topicIdOf(TopicPartition partition) throws IOException {
     Optional<Uuid> known =
         log(partition)
             .map(PartitionLog::topicId)
@@ -434,10 +443,20 @@ public final class LogDirectory implements Closeable {
                     Optional.ofNullable(checkpoints.state(partition))
                         .map(CheckpointedLog::topicId));
     return known.isPresent()
-        ? known.get().equals(topicId)
-        : PartitionMetadata.read(disk, path.resolve(partition.toString()))
-            .filter(topicId::equals)
-            .isPresent();
+        ? known
+        : PartitionMetadata.read(disk, path.resolve(partition.toString()));
+  }
+
+  /// The topic ids of the logs on the disk, as far as they are known.
+  public SortedMap<TopicPartition, Uuid> topicIds() throws IOException {
+    SortedMap<TopicPartition, Uuid> ids = new TreeMap<>();
+    for (String name : disk.list(path)) {
+      Optional<TopicPartition> partition = LogNames.partition(name);
+      if (partition.isPresent() && disk.isDirectory(path.resolve(name))) {
+        topicIdOf(partition.get()).ifPresent(id -> ids.put(partition.get(), id));
+      }
+    }
+    return ids;
   }
 
   /// The number of logs in the directory, as far as they are known.
@@ -475,6 +494,34 @@ public final class LogDirectory implements Closeable {
     // Must follow the rename, which the next checkpoint makes durable: a directory that reappeared
     // would be mistaken for the next log with this name.
     checkpoints.noteGone(partition);
+  }
+
+  /// Closes the log of a deleted topic and keeps it in [#deletedLogs], if it is here. If the disk
+  /// has no space even for that, the log is deleted.
+  public void trashLog(TopicPartition partition, Uuid topicId) throws IOException {
+    home.failure().throwIfHappened();
+    futures.discard(partition);
+    if (!has(partition, topicId)) {
+      return;
+    }
+    PartitionLog log = logs.remove(partition);
+    try {
+      deleted.add(partition, topicId, log);
+      home.truncated().remove(partition, home.deletions());
+    } catch (DiskFullException e) {
+      LOG.warn("{} is not kept for an undelete: {}", partition, e.getMessage());
+      if (log != null) {
+        log.abandon();
+      }
+      deleteLog(partition);
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+  }
+
+  /// The logs of deleted topics.
+  public DeletedLogs deletedLogs() {
+    return deleted;
   }
 
   /// Renames the directories of partitions that `known` does not accept. This keeps their data and

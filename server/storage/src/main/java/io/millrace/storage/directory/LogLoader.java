@@ -86,7 +86,7 @@ final class LogLoader {
     return strays;
   }
 
-  private void prepare() throws IOException {
+  void prepare() throws IOException {
     try {
       preparation.finish();
     } catch (DiskFullException e) {

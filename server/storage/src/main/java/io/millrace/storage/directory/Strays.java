@@ -85,7 +85,7 @@ final class Strays {
         && segmentBytes(disk, log) == 0;
   }
 
-  private static long segmentBytes(Disk disk, Path log) throws IOException {
+  static long segmentBytes(Disk disk, Path log) throws IOException {
     LogFiles files = LogFiles.listed(disk, log);
     long bytes = 0;
     for (long offset : files.segments()) {

@@ -51,6 +51,7 @@ public final class LogNames {
   public static final String STRAY_DIRECTORY = "-stray";
   public static final String FUTURE_DIRECTORY = "-future";
   public static final String TRUNCATED_DIRECTORY = "-truncated";
+  public static final String TRASH_DIRECTORY = "-trash";
 
   private static final int OFFSET_DIGITS = 20;
   private static final int MAX_NAME_LENGTH = 255;
@@ -141,6 +142,12 @@ public final class LogNames {
   public static long firstUnique(String directoryName, String suffix) {
     int from = directoryName.length() - suffix.length() - UNIQUE_DIGITS;
     return HexFormat.fromHexDigitsToLong(directoryName, from, from + UNIQUE_DIGITS / 2);
+  }
+
+  /// The second of the two numbers in a name that [#departed] accepts.
+  public static long secondUnique(String directoryName, String suffix) {
+    int to = directoryName.length() - suffix.length();
+    return HexFormat.fromHexDigitsToLong(directoryName, to - UNIQUE_DIGITS / 2, to);
   }
 
   /// The name of a partition's directory that is being deleted, set aside or moved here:

@@ -10,6 +10,7 @@ import io.millrace.broker.api.cluster.ClusterRoutes;
 import io.millrace.broker.api.setting.ConfigDescriber;
 import io.millrace.broker.api.setting.SettingRoutes;
 import io.millrace.broker.api.topic.TopicRoutes;
+import io.millrace.broker.api.trash.TrashRoutes;
 import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.membership.SupportedFeatures;
 import io.millrace.broker.metadata.MetadataFeed;
@@ -64,6 +65,7 @@ public record ControllerRoutes(
     all.add(forNodes(new AssignReplicasToDirsHandler(runtime, clock)));
     all.add(forNodes(new AllocateProducerIdsHandler(runtime, clock)));
     all.addAll(topics.atController());
+    all.addAll(TrashRoutes.atController(local));
     all.addAll(settings.atController());
     all.addAll(cluster.atController());
     all.addAll(access.atController());
@@ -82,6 +84,7 @@ public record ControllerRoutes(
   /// The routes of a broker for requests that only the controller can handle.
   public List<Route<?>> forwarded(ControllerLink link) {
     List<Route<?>> all = new ArrayList<>(topics.forwarded(link));
+    all.add(TrashRoutes.forwarded(local, link));
     all.addAll(settings.forwarded(link));
     all.addAll(cluster.forwarded(link));
     all.addAll(access.forwarded(link));

@@ -49,7 +49,7 @@ public final class GroupRoutes {
             new ConsumerGroupHeartbeatHandler(groups, entropy), GroupGuards::consumerHeartbeat),
         new Route<>(new ConsumerGroupDescribeHandler(groups), GroupGuards::describeConsumers),
         new Route<>(new OffsetCommitHandler(groups, partitions), guards::commit),
-        new Route<>(new OffsetFetchHandler(groups), guards::fetch),
+        new Route<>(new OffsetFetchHandler(groups, partitions), guards::fetch),
         new Route<>(new OffsetDeleteHandler(groups), GroupGuards::deleteOffsets));
   }
 }

@@ -7,6 +7,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupMachine;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Reads the committed offsets of groups.
 ///
@@ -37,8 +39,10 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
   private static final int MAX_MENTIONS = 2;
 
   private final Coordinator<GroupMachine> groups;
+  private final SeenPartitions seen;
 
-  public OffsetFetchHandler(Coordinator<GroupMachine> groups) {
+  public OffsetFetchHandler(Coordinator<GroupMachine> groups, SeenPartitions seen) {
+    this.seen = seen;
     this.groups = groups;
   }
 
@@ -60,6 +64,8 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     short version = context.version();
     boolean isSingle = version < FIRST_VERSION_WITH_GROUPS;
     List<OffsetFetchRequestGroup> wanted = isSingle ? List.of(asGroup(request)) : request.groups();
+    // A consumer may hear of an undelete first. Without offsets it would reset its position.
+    seen.await(image -> image.topics().trash().topics().isEmpty() || areThere(wanted, image));
     GatheredReply<OffsetFetchResponseGroup> gathered = new GatheredReply<>();
     Map<String, Integer> mentions = new HashMap<>();
     for (OffsetFetchRequestGroup group : new LinkedHashSet<>(wanted)) {
@@ -78,6 +84,12 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
             isSingle
                 ? asSingle(answers.getFirst(), request, version)
                 : OffsetFetchResponse.builder().groups(answers).build());
+  }
+
+  private static boolean areThere(List<OffsetFetchRequestGroup> wanted, ClusterImage image) {
+    return wanted.stream()
+        .flatMap(group -> Stream.ofNullable(group.topics()).flatMap(List::stream))
+        .allMatch(topic -> SeenPartitions.isThere(image, topic.name(), topic.topicId(), 0));
   }
 
   private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup group, ErrorCode error) {

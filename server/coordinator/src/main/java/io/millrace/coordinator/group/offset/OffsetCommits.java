@@ -20,6 +20,7 @@ import io.millrace.protocol.message.TxnOffsetCommitResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Commits offsets, with or without a transaction, for members and non-members.
@@ -41,9 +42,14 @@ public final class OffsetCommits {
   private final GroupContext<OffsetTimeout> context;
   private final OffsetTable table;
   private final Verifications verifications;
+  private final OffsetMoves moves;
 
   OffsetCommits(
-      GroupContext<OffsetTimeout> context, OffsetTable table, Verifications verifications) {
+      GroupContext<OffsetTimeout> context,
+      OffsetTable table,
+      Verifications verifications,
+      OffsetMoves moves) {
+    this.moves = moves;
     this.table = table;
     this.context = context;
     this.verifications = verifications;
@@ -68,12 +74,14 @@ public final class OffsetCommits {
     final int maxMetadata;
     final List<StateRecord> records = new ArrayList<>();
     final CommitBudget room;
+    final Set<String> unsettled;
     long bytes;
 
     Batch(String groupId, long nowMs, long expireMs, boolean isTransactional) {
       this.room = new CommitBudget(context, table, groupId, isTransactional);
       Config config = context.settings().broker();
       this.groupId = groupId;
+      this.unsettled = moves.unsettled(groupId);
       this.nowMs = nowMs;
       this.expireMs = expireMs;
       this.maxMetadata = config.get(BrokerKeys.OFFSET_METADATA_MAX_BYTES);
@@ -87,6 +95,8 @@ public final class OffsetCommits {
         return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code();
       } else if (refusal != ErrorCode.NONE) {
         return refusal.code();
+      } else if (unsettled.contains(topic.name())) {
+        return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code();
       }
       String metadata = commit.metadata() == null ? "" : commit.metadata();
       if (metadata.length() > maxMetadata) {

@@ -32,8 +32,10 @@ public final class OffsetFetches {
 
   private final GroupContext<OffsetTimeout> context;
   private final OffsetTable offsets;
+  private final OffsetMoves moves;
 
-  OffsetFetches(GroupContext<OffsetTimeout> context, OffsetTable offsets) {
+  OffsetFetches(GroupContext<OffsetTimeout> context, OffsetTable offsets, OffsetMoves moves) {
+    this.moves = moves;
     this.context = context;
     this.offsets = offsets;
   }
@@ -54,6 +56,9 @@ public final class OffsetFetches {
     }
     boolean byId = version >= IDS_VERSION;
     List<OffsetFetchRequestTopics> wanted = request.topics();
+    if (isUnsettled(groupId, wanted, byId)) {
+      return Decision.reply(failed(request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
+    }
     return Decision.reply(
         OffsetFetchResponseGroup.builder()
             .groupId(groupId)
@@ -62,6 +67,20 @@ public final class OffsetFetches {
                     ? all(groupId, requireStable, byId)
                     : some(groupId, wanted, requireStable, byId))
             .build());
+  }
+
+  /// Whether offsets of a requested topic are being moved. A consumer that got none would reset its
+  /// position.
+  private boolean isUnsettled(
+      String groupId, @Nullable List<OffsetFetchRequestTopics> wanted, boolean byId) {
+    Set<String> names = moves.unsettled(groupId);
+    if (names.isEmpty() || wanted == null) {
+      return !names.isEmpty();
+    }
+    ClusterImage image = context.image();
+    return wanted.stream()
+        .map(each -> byId ? image.topic(each.topicId()).map(Topic::name).orElse("") : each.name())
+        .anyMatch(names::contains);
   }
 
   /// The offsets of a group, without those of partitions that do not exist.
@@ -74,7 +93,7 @@ public final class OffsetFetches {
     int count = 0;
     String topic = "";
     for (OffsetBlock block : offsets.blocksOf(groupId)) {
-      count += block.topic.equals(topic) ? 0 : 1;
+      count += block.topic.equals(topic) || OffsetMoves.isParked(block.topic) ? 0 : 1;
       topic = block.topic;
     }
     return count;
@@ -100,7 +119,7 @@ public final class OffsetFetches {
         topic = image.topic(name).orElse(null);
         partitions = new FetchedPartitions();
       }
-      if ((byId && topic == null) || isOfMissing(entry.partition(), entry.offset(), topic)) {
+      if ((byId && topic == null) || isOfMissing(name, entry.partition(), entry.offset(), topic)) {
         continue;
       }
       if (partitions.isEmpty()) {
@@ -138,7 +157,7 @@ public final class OffsetFetches {
           partitions.add(none(partition, error));
         } else if (hasPending && offsets.isPending(groupId, name, partition)) {
           partitions.add(none(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT));
-        } else if (offset == null || isOfMissing(partition, offset, known.orElse(null))) {
+        } else if (offset == null || isOfMissing(name, partition, offset, known.orElse(null))) {
           partitions.add(none(partition, ErrorCode.NONE));
         } else if (offset.metadata().isEmpty()
             || withMetadata.add(new TopicPartition(name, partition))) {
@@ -153,8 +172,11 @@ public final class OffsetFetches {
   /// Whether the offset belongs to a deleted topic with the same name, or to a partition that the
   /// topic does not have. Such offsets are about to be removed. Tools that got them would wait for
   /// the end offsets of partitions that do not exist.
-  private static boolean isOfMissing(int partition, CommittedOffset offset, @Nullable Topic topic) {
-    return topic != null && (!offset.isOf(topic.id()) || partition >= topic.partitionCount());
+  private boolean isOfMissing(
+      String name, int partition, CommittedOffset offset, @Nullable Topic topic) {
+    return topic == null
+        ? OffsetMoves.isParked(name) || OffsetMoves.isAway(name, offset, context.image())
+        : !offset.isOf(topic.id()) || partition >= topic.partitionCount();
   }
 
   private static OffsetFetchResponseTopics topic(

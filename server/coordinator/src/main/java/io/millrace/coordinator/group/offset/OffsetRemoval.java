@@ -39,6 +39,7 @@ public final class OffsetRemoval {
 
   private final GroupContext<OffsetTimeout> context;
   private final OffsetTable offsets;
+  private final OffsetMoves moves;
 
   /// Topics whose offsets are still to be removed. If the topic exists, only offsets of partitions
   /// that it does not have are removed.
@@ -60,7 +61,8 @@ public final class OffsetRemoval {
     }
   }
 
-  OffsetRemoval(GroupContext<OffsetTimeout> context, OffsetTable offsets) {
+  OffsetRemoval(GroupContext<OffsetTimeout> context, OffsetTable offsets, OffsetMoves moves) {
+    this.moves = moves;
     this.context = context;
     this.offsets = offsets;
   }
@@ -100,7 +102,7 @@ public final class OffsetRemoval {
         .topicIds()
         .forEach(
             (id, name) -> {
-              if (image.topic(id).isEmpty()) {
+              if (!image.topics().isKept(id)) {
                 gone.add(new DeletedTopic(name, id, true));
               }
             });
@@ -131,6 +133,7 @@ public final class OffsetRemoval {
     return switch (timeout) {
       case OffsetTimeout.Expiry(String from) -> expire(from, now);
       case OffsetTimeout.DeletedTopics _ -> removeDeleted();
+      case OffsetTimeout.Moves step -> moves.step(step);
       case OffsetTimeout.GroupDeletion(String groupId, Answer<ErrorCode> answer) ->
           deleteGroup(groupId, answer);
     };
@@ -171,7 +174,8 @@ public final class OffsetRemoval {
       if (!isSubscribed
           && !chunk.isFull()
           && isExpired(group, entry.offset(), now.wallMs(), retentionMs)
-          && !offsets.isPending(group.id(), topic, entry.partition())) {
+          && !offsets.isPending(group.id(), topic, entry.partition())
+          && !OffsetMoves.isParked(topic)) {
         chunk.add(CommittedOffset.tombstone(group.id(), topic, entry.partition()));
       } else {
         isNothingLeft = false;
@@ -192,8 +196,12 @@ public final class OffsetRemoval {
   }
 
   void onTopicsDeleted(List<Topic> topics) {
+    // The offsets of topics in the trash are moved instead.
     remove(
-        topics.stream().map(topic -> new DeletedTopic(topic.name(), topic.id(), false)).toList());
+        topics.stream()
+            .filter(topic -> !context.image().topics().isKept(topic.id()))
+            .map(topic -> new DeletedTopic(topic.name(), topic.id(), false))
+            .toList());
   }
 
   private void remove(List<DeletedTopic> topics) {

@@ -20,13 +20,15 @@ public final class Offsets implements GroupPart<OffsetTimeout> {
   private final OffsetCommits commits;
   private final OffsetFetches fetches;
   private final OffsetRemoval removal;
+  private final OffsetMoves moves;
   private boolean hasBegun;
 
   public Offsets(GroupContext<OffsetTimeout> context) {
     this.context = context;
-    this.commits = new OffsetCommits(context, table, verifications);
-    this.fetches = new OffsetFetches(context, table);
-    this.removal = new OffsetRemoval(context, table);
+    this.moves = new OffsetMoves(context, table);
+    this.commits = new OffsetCommits(context, table, verifications, moves);
+    this.fetches = new OffsetFetches(context, table, moves);
+    this.removal = new OffsetRemoval(context, table, moves);
   }
 
   /// Offsets without a group belong to non-members; an empty group is created for them.
@@ -67,11 +69,13 @@ public final class Offsets implements GroupPart<OffsetTimeout> {
   public void begin(Now now) {
     hasBegun = true;
     table.forEachGroup(context.groups()::ensure);
+    moves.begin();
     removal.begin();
   }
 
   @Override
   public void onMetadata(ImageDelta delta) {
+    moves.onMetadata(delta);
     removal.onTopicsDeleted(delta.deletedTopics());
   }
 

@@ -182,14 +182,18 @@ public final class ShareStates {
     }
     StatefulTopics topics = group.topics().existingIn(context.image());
     for (Map.Entry<Uuid, StatefulTopics.Listed> topic : topics.listed().entrySet()) {
-      if (names == null || names.contains(topic.getValue().name())) {
+      Optional<String> name = context.image().topic(topic.getKey()).map(Topic::name);
+      if (names == null || name.filter(names::contains).isPresent()) {
         topics = topics.beginDeleting(topic.getKey());
       }
     }
     ShareDraft draft = new ShareDraft(group);
     draft.update(topics);
     Map<String, Uuid> ids = new TreeMap<>();
-    topics.deleting().forEach((id, name) -> ids.put(name, id));
+    topics
+        .deleting()
+        .keySet()
+        .forEach(id -> context.image().topic(id).ifPresent(topic -> ids.put(topic.name(), id)));
     return draft.decision(new ShareAnswer<>(new Change(null, ids), claim(draft, false, now)));
   }
 

@@ -27,10 +27,12 @@ public record StateWork(
   static StateWork of(ShareGroup group, ClusterImage image, boolean initializes) {
     Map<Uuid, Integer> deletions = new TreeMap<>();
     for (Uuid id : group.topics().deleting().keySet()) {
-      deletions.put(id, image.topic(id).map(Topic::partitionCount).orElse(0));
+      deletions.put(id, image.topics().findKept(id).map(Topic::partitionCount).orElse(0));
     }
-    return new StateWork(
-        group.id(), group.epoch(), deletions, initializes ? group.topics().listed() : Map.of());
+    Map<Uuid, StatefulTopics.Listed> listed =
+        new TreeMap<>(initializes ? group.topics().listed() : Map.of());
+    listed.keySet().removeIf(image.topics().trash().topics()::containsKey);
+    return new StateWork(group.id(), group.epoch(), deletions, listed);
   }
 
   /// Returns the commands that create missing state. A partition that was added to a topic of the

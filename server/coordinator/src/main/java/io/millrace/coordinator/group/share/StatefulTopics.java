@@ -33,7 +33,7 @@ public record StatefulTopics(PSortedMap<Uuid, Listed> listed, PSortedMap<Uuid, S
   public record Listed(String name, int partitionCount, int firstCount) {
     /// Returns a topic that was listed as this one first, and then as `later`.
     Listed then(Listed later) {
-      return new Listed(name, Math.max(partitionCount, later.partitionCount), firstCount);
+      return new Listed(later.name, Math.max(partitionCount, later.partitionCount), firstCount);
     }
 
     TopicPartitionsInfo toInfo(Uuid id, int from, int to) {
@@ -99,9 +99,10 @@ public record StatefulTopics(PSortedMap<Uuid, Listed> listed, PSortedMap<Uuid, S
     return new StatefulTopics(listed, deleting.minusAll(ids));
   }
 
-  /// Drops deleted topics. The share coordinator removes their state by itself.
+  /// Drops the topics that are deleted for good. The share coordinator removes their state by
+  /// itself.
   StatefulTopics existingIn(ClusterImage image) {
-    Predicate<Uuid> isGone = id -> image.topic(id).isEmpty();
+    Predicate<Uuid> isGone = id -> !image.topics().isKept(id);
     return new StatefulTopics(
         listed.minusAll(listed.keySet().stream().filter(isGone).toList()),
         deleting.minusAll(deleting.keySet().stream().filter(isGone).toList()));

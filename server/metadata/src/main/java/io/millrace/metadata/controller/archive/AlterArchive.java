@@ -154,7 +154,7 @@ public record AlterArchive(int brokerId, long brokerEpoch, List<MetadataRecord> 
     }
     for (Uuid id : image.archive().topics().keySet()) {
       // A restore sends the extents of a topic before the topic.
-      if (image.topic(id).isEmpty() && !state.isRestoring()) {
+      if (!image.topics().isKept(id) && !state.isRestoring()) {
         records.add(Archive.recordToDrop(id));
       }
     }

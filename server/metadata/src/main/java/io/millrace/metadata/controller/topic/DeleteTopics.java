@@ -7,8 +7,7 @@ import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
-import io.millrace.metadata.record.MetadataRecord;
-import io.millrace.metadata.record.RemoveTopicRecord;
+import io.millrace.metadata.controller.trash.TrashRules;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes topics.
+/// Deletes topics. They go to the trash, if the cluster has one.
 public record DeleteTopics(List<TopicRef> topics)
     implements Command<List<DeleteTopics.DeletedTopic>> {
 
@@ -39,7 +38,7 @@ public record DeleteTopics(List<TopicRef> topics)
       Optional<Uuid> id = find(image, ref).map(Topic::id);
       id.filter(each -> !seen.add(each)).ifPresent(repeated::add);
     }
-    List<MetadataRecord> records = new ArrayList<>();
+    List<Topic> deleted = new ArrayList<>();
     List<DeletedTopic> answers = new ArrayList<>();
     Set<Uuid> answered = new HashSet<>();
     for (TopicRef ref : topics) {
@@ -52,12 +51,12 @@ public record DeleteTopics(List<TopicRef> topics)
       if (answered.add(topic.id())) {
         Outcome outcome = check(topic, isAllowed, repeated.contains(topic.id()));
         if (outcome.isDone()) {
-          records.add(RemoveTopicRecord.builder().topicId(topic.id()).build());
+          deleted.add(topic);
         }
         answers.add(new DeletedTopic(topic.name(), topic.id(), outcome));
       }
     }
-    return new Decision<>(records, answers);
+    return new Decision<>(TrashRules.recordsToDelete(situation, deleted), answers);
   }
 
   private static Optional<Topic> find(ClusterImage image, TopicRef ref) {

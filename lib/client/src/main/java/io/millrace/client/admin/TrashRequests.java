@@ -1,0 +1,114 @@
+package io.millrace.client.admin;
+
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.error.ClientException;
+import io.millrace.connection.VersionedRequest;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.ListDeletedTopicsRequest;
+import io.millrace.protocol.message.ListDeletedTopicsResponse;
+import io.millrace.protocol.message.PurgeTopicRequest;
+import io.millrace.protocol.message.PurgeTopicResponse;
+import io.millrace.protocol.message.UndeleteTopicRequest;
+import io.millrace.protocol.message.UndeleteTopicResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The requests about deleted topics, which only Millrace has.
+record TrashRequests(Cluster cluster) {
+  /// Whether the cluster keeps deleted topics. Kafka and earlier versions do not.
+  boolean isSupported() {
+    return cluster.versions().has(ApiKey.LIST_DELETED_TOPICS);
+  }
+
+  /// The deleted topics, the oldest first.
+  ///
+  /// @param name null for all
+  List<DeletedTopic> list(@Nullable String name) {
+    if (!isSupported()) {
+      return List.of();
+    }
+    String what = "listing deleted topics";
+    ListDeletedTopicsResponse response =
+        cluster.atAny(
+            what,
+            VersionedRequest.of(
+                ApiKey.LIST_DELETED_TOPICS,
+                0,
+                ListDeletedTopicsRequest.builder().name(name).build()),
+            ListDeletedTopicsResponse.class,
+            answer -> ErrorCode.forCode(answer.errorCode()));
+    ClientException.Refused.ensureDone(what, response.errorCode(), response.errorMessage());
+    return response.topics().stream()
+        .map(
+            topic ->
+                new DeletedTopic(
+                    topic.name(),
+                    topic.topicId(),
+                    topic.partitions(),
+                    Instant.ofEpochMilli(topic.deletedMs()),
+                    Instant.ofEpochMilli(topic.expiresMs())))
+        .toList();
+  }
+
+  /// The one deleted topic with this name.
+  DeletedTopic only(String name) {
+    String what = "undeleting topic '" + name + "'";
+    if (!isSupported()) {
+      throw ClientException.Refused.because(
+          what,
+          ErrorCode.UNSUPPORTED_VERSION,
+          "the cluster runs Kafka or an earlier version of Millrace, and keeps no deleted topics");
+    }
+    List<DeletedTopic> found = list(name);
+    if (found.isEmpty()) {
+      throw ClientException.Refused.because(
+          what,
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          "no deleted topic has this name. It may have expired, or been purged");
+    }
+    if (found.size() > 1) {
+      throw ClientException.Refused.because(
+          what,
+          ErrorCode.INVALID_REQUEST,
+          "several deleted topics have this name. Choose one by its id: "
+              + found.stream()
+                  .map(topic -> topic.id() + " (deleted " + topic.deletedAt() + ")")
+                  .collect(Collectors.joining(", ")));
+    }
+    return found.get(0);
+  }
+
+  void undelete(DeletedTopic topic, String name) {
+    String what = "undeleting topic '" + topic.name() + "'";
+    UndeleteTopicRequest request =
+        UndeleteTopicRequest.builder().name(topic.name()).topicId(topic.id()).newName(name).build();
+    UndeleteTopicResponse response =
+        cluster.atAny(
+            what,
+            VersionedRequest.of(ApiKey.UNDELETE_TOPIC, 0, request),
+            UndeleteTopicResponse.class,
+            answer -> ErrorCode.forCode(answer.errorCode()));
+    ClientException.Refused.ensureDone(what, response.errorCode(), response.errorMessage());
+    cluster.metadata().noteCreated(name, topic.id());
+  }
+
+  /// Purges a topic that was seen. If it is gone by now, that is as good.
+  void purge(String name, Uuid id) {
+    String what = "purging topic '" + name + "'";
+    PurgeTopicResponse response =
+        cluster.atAny(
+            what,
+            VersionedRequest.of(
+                ApiKey.PURGE_TOPIC, 0, PurgeTopicRequest.builder().name(name).topicId(id).build()),
+            PurgeTopicResponse.class,
+            answer -> ErrorCode.forCode(answer.errorCode()));
+    if (response.errorCode() != ErrorCode.UNKNOWN_TOPIC_ID.code()) {
+      ClientException.Refused.ensureDone(what, response.errorCode(), response.errorMessage());
+    }
+    cluster.metadata().noteDeleted(name, id);
+  }
+}

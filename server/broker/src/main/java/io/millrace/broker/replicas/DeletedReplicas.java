@@ -1,0 +1,85 @@
+package io.millrace.broker.replicas;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.Topic;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.directory.DeletedLogs;
+import io.millrace.storage.directory.LogDirectories;
+import io.millrace.storage.directory.LogDirectory;
+import java.io.IOException;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the kept logs of this broker ([DeletedLogs]) match the trash in the metadata. Used by the
+/// task that announces images, before it opens logs.
+final class DeletedReplicas {
+  private static final Logger LOG = LoggerFactory.getLogger(DeletedReplicas.class);
+
+  private final int brokerId;
+  private final LogDirectories directories;
+  private boolean hasBegun;
+
+  DeletedReplicas(int brokerId, LogDirectories directories) {
+    this.brokerId = brokerId;
+    this.directories = directories;
+  }
+
+  /// Keeps the log of a deleted topic, whose role has ended.
+  void keep(TopicPartition name, Uuid topicId) {
+    for (LogDirectory directory : directories.online()) {
+      try {
+        directory.trashLog(name, topicId);
+      } catch (IOException e) {
+        LOG.error("Cannot keep the log of {} for an undelete: {}", name, e.getMessage(), e);
+      }
+    }
+  }
+
+  /// Removes the logs of purged topics, and brings back those of undeleted ones.
+  void follow(ImageDelta delta) {
+    ClusterImage image = delta.after();
+    if (!hasBegun || delta.changesTrash()) {
+      for (LogDirectory directory : directories.online()) {
+        try {
+          if (!hasBegun && !image.topics().trash().isEmpty()) {
+            catchUp(directory, image);
+          }
+          for (DeletedLogs.Key key : directory.deletedLogs().all()) {
+            follow(directory.deletedLogs(), key, image);
+          }
+        } catch (IOException e) {
+          LOG.error("Cannot update the deleted topics in {}: {}", directory.path(), e.getMessage());
+        }
+      }
+    }
+    hasBegun = true;
+  }
+
+  /// Keeps the logs of topics that were deleted while this broker was down. They may be back under
+  /// another name by now.
+  private static void catchUp(LogDirectory directory, ClusterImage image) throws IOException {
+    for (Map.Entry<TopicPartition, Uuid> log : directory.topicIds().entrySet()) {
+      Uuid id = log.getValue();
+      boolean isInPlace =
+          image.topic(id).filter(topic -> topic.name().equals(log.getKey().topic())).isPresent();
+      if (!isInPlace && image.topics().isKept(id)) {
+        directory.trashLog(log.getKey(), id);
+      }
+    }
+  }
+
+  private void follow(DeletedLogs logs, DeletedLogs.Key key, ClusterImage image)
+      throws IOException {
+    Topic topic = image.topics().findKept(key.topicId()).orElse(null);
+    Partition placement = topic == null ? null : topic.partition(key.partition());
+    if (topic == null || placement == null || !placement.isOn(brokerId)) {
+      logs.remove(key);
+    } else if (image.topic(topic.id()).isPresent()) {
+      logs.bringBack(new TopicPartition(topic.name(), key.partition()), topic.id());
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.millrace.metadata.controller.trash;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.Trash;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.RemoveTopicRecord;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Deletes a topic for good, whether it exists or is in the trash. Its data in the object store are
+/// removed too.
+///
+/// @param name must be that of the topic, because ACLs were checked for it
+public record PurgeTopic(String name, Uuid id) implements Command<Outcome> {
+  @Override
+  public Decision<Outcome> decide(Situation situation) {
+    ClusterImage image = situation.image();
+    Optional<Topic> live = image.topic(id);
+    Optional<Topic> found = image.topics().findKept(id);
+    if (found.filter(topic -> topic.name().equals(name)).isEmpty()) {
+      return Decision.unchanged(
+          Outcome.failed(
+              ErrorCode.UNKNOWN_TOPIC_ID, "There is no topic '%s' with id %s".formatted(name, id)));
+    }
+    if (!situation.started().get(BrokerKeys.DELETE_TOPIC_ENABLE)) {
+      return Decision.unchanged(
+          Outcome.failed(
+              ErrorCode.TOPIC_DELETION_DISABLED,
+              "Topics cannot be purged: delete.topic.enable is false"));
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(
+        live.isPresent()
+            ? RemoveTopicRecord.builder().topicId(id).build()
+            : Trash.recordToDrop(id));
+    records.addAll(image.archive().recordsToPurge(id, image.offset()));
+    return new Decision<>(records, Outcome.DONE);
+  }
+}

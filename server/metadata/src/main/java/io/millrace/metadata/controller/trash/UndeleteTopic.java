@@ -1,0 +1,179 @@
+package io.millrace.metadata.controller.trash;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopic;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.TopicNames;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.partition.ReplicaLimits;
+import io.millrace.protocol.OwnField;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Brings a topic back from the trash, with its id and settings.
+///
+/// The metadata of a deleted topic do not follow what happens to disks and brokers. So the brokers
+/// are asked for their copies first. Only a replica that had all committed records, and whose copy
+/// is intact, returns in sync; the others replicate from it. If a partition has no such replica,
+/// the topic stays deleted.
+///
+/// @param returnEpoch identifies the deletion that the reports are about
+/// @param reports the intact copies of each broker that has responded
+public record UndeleteTopic(
+    Uuid id, int returnEpoch, String name, SortedMap<Integer, List<Copy>> reports)
+    implements Command<Outcome> {
+  private static final Comparator<Copy> BY_LENGTH =
+      Comparator.comparingInt(Copy::leaderEpoch).thenComparingLong(Copy::endOffset);
+
+  /// A broker's copy of a partition.
+  ///
+  /// @param isSealed whether the broker had the log open at the deletion, and closed it cleanly.
+  ///   Otherwise a crash or a restored disk may have shortened it unnoticed
+  public record Copy(
+      int partition, Uuid directory, boolean isSealed, int leaderEpoch, long endOffset) {}
+
+  @Override
+  public Decision<Outcome> decide(Situation situation) {
+    ClusterImage image = situation.image();
+    if (image.topic(id).filter(topic -> topic.name().equals(name)).isPresent()) {
+      return Decision.unchanged(Outcome.DONE); // a retry
+    }
+    DeletedTopic deleted = image.topics().trash().find(id).orElse(null);
+    if (deleted == null || deleted.returnEpoch() != returnEpoch) {
+      return Decision.unchanged(TrashRules.notInTrash(name, id));
+    }
+    Outcome outcome = checkName(image);
+    if (outcome.isDone()) {
+      List<List<Integer>> replicas =
+          deleted.topic().partitions().values().stream().map(Partition::replicas).toList();
+      outcome = new ReplicaLimits(image).take(name, replicas);
+    }
+    if (!outcome.isDone()) {
+      return Decision.unchanged(outcome);
+    }
+    Map<Integer, SortedMap<Integer, Copy>> copies = copiesByPartition(image);
+    Map<Integer, Partition> partitions = new TreeMap<>();
+    for (var each : deleted.topic().partitions().entrySet()) {
+      Partition before = each.getValue();
+      SortedMap<Integer, Copy> found = copies.getOrDefault(each.getKey(), new TreeMap<>());
+      List<Integer> isr = inSync(image, before, found);
+      if (isr.isEmpty()) {
+        return Decision.unchanged(incomplete(image, deleted, each.getKey(), before));
+      }
+      partitions.put(each.getKey(), returned(before, isr, found, situation.nowMs()));
+    }
+    return new Decision<>(deleted.recordsToCreate(name, partitions), Outcome.DONE);
+  }
+
+  private Outcome checkName(ClusterImage image) {
+    Optional<String> violation = TopicNames.validationError(name);
+    if (violation.isPresent()) {
+      return Outcome.failed(ErrorCode.INVALID_TOPIC_EXCEPTION, violation.get());
+    }
+    if (TopicNames.isInternal(name) || name.equals(TopicNames.CLUSTER_METADATA)) {
+      return Outcome.failed(
+          ErrorCode.INVALID_TOPIC_EXCEPTION, "The name '" + name + "' is reserved");
+    }
+    return image
+        .topic(name)
+        .map(Topic::name)
+        .or(() -> image.topics().findCollision(name))
+        .map(
+            rival ->
+                Outcome.failed(
+                    ErrorCode.TOPIC_ALREADY_EXISTS,
+                    "Another topic '%s' exists. Undelete under another name (--as), or delete that topic first"
+                        .formatted(rival)))
+        .orElse(Outcome.DONE);
+  }
+
+  /// The copies that can be used now, by partition and broker.
+  private Map<Integer, SortedMap<Integer, Copy>> copiesByPartition(ClusterImage image) {
+    Map<Integer, SortedMap<Integer, Copy>> copies = new TreeMap<>();
+    reports.forEach(
+        (broker, own) ->
+            own.stream()
+                .filter(copy -> image.isActive(broker, copy.directory()))
+                .forEach(
+                    copy ->
+                        copies
+                            .computeIfAbsent(copy.partition(), _ -> new TreeMap<>())
+                            .put(broker, copy)));
+    return copies;
+  }
+
+  private List<Integer> inSync(ClusterImage image, Partition before, Map<Integer, Copy> copies) {
+    Map<Integer, Copy> complete = new TreeMap<>(copies);
+    complete.keySet().removeIf(broker -> !before.isComplete(broker));
+    if (complete.values().stream().anyMatch(Copy::isSealed)) {
+      complete.values().removeIf(copy -> !copy.isSealed());
+    } else if (!complete.isEmpty() && absent(image, before).isEmpty()) {
+      Copy longest = Collections.max(complete.values(), BY_LENGTH);
+      complete.values().removeIf(copy -> BY_LENGTH.compare(copy, longest) < 0);
+    } else {
+      complete.clear();
+    }
+    return before.replicas().stream().filter(complete::containsKey).toList();
+  }
+
+  /// The brokers that had all committed records, and may still turn up with them.
+  private List<Integer> absent(ClusterImage image, Partition before) {
+    return before.replicas().stream()
+        .filter(broker -> before.isComplete(broker) && image.broker(broker).isPresent())
+        .filter(
+            broker ->
+                !reports.containsKey(broker) || !image.broker(broker).orElseThrow().isActive())
+        .toList();
+  }
+
+  private Outcome incomplete(
+      ClusterImage image, DeletedTopic deleted, int index, Partition before) {
+    List<Integer> absent = absent(image, before);
+    String partition = "Partition %d of deleted topic '%s'".formatted(index, deleted.name());
+    return absent.isEmpty()
+        ? Outcome.failed(
+            ErrorCode.KAFKA_STORAGE_ERROR,
+            "%s has no complete copy: its files on brokers %s are missing, damaged or offline"
+                .formatted(partition, before.replicas()))
+        : Outcome.failed(
+            ErrorCode.REPLICA_NOT_AVAILABLE,
+            "%s needs its copy on brokers %s, which are not available. Start them, and try again"
+                .formatted(partition, absent));
+  }
+
+  private Partition returned(
+      Partition before, List<Integer> isr, Map<Integer, Copy> copies, long nowMs) {
+    // The longest log leads, so that records that were acknowledged with acks=1 are kept too.
+    int leader =
+        Collections.max(
+            isr,
+            Comparator.comparing(broker -> Objects.requireNonNull(copies.get(broker)), BY_LENGTH));
+    List<Uuid> directories = new ArrayList<>();
+    for (int broker : before.replicas()) {
+      Copy copy = copies.get(broker);
+      directories.add(copy == null ? before.directory(broker) : copy.directory());
+    }
+    return new Partition(
+        before.replicas(),
+        directories,
+        before.reassignment(),
+        Partition.InSync.of(isr),
+        new Partition.Leadership(leader, returnEpoch, false, before.uncleanEpoch()),
+        before.partitionEpoch() + 1,
+        isr.size() == before.replicas().size() ? OwnField.ABSENT : nowMs,
+        before.placement());
+  }
+}
