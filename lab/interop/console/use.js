@@ -270,6 +270,13 @@ await page.getByRole('heading', { name: 'Topics' }).waitFor();
 await page.getByRole('link', { name: 'orders' }).waitFor();
 assert.equal(await page.getByRole('link', { name: 'notes' }).count(), 0);
 
+// And undeleted.
+await button('Undelete notes');
+await page.getByRole('heading', { name: 'notes' }).waitFor();
+await tab('Settings');
+await page.getByText('All settings').click();
+await cell('86400000');
+
 // The charts come last, because the broker takes a sample only every ten seconds.
 await page.goto(`${address}/#/overview`);
 const busiest = page.getByRole('figure').filter({ hasText: 'Busiest topics' });

@@ -67,6 +67,8 @@ public final class TestBroker implements AutoCloseable {
           Map.entry("log.durability", "replicated"),
           Map.entry("log.journal.bytes", "0"),
           Map.entry("disk.reserve.bytes", "0"),
+          // Topics are deleted between tests, and must leave nothing behind.
+          Map.entry("deleted.topic.retention.ms", "0"),
           // Advancing the clock must not close connections: a share consumer would lose its locks.
           Map.entry("connections.max.idle.ms", "-1"),
           Map.entry("offsets.topic.num.partitions", "1"),

@@ -14,7 +14,9 @@ import io.millrace.cli.record.Tail;
 import io.millrace.cli.topic.TopicCreate;
 import io.millrace.cli.topic.TopicDelete;
 import io.millrace.cli.topic.TopicDescribe;
+import io.millrace.cli.topic.TopicList;
 import io.millrace.cli.topic.TopicSet;
+import io.millrace.cli.topic.TopicUndelete;
 import io.millrace.client.Client;
 import io.millrace.client.Subscription;
 import io.millrace.client.Topic;
@@ -275,6 +277,12 @@ final class ClientCommandTest {
     client.admin().topics().create(NewTopic.of("gone-2"));
     assertThat(good(new TopicDelete(), "gone-2", "gone-*", "--yes"))
         .isEqualTo("deleted gone-2\ndeleted gone-1\n");
+    assertThat(good(new TopicList(), "--deleted", "gone-*").lines()).hasSize(3);
+    assertThat(good(new TopicUndelete(), "gone-1", "--as", "gone-3"))
+        .isEqualTo("undeleted gone-1 as gone-3\n");
+    assertThat(good(new TopicDelete(), "gone-*", "--purge", "--yes"))
+        .isEqualTo("purged gone-3\npurged gone-2\n");
+    assertThat(good(new TopicList(), "--deleted", "gone-*", "-o", "jsonl")).isEmpty();
   }
 
   @Test

@@ -8,12 +8,15 @@ import io.millrace.cli.Millrace;
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
 import io.millrace.client.admin.Admin;
+import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.admin.QueueStatus;
 import io.millrace.client.admin.Queues;
 import io.millrace.client.admin.Setting;
 import io.millrace.client.admin.SettingsOf;
+import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -185,6 +188,25 @@ final class AdministrationWithKafkaTest {
     assertThat(admin.groups().offsets("callers")).isEmpty();
     admin.topics().delete("calls");
     await(() -> admin.topics().list().stream().noneMatch(each -> each.name().equals("calls")));
+  }
+
+  @Test
+  void kafkaKeepsNoDeletedTopics() throws InterruptedException {
+    admin.topics().create(NewTopic.of("purged"));
+    awaitTopic("purged", 1);
+    admin.topics().purge("purged");
+    await(() -> !run("topic list").contains("purged"));
+    assertThat(admin.topics().listDeleted()).isEmpty();
+    assertThat(refusal("topic undelete purged")).contains("keeps no deleted topics");
+    var deleted = new DeletedTopic("purged", Uuid.ZERO, 1, Instant.EPOCH, Instant.EPOCH);
+    for (Runnable call :
+        List.<Runnable>of(
+            () -> admin.topics().undelete("purged"),
+            () -> admin.topics().undelete("purged", "other"),
+            () -> admin.topics().undelete(deleted, "other"),
+            () -> admin.topics().purge(deleted))) {
+      assertThatThrownBy(call::run).isInstanceOf(ClientException.Refused.class);
+    }
   }
 
   @Test

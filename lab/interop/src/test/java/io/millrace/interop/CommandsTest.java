@@ -70,6 +70,31 @@ final class CommandsTest {
     resuming.join();
   }
 
+  /// Kafka's clients delete the topic and reuse its name. Its consumer resumes after the undelete.
+  @Test
+  void aDeletedTopicComesBackWithItsOffsets() throws Exception {
+    KafkaClients kafka = BROKER.clients();
+    kafka.createTopic("oops", 1, "retention.ms", "7200000");
+    sh("seq 3 | millrace produce oops").good();
+    kafka.commit("resumers", "oops", 2);
+    try (var admin = kafka.admin()) {
+      admin.deleteTopics(List.of("oops")).all().get();
+      assertThat(kafka.hasCommitted("resumers")).isFalse();
+    }
+    kafka.createTopic("oops", 1);
+    kafka.commit("resumers", "oops", 0);
+
+    assertThat(
+            sh("millrace topic undelete oops --as found && millrace topic describe found").good())
+        .contains("undeleted oops as found", "retention.ms");
+
+    try (var consumer = kafka.consumer("group.id", "resumers", "auto.offset.reset", "none")) {
+      consumer.assign(KafkaClients.partitions("found", 1));
+      assertThat(consumer.poll(Duration.ofMinutes(1))).extracting("value").containsExactly("3");
+    }
+    assertThat(kafka.committed("resumers", "oops")).isZero();
+  }
+
   @Test
   void aGroupCommitsWhatWasPrinted() throws Exception {
     sh("seq 10 | millrace produce ten").good();

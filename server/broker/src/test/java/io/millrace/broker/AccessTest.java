@@ -173,6 +173,7 @@ final class AccessTest {
                   SASL_HANDSHAKE,
                   SASL_AUTHENTICATE,
                   LIST_GROUPS,
+                  LIST_DELETED_TOPICS,
                   LIST_TRANSACTIONS,
                   GET_TELEMETRY_SUBSCRIPTIONS,
                   PUSH_TELEMETRY,
@@ -188,6 +189,35 @@ final class AccessTest {
     assertThat(leaks).isEmpty();
     try (Client client = administrator()) {
       assertThat(client.describe(SECRET).id()).isEqualTo(id);
+    }
+  }
+
+  @Test
+  void aDeletedTopicHasTheAclsOfItsName() throws Exception {
+    forbidAll();
+    try (Client root = administrator();
+        Client guest = Client.connect(broker.endpoint().toString())) {
+      root.topic("gone").send("k", "v");
+      root.admin().topics().delete("gone");
+      var deleted = root.admin().topics().listDeleted().getLast();
+      var topics = guest.admin().topics();
+      assertThat(topics.listDeleted()).isEmpty();
+      assertThatThrownBy(() -> topics.purge(deleted))
+          .hasFieldOrPropertyWithValue("code", ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      List<AclBinding> needed =
+          List.of(
+              rule(ResourceType.TOPIC, "gone", PatternType.LITERAL, AclOperation.DELETE),
+              rule(ResourceType.TOPIC, "gone", PatternType.LITERAL, AclOperation.READ),
+              rule(ResourceType.TOPIC, "mine", PatternType.LITERAL, AclOperation.CREATE));
+      for (AclBinding missing : needed) {
+        forbidAll();
+        allow(needed.stream().filter(each -> !each.equals(missing)).toArray(AclBinding[]::new));
+        assertThatThrownBy(() -> topics.undelete(deleted, "mine"))
+            .hasFieldOrPropertyWithValue("code", ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      }
+      allow(needed.toArray(AclBinding[]::new));
+      topics.undelete("gone", "mine");
+      assertThat(root.describe("mine").id()).isEqualTo(deleted.id());
     }
   }
 

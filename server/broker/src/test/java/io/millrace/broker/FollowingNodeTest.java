@@ -42,6 +42,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AlterBalanceRequest;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
+import io.millrace.protocol.message.AlterTrashRequest;
 import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.CheckStopRequest;
@@ -56,6 +57,7 @@ import io.millrace.protocol.message.DescribeBalanceRequest;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
+import io.millrace.protocol.message.PurgeTopicRequest;
 import io.millrace.protocol.message.RemoveRaftVoterRequest;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
 import java.io.IOException;
@@ -568,6 +570,8 @@ final class FollowingNodeTest {
       case DESCRIBE_BALANCE -> DescribeBalanceRequest.builder().build();
       case ALTER_BALANCE -> AlterBalanceRequest.builder().action((byte) 2).topic("t").build();
       case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
+      case PURGE_TOPIC -> PurgeTopicRequest.builder().name("t").build();
+      case ALTER_TRASH -> AlterTrashRequest.builder().action((byte) 2).build();
       default -> {
         ApiMessage sample = ControllerSamples.request(api, api.highestStableVersion(), "t");
         yield Objects.requireNonNull(sample == null ? AdminSamples.request(api, "t") : sample);

@@ -125,6 +125,7 @@ final class MetricsTest {
     }
     assertThat(MetricsPage.of(broker).samples().keySet())
         .noneMatch(sample -> sample.contains("short-lived"));
+    assertThat(MetricsPage.of(broker).value("millrace_deleted_topics")).isOne();
   }
 
   /// The id of the group is text that looks like more labels, and ends the line.

@@ -89,6 +89,7 @@ final class RefusalsTest {
           ApiKey.SASL_AUTHENTICATE,
           ApiKey.DESCRIBE_CLUSTER,
           ApiKey.LIST_GROUPS,
+          ApiKey.LIST_DELETED_TOPICS,
           ApiKey.LIST_TRANSACTIONS,
           ApiKey.GET_TELEMETRY_SUBSCRIPTIONS,
           ApiKey.PUSH_TELEMETRY);

@@ -4,6 +4,7 @@ import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AlterBalanceRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
+import io.millrace.protocol.message.AlterTrashRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.AssumeUserRequest;
@@ -13,6 +14,7 @@ import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.DescribeBacklogRequest;
 import io.millrace.protocol.message.DescribeBalanceRequest;
 import io.millrace.protocol.message.DescribeClusterRequest;
+import io.millrace.protocol.message.DescribeDeletedLogsRequest;
 import io.millrace.protocol.message.DescribeHistoryRequest;
 import io.millrace.protocol.message.DescribeLogDirsRequest;
 import io.millrace.protocol.message.DescribeProducersRequest;
@@ -21,9 +23,12 @@ import io.millrace.protocol.message.FetchSchemasRequest;
 import io.millrace.protocol.message.GetTelemetrySubscriptionsRequest;
 import io.millrace.protocol.message.GroupHistoryRequest;
 import io.millrace.protocol.message.InitProducerIdRequest;
+import io.millrace.protocol.message.ListDeletedTopicsRequest;
 import io.millrace.protocol.message.MetadataRequest;
+import io.millrace.protocol.message.PurgeTopicRequest;
 import io.millrace.protocol.message.PushTelemetryRequest;
 import io.millrace.protocol.message.SchemaRegistryRequest;
+import io.millrace.protocol.message.UndeleteTopicRequest;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -141,6 +146,12 @@ final class ValidRequests {
       case DESCRIBE_BALANCE -> DescribeBalanceRequest.builder().maxMoves(5).build();
       case ALTER_BALANCE -> AlterBalanceRequest.builder().action((byte) 2).topic(topic).build();
       case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
+      case LIST_DELETED_TOPICS -> ListDeletedTopicsRequest.builder().build();
+      case UNDELETE_TOPIC ->
+          UndeleteTopicRequest.builder().name(topic).topicId(id).newName(topic).build();
+      case PURGE_TOPIC -> PurgeTopicRequest.builder().name(topic).build();
+      case DESCRIBE_DELETED_LOGS -> DescribeDeletedLogsRequest.builder().build();
+      case ALTER_TRASH -> AlterTrashRequest.builder().action((byte) 2).build();
       // Without a user it is refused, and the connection keeps its principal.
       case ASSUME_USER -> AssumeUserRequest.builder().build();
       case SCHEMA_REGISTRY ->

@@ -391,6 +391,7 @@ class RefusedCommandTest {
     example(ConsumerTimeout.Computed.class, s -> s.shard.computed());
     example(OffsetTimeout.Expiry.class, offset(new OffsetTimeout.Expiry("")));
     example(OffsetTimeout.DeletedTopics.class, offset(new OffsetTimeout.DeletedTopics()));
+    example(OffsetTimeout.Moves.class, offset(new OffsetTimeout.Moves("", null)));
     example(
         OffsetTimeout.GroupDeletion.class,
         s ->

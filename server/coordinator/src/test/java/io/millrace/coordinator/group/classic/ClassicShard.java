@@ -11,8 +11,10 @@ import io.millrace.coordinator.group.consumer.ConsumerShard;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.GroupSettings;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.Trash;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.OtherConfigs;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A group machine, with helpers for the requests of classic members.
@@ -103,6 +106,21 @@ public final class ClassicShard {
   public void deleteTopic(String name) {
     Uuid id = image.topic(name).orElseThrow().id();
     change(List.of(RemoveTopicRecord.builder().topicId(id).build()));
+  }
+
+  /// Deletes a topic into the trash. Returns what undeletes it under a name.
+  public Consumer<String> trashTopic(String name) {
+    Uuid id = image.topic(name).orElseThrow().id();
+    change(List.of(Trash.recordToAdd(id, 0)));
+    DeletedTopic deleted = image.topics().trash().find(id).orElseThrow();
+    return newName -> change(deleted.recordsToCreate(newName, deleted.topic().partitions()));
+  }
+
+  public void emptyTrash() {
+    change(
+        image.topics().trash().topics().keySet().stream()
+            .<MetadataRecord>map(Trash::recordToDrop)
+            .toList());
   }
 
   public void growTopic(String name, int partitions) {

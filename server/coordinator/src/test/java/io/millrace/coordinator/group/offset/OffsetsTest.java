@@ -31,6 +31,7 @@ import io.millrace.protocol.message.OffsetFetchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -309,6 +310,46 @@ final class OffsetsTest {
     assertThat(group.commitInTransaction(7, 0, 6)).isEqualTo(ErrorCode.NONE);
     group.shard.advance(Duration.ZERO); // the old topic's offsets are removed
     group.endTransaction(7, true);
+    assertThat(group.offsetOf(0)).isEqualTo(6);
+  }
+
+  @Test
+  void offsetsOfADeletedTopicOutliveItsNameAndTheirRetentionButNotAPurge() {
+    group.commit(committing(GROUP, 0, 5));
+    Consumer<String> undelete = group.trashTopic(TOPIC);
+    assertThat(group.offsetOf(0)).isEqualTo(-1);
+    group.createTopic(TOPIC);
+    assertThat(group.commit(committing(GROUP, 0, 1)))
+        .as("would overwrite it")
+        .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    group.shard.advance(Duration.ZERO);
+    assertThat(group.commit(committing(GROUP, 0, 1))).isEqualTo(ErrorCode.NONE);
+    group.shard.advance(RETENTION.plus(CHECK));
+    group.shard.reload();
+
+    group.deleteTopic(TOPIC);
+    undelete.accept(TOPIC);
+    group.shard.advance(Duration.ZERO);
+    assertThat(group.offsetOf(0)).isEqualTo(5);
+
+    var _ = group.trashTopic(TOPIC);
+    group.shard.advance(Duration.ZERO);
+    group.emptyTrash();
+    group.shard.advance(Duration.ZERO);
+    assertThat(offsets().has(GROUP)).isFalse();
+  }
+
+  @Test
+  void aTransactionCommitsItsOffsetsWhileTheirTopicIsDeleted() {
+    group.commit(committing(GROUP, 0, 5));
+    assertThat(group.commitInTransaction(7, 0, 6)).isEqualTo(ErrorCode.NONE);
+    Consumer<String> undelete = group.trashTopic(TOPIC);
+    group.shard.advance(Duration.ofSeconds(1));
+    group.endTransaction(7, true);
+    group.shard.advance(Duration.ofSeconds(1));
+    assertThat(group.offsetOf(0)).isEqualTo(-1);
+    undelete.accept(TOPIC);
+    group.shard.advance(Duration.ZERO);
     assertThat(group.offsetOf(0)).isEqualTo(6);
   }
 
