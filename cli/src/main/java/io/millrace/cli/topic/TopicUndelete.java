@@ -3,7 +3,6 @@ package io.millrace.cli.topic;
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.client.Client;
 import io.millrace.client.admin.DeletedTopic;
-/// `millrace topic undelete`
 import io.millrace.client.error.ClientException;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.PrintWriter;
@@ -12,6 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// `millrace topic undelete`
 @Command(
     name = "undelete",
     description = "Brings back a deleted topic with its records, settings and group offsets.",

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.Client;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.QueueHeaders;
 import io.millrace.protocol.RedriveOutcome;
@@ -397,7 +398,9 @@ final class ShareGroupWireTest {
     var log = broker.partition("__share_group_state", 0).log();
     // The repeated state, and a few updates that are not worth another round.
     await(() -> log.logEndOffset() - log.logStartOffset() <= 6);
-    admin.deleteTopics(List.of("t")).all().get();
+    try (Client own = Client.connect(broker.endpoint().toString())) {
+      own.admin().topics().purge("t");
+    }
     await(
         () ->
             MetricsPage.of(broker).value("millrace_coordinator_state_bytes{coordinator=\"share\"}")

@@ -237,7 +237,7 @@ public final class DeletedLogs {
   /// The bytes that the disk will still lack once the files of removed logs are gone.
   public long missingBytes() throws IOException {
     long freed = 0;
-    for (Map.Entry<Path, Long> each : leaving.entrySet()) {
+    for (Map.Entry<Path, Long> each : List.copyOf(leaving.entrySet())) {
       if (disk.exists(each.getKey())) {
         freed += each.getValue();
       } else {
