@@ -17,6 +17,8 @@ final class Examples {
       millrace topic unset orders retention.ms
       millrace topic trim orders --before -7d
       millrace topic delete 'test-*' --yes
+      millrace topic delete secrets --purge
+      millrace topic undelete orders --as orders-restored
       echo hello | millrace produce orders -k customer-7
       millrace produce orders -s : lines.txt
       millrace produce orders -i jsonl orders.jsonl --transaction

@@ -58,7 +58,7 @@ final class ClientCommandTest {
 
   @BeforeAll
   static void start() {
-    broker = TestBroker.start();
+    broker = TestBroker.start(Map.of("deleted.topic.retention.ms", "3600000"));
     client = broker.client();
   }
 
