@@ -67,7 +67,14 @@ public enum OwnField {
   RANGES_IN_UPDATES(10_018),
 
   /// In a marker to write: when its transaction was decided, in milliseconds since the Unix epoch.
-  DECIDED_MS(10_019);
+  DECIDED_MS(10_019),
+
+  /// In a RemoveTopicRecord: when the topic was deleted, if it goes to the trash.
+  DELETED_MS(10_025),
+  /// Bytes in a NoOpRecord: the id of a topic that the trash forgets.
+  PURGED_TOPIC(10_026),
+  /// Bytes in a NoOpRecord: one deletion of a topic, with transactions that have ended since.
+  DELETION(10_027);
 
   /// The value of a missing field. It is not written.
   public static final long ABSENT = -1;
