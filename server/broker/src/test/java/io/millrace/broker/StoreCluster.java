@@ -1,38 +1,39 @@
 package io.millrace.broker;
 
-import io.millrace.host.Tasks;
-import java.util.ArrayList;
-import io.millrace.client.internal.admin.BackupOperations;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-import io.millrace.protocol.message.DescribeArchiveResponse;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import io.millrace.storage.log.PartitionLog;
-import java.nio.file.Path;
-import io.millrace.protocol.message.RestoreClusterRequest;
-import io.millrace.protocol.message.RestoreClusterResponse;
-import java.nio.charset.StandardCharsets;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.jspecify.annotations.Nullable;
-import io.millrace.metadata.archive.PartitionArchive;
-import io.millrace.host.StoreAddress;
-import io.millrace.client.internal.admin.ClusterOperations;
+
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.admin.SettingsOf;
-import io.millrace.simulator.Simulation;
-import io.millrace.simulator.SimulatedHost;
-import io.millrace.simulator.SimulatedStore;
-import io.millrace.protocol.TopicPartition;
+import io.millrace.client.internal.admin.BackupOperations;
+import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.host.StoreAddress;
+import io.millrace.host.Tasks;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeArchiveResponse;
+import io.millrace.protocol.message.RestoreClusterRequest;
+import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.replication.HostedPartition;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.SimulatedStore;
+import io.millrace.simulator.Simulation;
+import io.millrace.storage.log.PartitionLog;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster with an object store, for tests that go step by step.
 final class StoreCluster implements AutoCloseable {
@@ -41,7 +42,13 @@ final class StoreCluster implements AutoCloseable {
 
   /// The settings of a topic whose records leave the disks as soon as they are uploaded.
   static final Map<String, String> TIERED =
-      Map.of("remote.storage.enable", "true", "local.retention.bytes", "0", "internal.segment.bytes", "4000");
+      Map.of(
+          "remote.storage.enable",
+          "true",
+          "local.retention.bytes",
+          "0",
+          "internal.segment.bytes",
+          "4000");
 
   final Simulation simulation = new Simulation(3);
   final SimulatedStore store = simulation.store(ADDRESS);
@@ -79,47 +86,81 @@ final class StoreCluster implements AutoCloseable {
 
   private SimulatedCluster start(int brokers) {
     SimulatedCluster started =
-        new SimulatedCluster(simulation, brokers, brokers, List.of(Path.of("/data" + generation++)), settings, SimulatedCluster.Seams.NONE);
+        new SimulatedCluster(
+            simulation,
+            brokers,
+            brokers,
+            List.of(Path.of("/data" + generation++)),
+            settings,
+            SimulatedCluster.Seams.NONE);
     started.start(LIMIT);
     return started;
   }
 
   /// Cuts the power of all nodes, and starts a cluster with empty disks in their place.
   void replace(int brokers) {
-    cluster.nodes().stream().filter(node -> node.host().isUp()).forEach(SimulatedCluster.Node::crash);
+    cluster.nodes().stream()
+        .filter(node -> node.host().isUp())
+        .forEach(SimulatedCluster.Node::crash);
     cluster.nodes().forEach(node -> node.host().restart());
     cluster = start(brokers);
+  }
+
+  /// Cuts the power of all nodes, and starts them again.
+  void restart() {
+    cluster.nodes().forEach(SimulatedCluster.Node::crash);
+
+    cluster.nodes().forEach(SimulatedCluster.Node::restart);
   }
 
   /// Runs a step with a client that reads committed records.
   <T> T ask(Step<T> step) {
     List<T> result = new ArrayList<>();
-List<Exception> failure = new ArrayList<>();
-Tasks.Task task = host.tasks().start("step", () -> {
-  try (Client client = connect(true)) {
-    result.add(step.run(client));
-  } catch (Exception e) {
-    failure.add(e); // it would end the simulation
+    List<Exception> failure = new ArrayList<>();
+    Tasks.Task task =
+        host.tasks()
+            .start(
+                "step",
+                () -> {
+                  try (Client client = connect(true)) {
+                    result.add(step.run(client));
+                  } catch (Exception e) {
+                    failure.add(e); // it would end the simulation
+                  }
+                });
+    simulation.runUntil(task::isDone, LIMIT);
+    if (!failure.isEmpty()) {
+      throw new IllegalStateException(failure.getFirst().getMessage(), failure.getFirst());
+    }
+    return result.getFirst();
   }
-});
-simulation.runUntil(task::isDone, LIMIT);
-if (!failure.isEmpty()) {
-  throw new IllegalStateException(failure.getFirst().getMessage(), failure.getFirst());
-}
-return result.getFirst();
-}
 
-void run(Action action) {
-    ask(client -> { action.run(client); return true; });
+  void run(Action action) {
+    ask(
+        client -> {
+          action.run(client);
+          return true;
+        });
   }
 
   Client connect(boolean readsCommitted) {
-    String bootstrap = cluster.addresses().stream().map(String::valueOf).collect(Collectors.joining(","));
-    return Client.on(host, ClientSettings.of(bootstrap).logEvents(false).committedOnly(readsCommitted).createTopics(false));
+    String bootstrap =
+        cluster.addresses().stream().map(String::valueOf).collect(Collectors.joining(","));
+    return Client.on(
+        host,
+        ClientSettings.of(bootstrap)
+            .logEvents(false)
+            .committedOnly(readsCommitted)
+            .createTopics(false));
   }
 
   void create(String topic, int partitions, int replicas, Map<String, String> topicSettings) {
-    run(client -> client.admin().topics().create(new NewTopic(topic, partitions, replicas, topicSettings)));
+    run(
+        client ->
+            client
+                .admin()
+                .topics()
+                .create(new NewTopic(topic, partitions, replicas, topicSettings)));
   }
 
   /// Changes settings of a topic, given as names and values.
@@ -138,18 +179,26 @@ void run(Action action) {
 
   /// Writes these values to partition 0, a batch each.
   void write(String topic, int from, int to) {
-    run(client -> values(from, to).forEach(value -> client.topic(topic).send(NewRecord.<String, String>of("key", value).withPartition(0))));
+    run(
+        client ->
+            values(from, to)
+                .forEach(
+                    value ->
+                        client
+                            .topic(topic)
+                            .send(NewRecord.<String, String>of("key", value).withPartition(0))));
   }
 
   /// Reads the committed records of a topic.
   List<StoredRecord<String, String>> records(String topic) {
-    return ask(client -> {
-      List<StoredRecord<String, String>> all = new ArrayList<>();
-      try (var records = client.topic(topic).read().untilEnd()) {
-        records.forEach(all::add);
-      }
-      return all;
-    });
+    return ask(
+        client -> {
+          List<StoredRecord<String, String>> all = new ArrayList<>();
+          try (var records = client.topic(topic).read().untilEnd()) {
+            records.forEach(all::add);
+          }
+          return all;
+        });
   }
 
   List<@Nullable String> read(String topic) {
@@ -161,17 +210,22 @@ void run(Action action) {
   }
 
   SimulatedCluster.Node leader(String topic) {
-    return cluster.node(cluster.image().partition(new TopicPartition(topic, 0)).orElseThrow().leader());
+    return cluster.node(
+        cluster.image().partition(new TopicPartition(topic, 0)).orElseThrow().leader());
   }
 
   /// The log of partition 0 on a node.
   PartitionLog log(SimulatedCluster.Node node, String topic) {
-    return ReplicaBatches.find(node, new TopicPartition(topic, 0)).map(HostedPartition::log).orElseThrow();
+    return ReplicaBatches.find(node, new TopicPartition(topic, 0))
+        .map(HostedPartition::log)
+        .orElseThrow();
   }
 
   /// Waits until the leader has no record of partition 0 on its disk.
   void awaitCold(String topic) {
-    await(() -> log(leader(topic), topic).logStartOffset() == log(leader(topic), topic).logEndOffset());
+    await(
+        () ->
+            log(leader(topic), topic).logStartOffset() == log(leader(topic), topic).logEndOffset());
   }
 
   /// Waits until the backup restores all that has happened so far.
@@ -182,17 +236,24 @@ void run(Action action) {
 
   /// Restores the backup at the cluster's own address, with the offsets of groups.
   RestoreClusterResponse restore(long untilMs, String... topics) {
-    return ask(client -> {
-      BackupOperations backup = new ClusterOperations(client.cluster()).backup();
-      RestoreClusterResponse response =
-          backup.restore(RestoreClusterRequest.builder().url(ADDRESS.toString()).untilMs(untilMs).topics(List.of(topics)).build());
-      assertThat(backup.commit(response.offsets()).values()).allMatch(String::isEmpty);
-      return response;
-    });
+    return ask(
+        client -> {
+          BackupOperations backup = new ClusterOperations(client.cluster()).backup();
+          RestoreClusterResponse response =
+              backup.restore(
+                  RestoreClusterRequest.builder()
+                      .url(ADDRESS.toString())
+                      .untilMs(untilMs)
+                      .topics(List.of(topics))
+                      .build());
+          assertThat(backup.commit(response.offsets()).values()).allMatch(String::isEmpty);
+          return response;
+        });
   }
 
   DescribeArchiveResponse status() {
-    return ask(client -> new ClusterOperations(client.cluster()).backup().describe(LIMIT).orElseThrow());
+    return ask(
+        client -> new ClusterOperations(client.cluster()).backup().describe(LIMIT).orElseThrow());
   }
 
   /// The keys with records.
@@ -202,12 +263,15 @@ void run(Action action) {
 
   /// Whether any object of the store has this text in it.
   boolean storeHas(String text) {
-    return dataKeys().stream().anyMatch(key -> new String(store.read(key), StandardCharsets.ISO_8859_1).contains(text));
+    return dataKeys().stream()
+        .anyMatch(key -> new String(store.read(key), StandardCharsets.ISO_8859_1).contains(text));
   }
 
   /// Looks ten times a second, since the conditions of these tests are costly.
   void await(BooleanSupplier condition) {
-    for (long end = simulation.nanos() + LIMIT.toNanos(); !condition.getAsBoolean(); pass(Duration.ofMillis(100))) {
+    for (long end = simulation.nanos() + LIMIT.toNanos();
+        !condition.getAsBoolean();
+        pass(Duration.ofMillis(100))) {
       assertThat(simulation.nanos()).as("the time until the condition holds").isLessThan(end);
     }
   }

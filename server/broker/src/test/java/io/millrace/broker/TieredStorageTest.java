@@ -1,29 +1,30 @@
 package io.millrace.broker;
 
-import io.millrace.storage.segment.AbortedTransaction;
-import java.util.ArrayList;
-import io.millrace.host.Deadline;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.jspecify.annotations.Nullable;
-import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
-import io.millrace.storage.log.RemoteReadPending;
-import io.millrace.host.StoreAddress;
+
+import io.millrace.client.Transactions;
 import io.millrace.client.internal.admin.ClusterOperations;
-import io.millrace.protocol.TopicPartition;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
-import io.millrace.simulator.StoreFaults.Fault;
+import io.millrace.host.Deadline;
+import io.millrace.host.StoreAddress;
+import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedStore.Request;
-import io.millrace.client.Transactions;
+import io.millrace.simulator.StoreFaults.Fault;
+import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.segment.AbortedTransaction;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tiered topics in the simulator. The first tests each repeat a fault that Kafka or one of its
 /// plugins has had.
@@ -76,14 +77,22 @@ final class TieredStorageTest {
   void oneFetchDownloadsForAllItsPartitionsAtOnce() {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("cold", 8, 1, StoreCluster.TIERED);
-      site.run(client -> IntStream.range(0, 8).forEach(i -> client.topic("cold").send(NewRecord.<String, String>of(null, "v").withPartition(i))));
+      site.run(
+          client ->
+              IntStream.range(0, 8)
+                  .forEach(
+                      i ->
+                          client
+                              .topic("cold")
+                              .send(NewRecord.<String, String>of(null, "v").withPartition(i))));
       site.awaitCold("cold");
       site.store.setLatency(Duration.ofSeconds(2));
       long start = site.simulation.nanos();
 
       assertThat(site.read("cold")).hasSize(8);
       // One after the other, they would take at least eight seconds.
-      assertThat(Duration.ofNanos(site.simulation.nanos() - start)).isLessThan(Duration.ofSeconds(7));
+      assertThat(Duration.ofNanos(site.simulation.nanos() - start))
+          .isLessThan(Duration.ofSeconds(7));
     }
   }
 
@@ -108,7 +117,8 @@ final class TieredStorageTest {
       site.write("cold", 20, 60);
       site.write("hot", 0, 5);
       assertThat(site.read("hot")).hasSize(5);
-      assertThat(Duration.ofNanos(site.simulation.nanos() - start)).isLessThan(Duration.ofSeconds(3));
+      assertThat(Duration.ofNanos(site.simulation.nanos() - start))
+          .isLessThan(Duration.ofSeconds(3));
       site.pass(Duration.ofSeconds(15));
 
       assertThat(site.log(site.leader("cold"), "cold").logStartOffset()).isEqualTo(20);
@@ -124,30 +134,43 @@ final class TieredStorageTest {
 
   @Test
   void committedReadsNeedOnlyTheIndexesThatAbortSomethingOfTheirRange() {
-    try (StoreCluster site = new StoreCluster(1)) {
+    try (StoreCluster site = new StoreCluster(3)) {
       site.create("cold", 1, 1, StoreCluster.TIERED);
-      site.run(client -> {
-        try (Transactions transactions = client.transactions("t")) {
-          transactions.run(each -> { var _ = each.send(client.topic("cold"), "k", "kept"); });
-          // The marker of this one is many extents after its record.
-          assertThatThrownBy(() -> transactions.run(each -> {
-            each.send(client.topic("cold"), "k", "aborted").join();
-            for (String value : StoreCluster.values(0, 60)) {
-              client.topic("cold").send("k", value);
-              site.host.clock().sleep(Duration.ofMillis(200));
+      site.run(
+          client -> {
+            try (Transactions transactions = client.transactions("t")) {
+              transactions.run(
+                  each -> {
+                    var _ = each.send(client.topic("cold"), "k", "kept");
+                  });
+              // The marker of this one is many extents after its record.
+              assertThatThrownBy(
+                      () ->
+                          transactions.run(
+                              each -> {
+                                each.send(client.topic("cold"), "k", "aborted").join();
+                                for (String value : StoreCluster.values(0, 60)) {
+                                  client.topic("cold").send("k", value);
+                                  site.host.clock().sleep(Duration.ofMillis(200));
+                                }
+                                throw new IllegalStateException("abort");
+                              }))
+                  .hasMessage("abort");
             }
-            throw new IllegalStateException("abort");
-          })).hasMessage("abort");
-        }
-      });
+          });
       site.write("cold", 60, 200);
       site.awaitCold("cold");
-      site.cluster.node(1).crash();
-      site.cluster.node(1).restart();
+      site.restart();
       site.await(site.cluster::isWhole);
       long before = site.store.count(Request.GET);
 
-      List<AbortedTransaction> aborted = site.ask(_ -> RemoteReadPending.await(site.host.clock(), Deadline.NEVER, () -> site.log(site.leader("cold"), "cold").abortedTransactions(0, 4)));
+      List<AbortedTransaction> aborted =
+          site.ask(
+              _ ->
+                  RemoteReadPending.await(
+                      site.host.clock(),
+                      Deadline.NEVER,
+                      () -> site.log(site.leader("cold"), "cold").abortedTransactions(0, 4)));
 
       assertThat(aborted).extracting(AbortedTransaction::firstOffset).containsExactly(2L);
       assertThat(site.archive("cold").extents()).hasSizeGreaterThan(10);
@@ -159,8 +182,7 @@ final class TieredStorageTest {
   @Test
   void theCatalogIsThereAsSoonAsAnyNodeServes() {
     try (StoreCluster site = withColdTopic(3, 30)) {
-      site.cluster.nodes().forEach(SimulatedCluster.Node::crash);
-      site.cluster.nodes().forEach(SimulatedCluster.Node::restart);
+      site.restart();
 
       assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 30));
     }
@@ -168,11 +190,30 @@ final class TieredStorageTest {
 
   @Test
   void bothTiersJudgeAgeByTheTimestampsOfRecords() {
-    try (StoreCluster site = new StoreCluster(1, "log.message.timestamp.after.max.ms", "86400000")) {
-      site.create("cold", 1, 1, Map.of("remote.storage.enable", "true", "local.retention.ms", "10000", "retention.ms", "60000", "segment.ms", "1000"));
+    try (StoreCluster site =
+        new StoreCluster(1, "log.message.timestamp.after.max.ms", "86400000")) {
+      site.create(
+          "cold",
+          1,
+          1,
+          Map.of(
+              "remote.storage.enable",
+              "true",
+              "local.retention.ms",
+              "10000",
+              "retention.ms",
+              "60000",
+              "segment.ms",
+              "1000"));
       Instant now = Instant.ofEpochMilli(site.host.clock().wallMs());
       for (int seconds : new int[] {-120, -20, 100}) {
-        site.run(client -> client.topic("cold").send(NewRecord.<String, String>of(null, "at " + seconds).withTime(now.plusSeconds(seconds))));
+        site.run(
+            client ->
+                client
+                    .topic("cold")
+                    .send(
+                        NewRecord.<String, String>of(null, "at " + seconds)
+                            .withTime(now.plusSeconds(seconds))));
         site.pass(Duration.ofSeconds(3));
       }
 
@@ -218,14 +259,23 @@ final class TieredStorageTest {
   void offsetsAreFoundByTimeInTheStore() {
     try (StoreCluster site = withColdTopic(1, 60)) {
       List<StoredRecord<String, String>> all = site.records("cold");
-      for (StoredRecord<String, String> each : List.of(all.getFirst(), all.get(31), all.getLast())) {
-        long first = all.stream().filter(other -> other.timeMs() >= each.timeMs()).findFirst().orElseThrow().offset();
+      for (StoredRecord<String, String> each :
+          List.of(all.getFirst(), all.get(31), all.getLast())) {
+        long first =
+            all.stream()
+                .filter(other -> other.timeMs() >= each.timeMs())
+                .findFirst()
+                .orElseThrow()
+                .offset();
 
-        assertThat(site.<Long>ask(client -> {
-          try (var records = client.topic("cold").read().from(each.time()).untilEnd()) {
-            return records.iterator().next().offset();
-          }
-        })).isEqualTo(first);
+        assertThat(
+                site.<Long>ask(
+                    client -> {
+                      try (var records = client.topic("cold").read().from(each.time()).untilEnd()) {
+                        return records.iterator().next().offset();
+                      }
+                    }))
+            .isEqualTo(first);
       }
     }
   }
@@ -234,14 +284,16 @@ final class TieredStorageTest {
   void aQueueDeliversColdRecords() {
     try (StoreCluster site = withColdTopic(1, 40)) {
       List<@Nullable String> delivered = new ArrayList<>();
-      site.run(client -> {
-        client.admin().queues().seek("workers", Map.of(COLD, 0L));
-        try (var _ = client.queue("workers", "cold").start(each -> delivered.add(each.value()))) {
-          while (delivered.size() < 40) {
-            site.host.clock().sleep(Duration.ofMillis(100));
-          }
-        }
-      });
+      site.run(
+          client -> {
+            client.admin().queues().seek("workers", Map.of(COLD, 0L));
+            try (var _ =
+                client.queue("workers", "cold").start(each -> delivered.add(each.value()))) {
+              while (delivered.size() < 40) {
+                site.host.clock().sleep(Duration.ofMillis(100));
+              }
+            }
+          });
 
       assertThat(delivered).containsExactlyInAnyOrderElementsOf(StoreCluster.values(0, 40));
     }
@@ -260,7 +312,9 @@ final class TieredStorageTest {
       site.pass(Duration.ofMinutes(3));
 
       assertThat(site.storeHas(StoreCluster.values(11, 12).getFirst())).isFalse();
-      assertThat(site.dataKeys()).hasSameSizeAs(site.archive("cold").extents().stream().map(Extent::stored).distinct().toList());
+      assertThat(site.dataKeys())
+          .hasSameSizeAs(
+              site.archive("cold").extents().stream().map(Extent::stored).distinct().toList());
     }
   }
 
@@ -270,7 +324,14 @@ final class TieredStorageTest {
       String key = site.dataKeys().getFirst();
       site.store.flipByte(key, 7); // of the base offset, which the batch's own checksum leaves out
 
-      assertThatThrownBy(() -> site.ask(_ -> RemoteReadPending.await(site.host.clock(), Deadline.NEVER, () -> site.log(site.leader("cold"), "cold").read(0, 1000, 1, true))))
+      assertThatThrownBy(
+              () ->
+                  site.ask(
+                      _ ->
+                          RemoteReadPending.await(
+                              site.host.clock(),
+                              Deadline.NEVER,
+                              () -> site.log(site.leader("cold"), "cold").read(0, 1000, 1, true))))
           .hasStackTraceContaining(key + " in s3://bucket/logs is damaged");
       site.store.flipByte(key, 7);
       assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 1));
@@ -281,14 +342,26 @@ final class TieredStorageTest {
   void withoutABackupOnlySealedSegmentsThatAreDueAreUploaded() {
     try (StoreCluster site = new StoreCluster(1, "backup.enable", "false")) {
       site.create("hot", 1, 1, Map.of());
-      site.create("cold", 1, 1, Map.of("remote.storage.enable", "true", "internal.segment.bytes", "4000", "remote.copy.lag.ms", "20000"));
+      site.create(
+          "cold",
+          1,
+          1,
+          Map.of(
+              "remote.storage.enable",
+              "true",
+              "internal.segment.bytes",
+              "4000",
+              "remote.copy.lag.ms",
+              "20000"));
       site.write("hot", 0, 5);
       site.write("cold", 0, 20);
       site.pass(Duration.ofSeconds(10));
       assertThat(site.dataKeys()).isEmpty();
       site.pass(Duration.ofSeconds(15));
 
-      assertThat(site.archive("cold").end()).isEqualTo(site.log(site.leader("cold"), "cold").view().segments().active().baseOffset()).isPositive();
+      assertThat(site.archive("cold").end())
+          .isEqualTo(site.log(site.leader("cold"), "cold").view().segments().active().baseOffset())
+          .isPositive();
       assertThat(site.archive("hot").extents()).isEmpty();
       assertThat(site.store.keys()).noneMatch(key -> key.startsWith("manifests/"));
     }
@@ -297,15 +370,24 @@ final class TieredStorageTest {
   @Test
   void tieringEndsOnlyOnPurpose() {
     try (StoreCluster site = withColdTopic(1, 20)) {
-      assertThatThrownBy(() -> site.set("cold", "remote.storage.enable", "false")).hasStackTraceContaining("remote.log.delete.on.disable=true");
-      assertThatThrownBy(() -> site.set("cold", "remote.log.copy.disable", "true")).hasStackTraceContaining("to -2");
+      assertThatThrownBy(() -> site.set("cold", "remote.storage.enable", "false"))
+          .hasStackTraceContaining("remote.log.delete.on.disable=true");
+      assertThatThrownBy(() -> site.set("cold", "remote.log.copy.disable", "true"))
+          .hasStackTraceContaining("to -2");
       site.set("cold", "remote.log.copy.disable", "true", "local.retention.bytes", "-2");
       site.write("cold", 20, 50);
       site.pass(Duration.ofSeconds(5));
       assertThat(site.archive("cold").end()).isEqualTo(20);
       assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 50));
 
-      site.set("cold", "remote.log.copy.disable", "false", "remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
+      site.set(
+          "cold",
+          "remote.log.copy.disable",
+          "false",
+          "remote.storage.enable",
+          "false",
+          "remote.log.delete.on.disable",
+          "true");
       site.await(() -> !site.archive("cold").isTiered());
       assertThat(site.read("cold")).isEqualTo(StoreCluster.values(20, 50));
     }
@@ -313,15 +395,16 @@ final class TieredStorageTest {
 
   @Test
   void aNodeWithAnotherAddressUploadsNothing() {
-    try (StoreCluster site = withColdTopic(1, 5)) {
+    try (StoreCluster site = withColdTopic(3, 5)) {
       site.cluster.set("remote.storage.url", "s3://other");
-      site.cluster.node(1).crash();
-      site.cluster.node(1).restart();
+      site.restart();
       site.write("cold", 5, 10);
       site.pass(Duration.ofSeconds(5));
 
-      assertThat(site.simulation.store(StoreAddress.parse("s3://other")).keys()).noneMatch(key -> key.startsWith("data/"));
-      assertThat(site.status().problems()).anyMatch(each -> each.contains("is not the store of this cluster"));
+      assertThat(site.simulation.store(StoreAddress.parse("s3://other")).keys())
+          .noneMatch(key -> key.startsWith("data/"));
+      assertThat(site.status().problems())
+          .anyMatch(each -> each.contains("is not the store of this cluster"));
     }
   }
 
@@ -330,12 +413,20 @@ final class TieredStorageTest {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("wide", 50, 1, Map.of());
       long before = site.store.count(Request.PUT);
-      site.run(client -> {
-        for (int round = 0; round < 40; round++) {
-          IntStream.range(0, 50).forEach(i -> client.topic("wide").sendAsync(NewRecord.<String, String>of(null, "v").withPartition(i), (_, _) -> {}));
-          site.host.clock().sleep(Duration.ofSeconds(1));
-        }
-      });
+      site.run(
+          client -> {
+            for (int round = 0; round < 40; round++) {
+              IntStream.range(0, 50)
+                  .forEach(
+                      i ->
+                          client
+                              .topic("wide")
+                              .sendAsync(
+                                  NewRecord.<String, String>of(null, "v").withPartition(i),
+                                  (_, _) -> {}));
+              site.host.clock().sleep(Duration.ofSeconds(1));
+            }
+          });
       site.awaitBackup();
 
       assertThat(site.store.count(Request.PUT) - before).isLessThan(3 * 45);

@@ -47,5 +47,14 @@ public interface Catalog extends CommittedMetadata {
     public ErrorCode error() {
       return error;
     }
+
+    /// Whether the same change may succeed once there is a controller, or this broker has caught
+    /// up.
+    public boolean isTemporary() {
+      return error == ErrorCode.NOT_CONTROLLER
+          || error == ErrorCode.REQUEST_TIMED_OUT
+          || error == ErrorCode.STALE_BROKER_EPOCH
+          || error == ErrorCode.INVALID_UPDATE_VERSION;
+    }
   }
 }

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends the changes of the catalog to the active controller.
 ///
@@ -32,6 +34,9 @@ public record ControllerCatalog(
     ControllerChannel controller,
     Clock clock)
     implements Catalog {
+  private static final Logger LOG = LoggerFactory.getLogger(ControllerCatalog.class);
+  private static final Duration RETRY = Duration.ofMillis(200);
+
   /// The committed image has no listeners: those are called when the logs are open, which can take
   /// long.
   private static final Duration POLL = Duration.ofMillis(2);
@@ -75,9 +80,7 @@ public record ControllerCatalog(
     }
     AlterArchiveResponse response;
     try {
-      response =
-          (AlterArchiveResponse)
-              controller.send(ApiKey.ALTER_ARCHIVE, (short) 0, request, deadline);
+      response = send(request, deadline);
     } catch (ControllerUnavailableException e) {
       return Outcome.failed(ErrorCode.REQUEST_TIMED_OUT, String.valueOf(e.getMessage()));
     }
@@ -96,5 +99,20 @@ public record ControllerCatalog(
       clock.sleep(pause);
     }
     return Outcome.DONE;
+  }
+
+  /// A restore or a client is waiting, and the next controller is usually there within a second.
+  private AlterArchiveResponse send(AlterArchiveRequest request, Deadline deadline)
+      throws ControllerUnavailableException, InterruptedException {
+    while (true) {
+      var response =
+          (AlterArchiveResponse)
+              controller.send(ApiKey.ALTER_ARCHIVE, (short) 0, request, deadline);
+      if (response.errorCode() != ErrorCode.NOT_CONTROLLER.code() || clock.isPast(deadline)) {
+        return response;
+      }
+      LOG.info("Sending a change of the store's catalog again, because the controller has changed");
+      clock.sleep(RETRY);
+    }
   }
 }

@@ -383,7 +383,8 @@ public final class TransactionMachine implements Machine {
                 context.leaderEpoch(),
                 preparing.state() == TransactionState.PREPARE_COMMIT,
                 preparing.updatedMs()),
-            preparing.clientVersion());
+            preparing.clientVersion(),
+            preparing.startMs());
     return () -> followUps.finish(context.commands(), ending);
   }
 

@@ -40,7 +40,9 @@ final class TieredReads {
       if (remote != null && isRemote) {
         LogSlice slice = remote.read(offset, maxBytes, Math.min(bound, localStart));
         if (slice.sizeInBytes() > 0) {
-          return atLeastOneBatch || slice.sizeInBytes() <= maxBytes ? slice : LogSlice.none();
+          return atLeastOneBatch || slice.sizeInBytes() <= maxBytes
+              ? slice.endingAt(bound)
+              : LogSlice.none();
         }
       }
       try {

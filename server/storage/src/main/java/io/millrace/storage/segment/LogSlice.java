@@ -78,6 +78,13 @@ public final class LogSlice implements RecordData, Closeable {
         isSparse);
   }
 
+  /// Returns this slice for a reader that stops at `bound`: it is cut only if it ends before. The
+  /// result takes over the file.
+  public LogSlice endingAt(long bound) {
+    return new LogSlice(
+        owner.getAndSet(null), file, ranges, endOffset, endOffset < bound, isSparse);
+  }
+
   /// Returns a slice of some parts of this one. It takes over the file.
   public LogSlice narrowTo(List<Range> parts, boolean hasMoreBehind) {
     return new LogSlice(owner.getAndSet(null), file, parts, endOffset, hasMoreBehind, false);

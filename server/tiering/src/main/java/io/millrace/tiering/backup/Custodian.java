@@ -92,6 +92,8 @@ public final class Custodian {
         catalog.commit(
             clock, List.of(ArchiveRecord.builder().id(state.id()).savedMs(savedMs).build()), false);
         manifestProblem = "";
+      } catch (Catalog.Refused e) {
+        LOG.info("The age of the backup is reported with the next manifest: {}", e.getMessage());
       } catch (IOException e) {
         manifestProblem =
             report(manifestProblem, "the backup's manifest cannot be stored: " + e.getMessage());

@@ -156,7 +156,7 @@ public record Restore(
         backup.choice().topics().isEmpty() ? image.topics().all() : List.<Topic>of()) {
       if (!TopicNames.isInternal(topic.name())
           && !ownTopics.contains(topic.name())
-          && backup.image().topic(topic.id()).isEmpty()) {
+          && !backup.image().topics().isKept(topic.id())) {
         throw refusal(
             "this cluster is not empty: it has topic '%s'. Delete that, or restore single topics with --topic"
                 .formatted(topic.name()));
@@ -255,7 +255,7 @@ public record Restore(
         .forEach(
             (name, value) ->
                 creation.add(ConfigResource.topic(topic.name()).toRecord(name, value)));
-    Topic latest = backup.newest().topic(topic.id()).orElse(topic);
+    Topic latest = backup.newest().topics().findKept(topic.id()).orElse(topic);
     for (int index = 0; index < topic.partitionCount(); index++) {
       extents.addAll(restored.partitions().get(index).toRecords(topic.id(), index));
       int epoch = Objects.requireNonNull(latest.partition(index)).leaderEpoch() + SKIPPED_EPOCHS;

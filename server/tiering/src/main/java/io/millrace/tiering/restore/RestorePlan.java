@@ -2,6 +2,7 @@ package io.millrace.tiering.restore;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.archive.PartitionArchive;
@@ -12,9 +13,10 @@ import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// What a restore brings back. Making it reads only what is near the end of transactional
@@ -36,23 +38,10 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
   public static RestorePlan of(Backup backup, Config broker)
       throws IOException, InterruptedException {
     ClusterImage image = backup.image();
-    Set<String> wanted = backup.choice().topics();
-    for (String name : new TreeSet<>(wanted)) {
-      if (image.topic(name).isEmpty() || TopicNames.isInternal(name)) {
-        throw new IOException(
-            "the backup has no topic '%s' to restore. If it was deleted, give a time before that with --until"
-                .formatted(name));
-      }
-    }
-    List<Topic> chosen =
-        image.topics().all().stream()
-            .filter(
-                each ->
-                    !TopicNames.isInternal(each.name())
-                        && (wanted.isEmpty() || wanted.contains(each.name())))
-            .toList();
+    List<RestoredTopic> chosen = choose(backup);
     List<PartitionCut> cuts = new ArrayList<>();
-    for (Topic topic : chosen) {
+    for (RestoredTopic each : chosen) {
+      Topic topic = each.topic;
       topic
           .partitions()
           .keySet()
@@ -62,8 +51,9 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
     cuts.stream().limit(PARTITIONS_AHEAD).forEach(PartitionCut::prefetch);
     List<RestoredTopic> topics = new ArrayList<>();
     int next = 0;
-    for (Topic topic : chosen) {
-      SortedMap<String, String> settings = image.config(ConfigResource.topic(topic.name()));
+    for (RestoredTopic each : chosen) {
+      Topic topic = each.topic;
+      SortedMap<String, String> settings = each.settings;
       Config config = TopicConfigs.effective(broker, settings);
       List<PartitionArchive> partitions = new ArrayList<>();
       for (int index = 0; index < topic.partitionCount(); index++, next++) {
@@ -88,6 +78,36 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
           .add("The backup has never been complete: partitions have what was uploaded of them");
     }
     return new RestorePlan(topics, new SavedOffsets(backup).in(topics));
+  }
+
+  /// The wanted topics, without their partitions yet.
+  private static List<RestoredTopic> choose(Backup backup) throws IOException {
+    ClusterImage image = backup.image();
+    Map<String, RestoredTopic> byName = new TreeMap<>();
+    for (Topic each : image.topics().all()) {
+      byName.put(
+          each.name(),
+          new RestoredTopic(each, image.config(ConfigResource.topic(each.name())), List.of()));
+    }
+    // At the wanted time, a name belonged to the topic that was the next to be deleted.
+    long untilMs = backup.choice().untilMs();
+    for (DeletedTopic each : List.copyOf(image.topics().trash().oldestFirst()).reversed()) {
+      if (untilMs >= 0 && each.deletedMs() > untilMs) {
+        byName.put(each.name(), new RestoredTopic(each.topic(), each.settings(), List.of()));
+      }
+    }
+    byName.keySet().removeIf(TopicNames::isInternal);
+    Set<String> wanted = backup.choice().topics();
+    for (String name : wanted) {
+      if (!byName.containsKey(name)) {
+        throw new IOException(
+            "the backup has no topic '%s' to restore. If it was deleted, give a time before that with --until"
+                .formatted(name));
+      }
+    }
+    return byName.values().stream()
+        .filter(each -> wanted.isEmpty() || wanted.contains(each.topic.name()))
+        .toList();
   }
 
   private static long assignedIn(ClusterImage image, Topic topic, int index) {

@@ -161,7 +161,8 @@ final class SavedOffsets {
   private @Nullable Key shareKey(String group, Uuid topicId, int partition) {
     return backup
         .image()
-        .topic(topicId)
+        .topics()
+        .findKept(topicId)
         .map(topic -> new Key(group, true, topic.name(), partition))
         .orElse(null);
   }

@@ -9,6 +9,7 @@ import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.replication.LedPartition;
+import io.millrace.tiering.Catalog;
 import io.millrace.tiering.bucket.Pace;
 import io.millrace.tiering.bucket.StoreFailure;
 import java.io.IOException;
@@ -37,6 +38,7 @@ public final class Archiver {
 
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final int INDEXES_AHEAD = 32;
+  private static final int QUIET_FAILURES = 4;
 
   private final Site site;
   private final Decisions decisions;
@@ -109,6 +111,15 @@ public final class Archiver {
         failures = 0;
         return next;
       }
+    } catch (Catalog.Refused e) {
+      // An election of the controller takes a moment, and concerns no operator.
+      if (e.isTemporary() && failures < QUIET_FAILURES) {
+        LOG.info(
+            "Uploads are tried again, because the controller has not committed them: {}",
+            e.getMessage());
+      } else {
+        fail(String.valueOf(e.getMessage()));
+      }
     } catch (IOException e) {
       check.reset();
       fail(String.valueOf(e.getMessage()));
@@ -179,6 +190,10 @@ public final class Archiver {
         hasWorked = pass(upkeep::nextMerge, idleEnd);
         hasWorked |= pass(upkeep::nextMove, idleEnd);
       } while (hasWorked && !site.clock().isPast(idleEnd));
+      try (Wave wave = new Wave(site, reports, pace)) {
+        upkeep.moveDeleted(wave);
+        reports.commit(wave.finish());
+      }
       return isComplete || site.clock().isPast(end);
     }
 

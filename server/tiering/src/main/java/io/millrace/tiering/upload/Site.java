@@ -2,6 +2,8 @@ package io.millrace.tiering.upload;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Host;
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.config.Config;
 import io.millrace.replication.Partitions;
@@ -32,5 +34,18 @@ public record Site(
 
   Buckets buckets() {
     return downloads.reader().buckets();
+  }
+
+  /// The active broker with the lowest id; -1 if there is none.
+  static int firstBroker(ClusterImage image) {
+    return image.brokers().values().stream()
+        .filter(Broker::isActive)
+        .mapToInt(Broker::id)
+        .min()
+        .orElse(-1);
+  }
+
+  boolean isFirstIn(ClusterImage image) {
+    return firstBroker(image) == brokerId;
   }
 }

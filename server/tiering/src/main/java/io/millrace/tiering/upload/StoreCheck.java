@@ -1,7 +1,6 @@
 package io.millrace.tiering.upload;
 
 import io.millrace.host.Deadline;
-import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.record.ArchiveRecord;
@@ -73,12 +72,7 @@ final class StoreCheck {
     while (true) {
       ClusterImage image = site.catalog().committed();
       Archive archive = image.archive();
-      int first =
-          image.brokers().values().stream()
-              .filter(Broker::isActive)
-              .mapToInt(Broker::id)
-              .min()
-              .orElse(-1);
+      int first = Site.firstBroker(image);
       Uuid id = archive.hasBegun() ? archive.state().id() : proposedId;
       if (first == site.brokerId() && archive.extents() == 0) {
         bucket.put(

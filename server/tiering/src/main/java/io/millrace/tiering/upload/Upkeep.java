@@ -1,6 +1,8 @@
 package io.millrace.tiering.upload;
 
 import io.millrace.host.Deadline;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
@@ -8,6 +10,8 @@ import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.replication.LedPartition;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.tiering.bucket.StoreFailure;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +20,8 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Chooses extents to rewrite, in the time that a round has left:
 ///
@@ -26,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Used by one task. What it remembers only saves work.
 final class Upkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
   private static final int MIN_MERGED = 8;
 
   /// An extent is merged with later ones when they are this many times its size together. So a byte
@@ -42,6 +49,7 @@ final class Upkeep {
   private final Map<LedPartition, Memory> memories = new WeakHashMap<>();
   private Set<StoredObject> toEmpty = Set.of();
   private Deadline nextSurvey;
+  private Deadline deletedPausedUntil;
   private long surveyedPurge = -1;
 
   private static final class Memory {
@@ -57,6 +65,7 @@ final class Upkeep {
   Upkeep(Site site) {
     this.site = site;
     this.nextSurvey = site.clock().deadlineIn(Duration.ZERO);
+    this.deletedPausedUntil = nextSurvey;
   }
 
   /// Looks for the shared objects to empty. That takes a pass over the whole catalog.
@@ -87,14 +96,46 @@ final class Upkeep {
   Optional<Job> nextMove(Claim claim, Archive catalog) {
     PartitionArchive archive = claim.in(catalog);
     List<Extent> extents = isIdle(claim, archive) ? List.of() : archive.extents();
-    Predicate<Extent> moves =
-        each -> catalog.isBorrowed(each.stored()) || toEmpty.contains(each.stored());
+    Predicate<Extent> moves = each -> mustMove(each, catalog);
     for (int first = 0; first < extents.size(); first++) {
       if (moves.test(extents.get(first))) {
         return Optional.of(rewrite(claim, archive, longestRun(claim, archive, first, moves)));
       }
     }
     return Optional.empty();
+  }
+
+  private boolean mustMove(Extent extent, Archive catalog) {
+    return catalog.isBorrowed(extent.stored()) || toEmpty.contains(extent.stored());
+  }
+
+  /// Adds those extents of deleted topics that must move. They have no leader, so the first broker
+  /// does that.
+  void moveDeleted(Wave wave) throws StoreFailure, InterruptedException {
+    ClusterImage image = site.catalog().committed();
+    if (!site.isFirstIn(image) || !site.clock().isPast(deletedPausedUntil)) {
+      return;
+    }
+    for (DeletedTopic topic : image.topics().trash().oldestFirst()) {
+      for (Map.Entry<Integer, PartitionArchive> partition :
+          image.archive().of(topic.id()).entrySet()) {
+        for (Extent each : partition.getValue().extents()) {
+          try {
+            if (!wave.isFull() && mustMove(each, image.archive())) {
+              wave.addCopy(topic.id(), partition.getKey(), each);
+            }
+          } catch (StoreFailure e) {
+            throw e;
+          } catch (IOException e) {
+            deletedPausedUntil = site.clock().deadlineIn(PAUSE_AFTER_FAILURE);
+            LOG.warn(
+                "An extent of the deleted topic {} stays as it is for now: {}",
+                topic.name(),
+                e.getMessage());
+          }
+        }
+      }
+    }
   }
 
   private boolean isIdle(Claim claim, PartitionArchive archive) {

@@ -2,9 +2,10 @@ package io.millrace.tiering.upload;
 
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
-import io.millrace.replication.LedPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteReadPending;
@@ -54,7 +55,12 @@ final class Wave implements AutoCloseable {
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private long bytes;
 
-  private record Done(LedPartition led, ExtentWriter.Written written, ObjectWriter object) {}
+  /// @param index null if no later extent continues this one
+  private record Done(
+      PartitionArchiveRecord.Builder change,
+      Extent extent,
+      @Nullable ExtentIndex index,
+      ObjectWriter object) {}
 
   Wave(Site site, Reports reports, Pace pace) throws StoreFailure {
     this.site = site;
@@ -90,10 +96,35 @@ final class Wave implements AutoCloseable {
         job.source() == Job.Source.APPEND
             ? log.epochAt(end - 1)
             : archive.extents().get(archive.indexOf(end - 1)).lastEpoch();
+    ExtentWriter.Written written =
+        writer.finish(end, lastEpoch, each -> isKept(each, log, archive));
+    done.add(new Done(Claim.changeOf(job.led()), written.extent(), written.index(), object));
+    bytes += writer.bytes();
+    if (isAlone) {
+      finished.put(object, object.finish());
+    }
+  }
+
+  /// Copies an extent of a deleted topic as it is, with its checksums.
+  void addCopy(Uuid topicId, int partition, Extent extent)
+      throws IOException, InterruptedException {
+    boolean isAlone = extent.bytes() >= ALONE_BYTES;
+    ObjectWriter object = isAlone ? newObject() : sharedObject();
+    Extent copy = extent.toBuilder().position(object.position()).build();
+    long size = (long) extent.bytes() + extent.indexBytes();
+    for (long at = 0; at < size; at += ALONE_BYTES) {
+      object.write(
+          site.buckets()
+              .read(
+                  extent.stored(), extent.position() + at, (int) Math.min(ALONE_BYTES, size - at)));
+    }
     done.add(
         new Done(
-            job.led(), writer.finish(end, lastEpoch, each -> isKept(each, log, archive)), object));
-    bytes += writer.bytes();
+            PartitionArchiveRecord.builder().topicId(topicId).partitionId(partition),
+            copy,
+            null,
+            object));
+    bytes += size;
     if (isAlone) {
       finished.put(object, object.finish());
     }
@@ -215,11 +246,11 @@ final class Wave implements AutoCloseable {
     List<MetadataRecord> changes = new ArrayList<>();
     for (Done each : done) {
       Extent extent =
-          each.written.extent().toBuilder()
-              .stored(Objects.requireNonNull(finished.get(each.object)))
-              .build();
-      site.downloads().remember(extent, each.written.index());
-      changes.add(Claim.changeOf(each.led).extents(List.of(extent)).build());
+          each.extent.toBuilder().stored(Objects.requireNonNull(finished.get(each.object))).build();
+      if (each.index != null) {
+        site.downloads().remember(extent, each.index);
+      }
+      changes.add(each.change.extents(List.of(extent)).build());
     }
     return changes;
   }

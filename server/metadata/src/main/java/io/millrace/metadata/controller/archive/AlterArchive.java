@@ -93,7 +93,9 @@ public record AlterArchive(int brokerId, long brokerEpoch, List<MetadataRecord> 
       }
       records.add(writer);
     } else if (change instanceof PartitionArchiveRecord partition) {
-      if (isLeader(image, partition)) {
+      // A deleted topic has no leader, but its extents have to leave shared objects too.
+      if (isLeader(image, partition)
+          || (partition.leaderEpoch() < 0 && isMoveInTrash(image, partition))) {
         records.add(partition);
       } else if (changes.size() == 1) {
         return Outcome.failed(
@@ -127,6 +129,20 @@ public record AlterArchive(int brokerId, long brokerEpoch, List<MetadataRecord> 
         .map(topic -> topic.partition(change.partitionId()))
         .filter(each -> each.leader() == brokerId && each.leaderEpoch() == change.leaderEpoch())
         .isPresent();
+  }
+
+  private static boolean isMoveInTrash(ClusterImage image, PartitionArchiveRecord change) {
+    List<Extent> known = image.archive().of(change.topicId(), change.partitionId()).extents();
+    return image.topics().trash().find(change.topicId()).isPresent()
+        && change.extents().size() == 1
+        && known.stream()
+            .anyMatch(
+                each ->
+                    each.toBuilder()
+                        .stored(change.extents().getFirst().stored())
+                        .position(change.extents().getFirst().position())
+                        .build()
+                        .equals(change.extents().getFirst()));
   }
 
   private static Outcome checkExtents(

@@ -63,6 +63,11 @@ public record RestoreMetadata(int brokerId, long brokerEpoch, List<MetadataRecor
         return Outcome.failed(
             ErrorCode.TOPIC_ALREADY_EXISTS, "Topic " + partition.topicId() + " exists already");
       }
+      if (image.topics().isKept(partition.topicId())) {
+        return Outcome.failed(
+            ErrorCode.TOPIC_ALREADY_EXISTS,
+            "Topic " + partition.topicId() + " is among the deleted topics. Undelete or purge it");
+      }
       records.add(partition);
     } else if (change instanceof ConfigRecord
         || change instanceof UserScramCredentialRecord
