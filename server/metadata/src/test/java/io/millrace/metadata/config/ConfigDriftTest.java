@@ -22,19 +22,21 @@ import org.junit.jupiter.api.Test;
 /// types, defaults, and which of a list of sample values are accepted.
 class ConfigDriftTest {
   /// Defaults that differ on purpose: a broker starts without any settings, on the loopback
-  /// interface only, a broker that died is noticed soon, and dead letters are copies.
+  /// interface only, a broker that died is noticed soon, dead letters are copies, and a new replica
+  /// of a tiered partition copies only its tail.
   private static final Map<String, String> OWN_DEFAULTS =
-      Map.of(
-          "broker.heartbeat.interval.ms", "400",
-          "broker.session.timeout.ms", "2000",
-          "controller.quorum.election.timeout.ms", "600",
-          "node.id", "1",
-          "process.roles", "broker,controller",
-          "controller.listener.names", "CONTROLLER",
-          "socket.listen.backlog.size", "1024",
-          "listeners", "PLAINTEXT://127.0.0.1:9092",
-          "log.dir", "millrace-data",
-          "errors.deadletterqueue.copy.record.enable", "true");
+      Map.ofEntries(
+          Map.entry("broker.heartbeat.interval.ms", "400"),
+          Map.entry("broker.session.timeout.ms", "2000"),
+          Map.entry("controller.quorum.election.timeout.ms", "600"),
+          Map.entry("node.id", "1"),
+          Map.entry("process.roles", "broker,controller"),
+          Map.entry("controller.listener.names", "CONTROLLER"),
+          Map.entry("socket.listen.backlog.size", "1024"),
+          Map.entry("listeners", "PLAINTEXT://127.0.0.1:9092"),
+          Map.entry("log.dir", "millrace-data"),
+          Map.entry("errors.deadletterqueue.copy.record.enable", "true"),
+          Map.entry("follower.fetch.last.tiered.offset.enable", "true"));
 
   /// Kafka allows a record at most 25 deliveries, and by default 10.
   private static final List<String> WIDER =
