@@ -32,6 +32,16 @@
       <artifactId>millrace-nodes</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-bucket</artifactId>
+    </dependency>
+    <!-- For the plain download that cold reads are compared with. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

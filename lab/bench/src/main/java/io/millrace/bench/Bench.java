@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.store.StoreCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -7,7 +8,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "bench",
     description = "Measures Millrace.",
-    subcommands = {CompareCommand.class, ChartCommand.class},
+    subcommands = {CompareCommand.class, ChartCommand.class, StoreCommand.class},
     mixinStandardHelpOptions = true)
 public final class Bench {
   private Bench() {}

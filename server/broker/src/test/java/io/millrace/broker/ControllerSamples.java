@@ -4,6 +4,7 @@ import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AllocateProducerIdsRequest;
+import io.millrace.protocol.message.AlterArchiveRequest;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterPartitionRequest;
 import io.millrace.protocol.message.ApiKey;
@@ -160,6 +161,8 @@ public final class ControllerSamples {
                                       .build()))
                           .build()))
               .build();
+      case ALTER_ARCHIVE ->
+          AlterArchiveRequest.builder().brokerId(1).brokerEpoch(brokerEpoch).build();
       case ALLOCATE_PRODUCER_IDS ->
           AllocateProducerIdsRequest.builder().brokerId(1).brokerEpoch(brokerEpoch).build();
       case CONTROLLER_REGISTRATION ->

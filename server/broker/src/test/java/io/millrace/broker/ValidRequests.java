@@ -11,6 +11,7 @@ import io.millrace.protocol.message.AssumeUserRequest;
 import io.millrace.protocol.message.CheckStopRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.millrace.protocol.message.DescribeArchiveRequest;
 import io.millrace.protocol.message.DescribeBacklogRequest;
 import io.millrace.protocol.message.DescribeBalanceRequest;
 import io.millrace.protocol.message.DescribeClusterRequest;
@@ -27,6 +28,7 @@ import io.millrace.protocol.message.ListDeletedTopicsRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.PurgeTopicRequest;
 import io.millrace.protocol.message.PushTelemetryRequest;
+import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.SchemaRegistryRequest;
 import io.millrace.protocol.message.UndeleteTopicRequest;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
@@ -146,6 +148,8 @@ final class ValidRequests {
       case DESCRIBE_BALANCE -> DescribeBalanceRequest.builder().maxMoves(5).build();
       case ALTER_BALANCE -> AlterBalanceRequest.builder().action((byte) 2).topic(topic).build();
       case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
+      case DESCRIBE_ARCHIVE -> DescribeArchiveRequest.builder().build();
+      case RESTORE_CLUSTER -> RestoreClusterRequest.builder().url("file:/backup").build();
       case LIST_DELETED_TOPICS -> ListDeletedTopicsRequest.builder().build();
       case UNDELETE_TOPIC ->
           UndeleteTopicRequest.builder().name(topic).topicId(id).newName(topic).build();
