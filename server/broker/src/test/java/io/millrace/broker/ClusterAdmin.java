@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -56,10 +57,15 @@ final class ClusterAdmin {
 
   /// Creates topics; returns when they exist.
   void create(List<String> topics, int partitions) throws InterruptedException {
+    create(topics, partitions, Map::of);
+  }
+
+  /// Creates topics, each with the next of `settings`.
+  void create(List<String> topics, int partitions, Supplier<Map<String, String>> settings)
+      throws InterruptedException {
     try (Client client = new ProductClients(nodes).connect(host)) {
       for (String topic : topics) {
-        while (!isCreated(
-            client, NewTopic.of(topic).withPartitions(partitions).withReplicas(replicas))) {
+        while (!isCreated(client, new NewTopic(topic, partitions, replicas, settings.get()))) {
           host.clock().sleep(Duration.ofMillis(50));
         }
       }

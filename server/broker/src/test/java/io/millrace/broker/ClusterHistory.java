@@ -5,6 +5,7 @@ import io.millrace.checker.Checker;
 import io.millrace.checker.Event;
 import io.millrace.checker.History;
 import io.millrace.checker.Mop;
+import io.millrace.checker.Operation;
 import io.millrace.checker.Report;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
@@ -131,5 +132,15 @@ final class ClusterHistory {
     CRC32C crc = new CRC32C();
     crc.update(ByteBuffer.allocate(12).putInt(key).putLong(value).flip());
     return crc.getValue();
+  }
+
+  /// The records that an operation sends.
+  static List<Mop.Write> writes(Operation operation) {
+    return operation.action() instanceof Action.Work work
+        ? work.mops().stream()
+            .filter(Mop.Write.class::isInstance)
+            .map(Mop.Write.class::cast)
+            .toList()
+        : List.of();
   }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// A replica's contents, batch by batch.
 final class ReplicaBatches {
@@ -52,6 +53,16 @@ final class ReplicaBatches {
   /// Offsets, epoch and checksum of all batches. Of a compacted log, the last record of each key:
   /// each replica is compacted by itself.
   static List<String> of(Simulation simulation, Node node, TopicPartition name) {
+    return of(simulation, node, name, _ -> List.of());
+  }
+
+  /// Like [#of(Simulation, Node, TopicPartition)], after the batches that `cold` finds below the
+  /// local log.
+  static List<String> of(
+      Simulation simulation,
+      Node node,
+      TopicPartition name,
+      Function<PartitionLog, List<String>> cold) {
     PartitionLog log = find(node, name).orElseThrow().log();
     List<String> batches = new ArrayList<>();
     Map<ByteBuffer, String> latest = new HashMap<>();
@@ -60,6 +71,7 @@ final class ReplicaBatches {
         node.host(),
         "read replica",
         () -> {
+          batches.addAll(cold.apply(log));
           long offset = log.logStartOffset();
           long end = log.logEndOffset();
           List<AbortedTransaction> aborted = log.abortedTransactions(offset, end);
@@ -92,7 +104,7 @@ final class ReplicaBatches {
     return batches;
   }
 
-  private static String describe(BatchCursor batch) {
+  static String describe(BatchCursor batch) {
     return "%d-%d epoch %d producer %d/%d.%d crc %s%08x"
         .formatted(
             batch.baseOffset(),

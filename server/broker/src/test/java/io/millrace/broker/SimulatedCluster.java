@@ -253,6 +253,20 @@ final class SimulatedCluster {
     found = quorum;
   }
 
+  /// Cuts the power of all nodes, and returns a cluster with empty disks for the same hosts. It is
+  /// not started yet.
+  SimulatedCluster replace() {
+    nodes.stream().filter(node -> node.host().isUp()).forEach(Node::crash);
+    nodes.forEach(node -> node.host().restart());
+    return new SimulatedCluster(
+        simulation,
+        nodes.size(),
+        quorum.voters().size(),
+        List.of(Path.of("/new")),
+        settings,
+        seams);
+  }
+
   /// Changes a setting for the nodes that start from now on.
   void set(String name, String value) {
     settings.put(name, value);

@@ -1,7 +1,9 @@
 package io.millrace.broker;
 
 import io.millrace.broker.ClientWire.Tap;
+import io.millrace.checker.Checker;
 import io.millrace.checker.Event;
+import io.millrace.checker.Report;
 import io.millrace.client.Client;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Tasks;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster under every kind of fault, with clients that record what they see.
@@ -34,6 +37,8 @@ final class SimulatedClusterRun {
   private static final List<String> TOPICS = List.of("a", "b");
   private static final int PARTITIONS = 2;
   private static final int REPLICAS = 3;
+
+  static final String GROUP = "group";
 
   /// The topic that the group reads.
   private static final String INPUT = "a";
@@ -64,7 +69,20 @@ final class SimulatedClusterRun {
   private final List<SimulatedProgram> members = new ArrayList<>();
   private final List<String> clientHosts = new ArrayList<>();
 
-  private SimulatedClusterRun(Simulation simulation, SimulatedCluster.Seams seams) {
+  private final Variant variant;
+  private final Optional<ClusterTiering> tiering;
+
+  /// What a run does with an object store.
+  enum Variant {
+    LOCAL,
+    TIERED,
+    /// Tiered, and all nodes are lost at the end of the safety phase.
+    DISASTER
+  }
+
+  private SimulatedClusterRun(
+      Simulation simulation, SimulatedCluster.Seams seams, Variant variant) {
+    this.variant = variant;
     this.simulation = simulation;
     this.random = new SplittableRandom(simulation.seed());
     int brokers = 3 + random.nextInt(3);
@@ -74,18 +92,22 @@ final class SimulatedClusterRun {
             simulation, brokers, voters, directories(simulation.seed()), settings(), seams);
     this.history = new ClusterHistory(simulation, TOPICS, PARTITIONS);
     this.invariants = new ClusterInvariants(cluster);
+    this.tiering =
+        variant == Variant.LOCAL
+            ? Optional.empty()
+            : Optional.of(new ClusterTiering(simulation, cluster, history));
     this.product = new ProductClients(cluster.addresses());
     this.offsets = new OffsetHistory(history, cluster);
     this.isExactlyOnce = simulation.seed() % 4 == 3;
     this.group =
         isExactlyOnce
             ? new ProductPipeline(
-                "group",
+                GROUP,
                 INPUT,
                 history,
                 List.of(new ProductPipeline.Output(OUTPUT, 1)),
                 ProductPipeline.Flaw.NONE)
-            : new ProductConsumers("group", INPUT, history);
+            : new ProductConsumers(GROUP, INPUT, history);
     this.admin =
         new ClusterAdmin(simulation.host("admin"), cluster.addresses(), history, brokers, REPLICAS);
     addClients();
@@ -136,12 +158,18 @@ final class SimulatedClusterRun {
 
   /// Runs a seed with hooks between the parts of the nodes.
   static SimulatedSeeds.Result run(long seed, SimulatedCluster.Seams seams) {
+    return run(SimulatedClusterTest.class, seed, seams, Variant.LOCAL);
+  }
+
+  /// @param test the class that replays the seed
+  static SimulatedSeeds.Result run(
+      Class<?> test, long seed, SimulatedCluster.Seams seams, Variant variant) {
     return SimulatedSeeds.replayable(
-        SimulatedClusterTest.class,
+        test,
         seed,
         () -> {
           try (Simulation simulation = new Simulation(seed).limitSteps(MAX_STEPS)) {
-            SimulatedClusterRun run = new SimulatedClusterRun(simulation, seams);
+            SimulatedClusterRun run = new SimulatedClusterRun(simulation, seams, variant);
             try {
               return run.run();
             } catch (AssertionError e) {
@@ -166,13 +194,20 @@ final class SimulatedClusterRun {
   private SimulatedSeeds.Result run() {
     cluster.start(RECOVERY);
     simulation.run(simulation.host("admin"), "create topics", this::createTopics);
+    if (variant == Variant.DISASTER) {
+      await("the backup has the topics", tiering.orElseThrow().backedUp(), RECOVERY);
+    }
     clients.forEach(SimulatedProgram::start);
     members.forEach(SimulatedProgram::start);
     int turns = 8 + random.nextInt(20);
     for (int turn = 0; turn < turns; turn++) {
       pass(Duration.ofMillis(50 + random.nextInt(2_000)));
       nemesis.disturb();
+      tiering.ifPresent(ClusterTiering::disturb);
       disturbMember();
+    }
+    if (variant == Variant.DISASTER) {
+      return endInDisaster(tiering.orElseThrow());
     }
     members.forEach(SimulatedProgram::start);
     recover();
@@ -183,8 +218,10 @@ final class SimulatedClusterRun {
     }
     stop("the clients end", clients);
     await("all replicas are in sync", cluster::isWhole, RECOVERY);
+    tiering.ifPresent(ClusterTiering::countColdRecords);
     readAll();
     checkReplicasAgree();
+    tiering.ifPresent(this::checkStore);
     int operations = history.check();
     return new SimulatedSeeds.Result(
         simulation.traceHash(),
@@ -197,13 +234,49 @@ final class SimulatedClusterRun {
                 simulation.steps(),
                 cluster.quorum().elections(),
                 invariants.checks(),
-                nemesis.counts()));
+                counts()));
+  }
+
+  private String counts() {
+    return nemesis.counts() + tiering.map(each -> " " + each.invariants().counts()).orElse("");
+  }
+
+  private void checkStore(ClusterTiering store) {
+    store.alignClocks();
+    await("the backup has caught up", store.backedUp(), RECOVERY);
+    await("the orphans are swept", store::hasNoOrphans, RECOVERY);
+    store.checkExtents();
+  }
+
+  private SimulatedSeeds.Result endInDisaster(ClusterTiering store) {
+    pass(Duration.ofMillis(random.nextInt(2_000)));
+    history.note("disaster");
+    clients.forEach(SimulatedProgram::kill);
+    members.forEach(SimulatedProgram::kill);
+    nemesis.heal();
+    store.heal();
+    Report report = Checker.check(history.history());
+    if (!report.isClean()) {
+      throw new AssertionError(report.toString());
+    }
+    long restored =
+        new ClusterDisaster(simulation, cluster, history, store)
+            .restore(
+                group instanceof ProductPipeline pipeline
+                    ? Optional.of(pipeline)
+                    : Optional.empty());
+    store.invariants().count(StoreInvariants.Activity.RESTORED, restored);
+    return new SimulatedSeeds.Result(
+        simulation.traceHash(),
+        "disaster after %d operations, %s".formatted(report.operations(), counts()));
   }
 
   private void createTopics() throws InterruptedException {
-    admin.create(TOPICS, PARTITIONS);
+    Supplier<Map<String, String>> settings =
+        () -> tiering.map(ClusterTiering::topicSettings).orElse(Map.of());
+    admin.create(TOPICS, PARTITIONS, settings);
     if (isExactlyOnce) {
-      admin.create(List.of(OUTPUT), 1);
+      admin.create(List.of(OUTPUT), 1, settings);
     }
   }
 
@@ -283,9 +356,11 @@ final class SimulatedClusterRun {
           if (simulation.steps() >= next[0]) {
             next[0] = simulation.steps() + CHECK_STEPS;
             invariants.check();
+            tiering.ifPresent(each -> each.invariants().checkLogs(history.partitions()));
           }
           return simulation.nanos() >= end;
         });
+    tiering.ifPresent(each -> each.invariants().checkObjects());
   }
 
   private void sleep(Duration duration) throws InterruptedException {
@@ -294,6 +369,7 @@ final class SimulatedClusterRun {
 
   private void recover() {
     history.note("heal");
+    tiering.ifPresent(ClusterTiering::heal);
     long limit = simulation.nanos() + RECOVERY.toNanos();
     while (true) {
       nemesis.heal();
@@ -404,7 +480,12 @@ final class SimulatedClusterRun {
                 TopicPartition name = new TopicPartition(topic.name(), index);
                 @Nullable List<String> first = null;
                 for (int id : partition.replicas()) {
-                  List<String> batches = ReplicaBatches.of(simulation, cluster.node(id), name);
+                  List<String> batches =
+                      ReplicaBatches.of(
+                          simulation,
+                          cluster.node(id),
+                          name,
+                          log -> tiering.map(each -> each.coldBatches(log)).orElse(List.of()));
                   if (first != null && !first.equals(batches)) {
                     throw new AssertionError(
                         "%s: the replicas %s differ:\n  %s"
