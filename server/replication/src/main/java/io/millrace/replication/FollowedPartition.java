@@ -65,6 +65,11 @@ public final class FollowedPartition implements HostedPartition {
   @GuardedBy("lock")
   private int waitsForStore;
 
+  /// The state of the store whose producers are being downloaded. The newest one may change faster
+  /// than this role asks again.
+  @GuardedBy("lock")
+  private @Nullable RemoteLog awaited;
+
   /// The position of this replica, as a fetch states it.
   ///
   /// @param fetchOffset the log end offset
@@ -246,6 +251,7 @@ public final class FollowedPartition implements HostedPartition {
     boolean isAdmitted = isAdmitted(answer.records());
     if (isAdmitted) {
       append(answer.records(), answer.logStartOffset(), flushes);
+      awaited = null;
     }
     if (!keepsOlderRecords && answer.logStartOffset() > log.logStartOffset()) {
       log.followLogStartOffset(Math.min(answer.logStartOffset(), log.logEndOffset()));
@@ -274,7 +280,9 @@ public final class FollowedPartition implements HostedPartition {
   /// possible now, and not worth waiting for.
   @GuardedBy("lock")
   private Optional<Progress> resume(long leaderStart) throws IOException {
-    RemoteLog remote = log.remote();
+    RemoteLog remote =
+        awaited != null && awaited.endOffset() >= leaderStart ? awaited : log.remote();
+    awaited = null;
     // This broker's metadata may be older than the leader's.
     if (remote == null || remote.endOffset() < leaderStart || !log.admitsCopies(false)) {
       return Optional.empty();
@@ -284,6 +292,7 @@ public final class FollowedPartition implements HostedPartition {
       producers = remote.producers();
     } catch (IOException e) {
       boolean isUnderWay = e instanceof RemoteReadPending pending && !pending.hasFailed();
+      awaited = isUnderWay ? remote : null;
       return isUnderWay && waitsForStore++ < MAX_WAITS_FOR_STORE
           ? Optional.of(Progress.RETRY)
           : Optional.empty();

@@ -133,8 +133,8 @@ final class PartitionFetch implements HostedPartition.Watcher {
       // whereas CORRUPT_MESSAGE is fatal to Kafka's consumer.
       return FetchedPartition.failed(key, ErrorCode.KAFKA_STORAGE_ERROR);
     } catch (IOException e) {
-      if (position.fetchOffset()
-          >= current.log().logStartOffset()) { // else the download has logged it
+      // A download logs its own failure.
+      if (position.fetchOffset() >= current.log().logStartOffset()) {
         LOG.error("Cannot read {} at offset {}", current.name(), position.fetchOffset(), e);
       }
       return FetchedPartition.failed(key, ErrorCode.KAFKA_STORAGE_ERROR);
@@ -149,8 +149,12 @@ final class PartitionFetch implements HostedPartition.Watcher {
   }
 
   private FetchedPartition outOfRange(HostedPartition current) {
+    // A replica that has just restarted where the store ends knows no epoch.
+    boolean isBehind =
+        position.fetchOffset() > current.log().logEndOffset()
+            || (current.log().remote() != null && !isOutOfRange(current));
     if (!session.reader().isReplica()
-        && position.fetchOffset() > current.log().logEndOffset()
+        && isBehind
         && !(current instanceof LedPartition led && led.isSurelyLed())) {
       // The consumer may have seen that offset at the leader, which alone can declare it out of
       // range.

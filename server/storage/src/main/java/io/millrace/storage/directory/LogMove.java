@@ -8,6 +8,7 @@ import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,7 @@ public final class LogMove {
     this.target = target;
     this.copy = copy;
     this.truncations = source.truncations();
+    copy.attach(source::remote);
   }
 
   /// Begins to move a log from directory `from` to `target`, with an empty copy.
@@ -80,13 +82,11 @@ public final class LogMove {
     if (cut != truncations) {
       // The source had records that its leader does not have. That is rare, so it is not worth
       // finding out which of them were copied.
-      copy.truncateFullyAndStartAt(source.logStartOffset());
+      restart();
       truncations = cut;
-      hasCaughtUp = false;
     }
     if (copy.logEndOffset() < source.logStartOffset()) {
-      copy.truncateFullyAndStartAt(source.logStartOffset());
-      hasCaughtUp = false;
+      restart();
     }
     ByteBuffer batches = read(maxBytes);
     // If the source was truncated during the read, the batches may not be the leader's. They are
@@ -100,12 +100,22 @@ public final class LogMove {
     return batches.limit();
   }
 
+  /// Empties the copy. A tiered log knows producers whose batches are only in the store.
+  private void restart() throws IOException {
+    long start = source.logStartOffset();
+    Optional<ByteBuffer> producers =
+        source.remote() == null ? Optional.empty() : source.reshaping().producersAt(start);
+    // If retention has gone on meanwhile, the next step restarts the copy again.
+    copy.restartAt(start, producers);
+    hasCaughtUp = false;
+  }
+
   private ByteBuffer read(int maxBytes) throws IOException {
     long end = source.logEndOffset();
     if (copy.logEndOffset() >= end) {
       return ByteBuffer.allocate(0);
     }
-    try (LogSlice slice = source.read(copy.logEndOffset(), maxBytes, end, true)) {
+    try (LogSlice slice = source.readLocal(copy.logEndOffset(), maxBytes, end)) {
       ByteBuffer batches = ByteBuffer.allocate(slice.sizeInBytes());
       if (batches.hasRemaining()) {
         slice.file().read(batches, slice.position());

@@ -29,6 +29,7 @@ public final class LogReshaping {
   private final Path path;
   private final GuardedState guarded;
   private final LookUps lookUps;
+  private final StartSnapshot startSnapshot;
 
   /// Taken before all other locks.
   private final ReentrantLock lock = new ReentrantLock();
@@ -48,6 +49,7 @@ public final class LogReshaping {
     this.path = path;
     this.guarded = guarded;
     this.lookUps = lookUps;
+    this.startSnapshot = new StartSnapshot(home, path, guarded);
   }
 
   /// The lock to hold while replacing segments of the log, as a [SegmentSwap] does.
@@ -72,17 +74,48 @@ public final class LogReshaping {
   /// Deletes the segments of a tiered partition that have outlived their local retention, and end
   /// at or below `bound`.
   public void deleteUploaded(LogConfig.Retention local, long bound, long nowMs) throws IOException {
+    int planned;
+    long start;
     lock.lock();
     try {
-      if (guarded
-              .ifOpen(state -> LogRetention.deleteUploaded(state, home, local, bound, nowMs))
-              .orElse(0)
-          > 0) {
+      planned = revision;
+      start =
+          guarded
+              .ifOpen(state -> LogRetention.uploadedEnd(state, home, local, bound, nowMs))
+              .orElse(-1L);
+    } finally {
+      lock.unlock();
+    }
+    if (start > guarded.ask(state -> state.segments().first().baseOffset())) {
+      deleteBelow(start, startSnapshot.prepare(start), planned);
+    }
+  }
+
+  private void deleteBelow(long start, Optional<ByteBuffer> snapshot, int planned)
+      throws IOException {
+    lock.lock();
+    try {
+      if (revision == planned) {
+        var _ =
+            guarded.ifOpen(
+                state -> {
+                  if (snapshot.isPresent()) {
+                    startSnapshot.write(start, snapshot.get());
+                  }
+                  LogRetention.deleteBelow(state, home, start);
+                  startSnapshot.removeBelow(start);
+                  return true;
+                });
         home.checkpoints().noteChanged();
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Returns a snapshot of the producers as of an offset of the local log; empty if there are none.
+  public Optional<ByteBuffer> producersAt(long offset) throws IOException {
+    return startSnapshot.producersAt(offset);
   }
 
   /// Deletes the first segment before it expires, if that is `first` and its topic allows it.

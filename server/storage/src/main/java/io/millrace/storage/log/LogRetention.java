@@ -25,25 +25,9 @@ public final class LogRetention {
   /// stays if there is no space for another.
   static int run(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
     rollIfOld(state, home, nowMs);
-    return delete(state, home, state.config().retention(), state.committedOffset(), nowMs);
-  }
-
-  /// Applies the local retention of a tiered partition to its segments up to `bound`. An expired
-  /// active segment is rolled, because it may not be uploaded before.
-  static int deleteUploaded(
-      LogState state, LogHome home, LogConfig.Retention local, long bound, long nowMs)
-      throws LogDirectoryFailedException {
-    if (state.segments().count() == 1 && isExpired(state.segments().active(), local, nowMs)) {
-      roll(state, home, nowMs);
-    }
-    return delete(state, home, local, Math.min(bound, state.committedOffset()), nowMs);
-  }
-
-  private static int delete(
-      LogState state, LogHome home, LogConfig.Retention config, long bound, long nowMs)
-      throws LogDirectoryFailedException {
+    LogConfig.Retention config = state.config().retention();
     LogSegments segments = state.segments();
-    int count = deletable(segments, config, state.startOffset(), bound, nowMs);
+    int count = deletable(segments, config, state.startOffset(), state.committedOffset(), nowMs);
     try {
       if (count == segments.count() && !tryRoll(state, nowMs)) {
         count--;
@@ -52,6 +36,43 @@ public final class LogRetention {
         home.deletions().addSegments(state.replace(0, count), config.fileDeleteDelayMs());
       }
       return count;
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+  }
+
+  /// Returns the offset at which the local retention lets a tiered log begin, at most `bound`. An
+  /// expired active segment is rolled, because it may not be uploaded before.
+  static long uploadedEnd(
+      LogState state, LogHome home, LogConfig.Retention local, long bound, long nowMs)
+      throws LogDirectoryFailedException {
+    long limit = Math.min(bound, state.committedOffset());
+    int count = deletable(state.segments(), local, state.startOffset(), limit, nowMs);
+    if (count == state.segments().count()) {
+      try {
+        count -= tryRoll(state, nowMs) ? 0 : 1;
+      } catch (IOException e) {
+        throw home.failure().happen(e);
+      }
+    } else if (state.segments().count() == 1
+        && isExpired(state.segments().active(), local, nowMs)) {
+      roll(state, home, nowMs);
+    }
+    return state.segments().get(count).baseOffset();
+  }
+
+  /// Deletes the segments before the one that holds `offset`.
+  static void deleteBelow(LogState state, LogHome home, long offset)
+      throws LogDirectoryFailedException {
+    try {
+      home.deletions()
+          .addSegments(
+              state.replace(
+                  0,
+                  state
+                      .segments()
+                      .indexOf(Math.max(offset, state.segments().first().baseOffset()))),
+              state.config().retention().fileDeleteDelayMs());
     } catch (IOException e) {
       throw home.failure().happen(e);
     }

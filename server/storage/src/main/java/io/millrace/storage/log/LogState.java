@@ -35,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,7 @@ public final class LogState implements LogView {
   private long rollJitterMs;
 
   private boolean haveEpochsChanged;
+  private BooleanSupplier isTiered = () -> false;
 
   LogState(
       LogHome home,
@@ -268,12 +270,23 @@ public final class LogState implements LogView {
   void roll(long baseOffset, long nowMs) throws IOException {
     Segment sealed = segments.active();
     sealed.seal();
-    snapshots.write(producers, endOffset, sealed);
+    snapshots.write(producers, endOffset, sealed, this::isPinned);
     int count = segments.count();
     Segment next = Segment.create(host.disk(), path, baseOffset, nowMs);
     segments = segments.replace(count, count, next);
     segmentBudget.noteSealed();
     flush.request();
+  }
+
+  /// Any segment of a tiered log may become the first, which needs a [StartSnapshot].
+  private boolean isPinned(long snapshotOffset) {
+    return isTiered.getAsBoolean()
+        && snapshotOffset >= segments.first().baseOffset()
+        && segments.get(segments.indexOf(snapshotOffset)).baseOffset() == snapshotOffset;
+  }
+
+  void setTiered(BooleanSupplier test) {
+    isTiered = test;
   }
 
   /// Begins a leader epoch at the end of the log, even before it has a record. So replicas with
@@ -404,7 +417,7 @@ public final class LogState implements LogView {
     Segment active = segments.active();
     active.writeIndexes();
     if (isClosing || snapshots.isDue(active)) {
-      snapshots.write(producers, endOffset, active);
+      snapshots.write(producers, endOffset, active, this::isPinned);
     }
     if (haveEpochsChanged) {
       Path file = path.resolve(LogNames.LEADER_EPOCHS);

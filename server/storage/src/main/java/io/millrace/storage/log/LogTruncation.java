@@ -75,8 +75,9 @@ final class LogTruncation {
     try {
       state.segments().active().file().drain();
       truncation.mark(cut.staysCompacted());
-      if (cut.isReset() || cut.offset() <= state.segments().first().baseOffset()) {
-        truncation.resetTo(cut.offset(), cut.producers());
+      long first = state.segments().first().baseOffset();
+      if (cut.isReset() || cut.offset() <= first) {
+        truncation.resetTo(cut, !cut.isReset() && cut.offset() == first);
       } else {
         truncation.cutAt(cut.offset(), lookUps);
       }
@@ -227,19 +228,23 @@ final class LogTruncation {
     return cut;
   }
 
-  private void resetTo(long offset, Optional<ByteBuffer> producers) throws IOException {
+  /// @param keepsSnapshot whether a snapshot at the offset still holds
+  private void resetTo(Cut cut, boolean keepsSnapshot) throws IOException {
+    long offset = cut.offset();
+    if (cut.producers().isPresent()) {
+      // This comes first, since it needs space, and no crash may leave the segment without it.
+      SmallFile.replace(
+          disk, ProducerSnapshot.path(path, offset), cut.producers().get().duplicate());
+    }
     // The new segment may need the name of an old file.
     List<Segment> old = state.segments().toList();
     hasBegun = true;
     deleteLater(old);
-    if (producers.isPresent()) {
-      // The segment comes last, so that no crash leaves it without its producers.
-      var _ = removeSnapshotsAbove(-1);
-      SmallFile.replace(disk, ProducerSnapshot.path(path, offset), producers.get().duplicate());
-    }
     Segment empty = create(offset, old);
     // Other snapshots describe the producers and transactions of the removed records.
-    state.restartWith(empty, removeSnapshotsAbove(producers.isPresent() ? offset : -1));
+    LogFiles.listed(disk, path).removeSnapshotsBelow(offset);
+    state.restartWith(
+        empty, removeSnapshotsAbove(keepsSnapshot || cut.producers().isPresent() ? offset : -1));
   }
 
   /// Creates the new segment. If there is no space, the old segments are deleted immediately.

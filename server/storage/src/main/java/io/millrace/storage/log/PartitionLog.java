@@ -174,6 +174,7 @@ public final class PartitionLog {
   /// Sets the source of [#remote], which must be cheap and take no lock.
   public void attach(Supplier<@Nullable RemoteLog> remote) {
     reads.attach(remote);
+    guarded.change(state -> state.setTiered(() -> remote.get() != null));
   }
 
   /// The offset that the next record gets.
@@ -461,11 +462,25 @@ public final class PartitionLog {
     try {
       return reads.read(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
     } catch (IOException e) {
-      if (!isOffline() && offset >= view.startOffset()) {
-        home.damages().add(partition, offset);
-      }
-      throw e;
+      throw noteDamage(offset, e);
     }
+  }
+
+  /// Reads at least one batch, and never from the store: an offset that is only there is out of
+  /// range.
+  public LogSlice readLocal(long offset, int maxBytes, long upperBoundOffset) throws IOException {
+    try {
+      return reads.readLocal(offset, maxBytes, upperBoundOffset);
+    } catch (IOException e) {
+      throw noteDamage(offset, e);
+    }
+  }
+
+  private IOException noteDamage(long offset, IOException failure) {
+    if (!isOffline() && offset >= view.startOffset()) {
+      home.damages().add(partition, offset);
+    }
+    return failure;
   }
 
   /// The first record below `upperBoundOffset` whose timestamp is at or after `timestamp`.

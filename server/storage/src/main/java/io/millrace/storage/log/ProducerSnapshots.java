@@ -7,6 +7,7 @@ import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the producer snapshots of a log in use ([ProducerSnapshot]), and deletes old ones. A part
@@ -49,7 +50,10 @@ final class ProducerSnapshots {
 
   /// Writes a snapshot as of the end of the log. It need not be durable: if a crash corrupts it,
   /// its checksum fails, and more batch headers are read instead.
-  void write(ProducerStates producers, long endOffset, Segment active) throws IOException {
+  ///
+  /// @param isPinned selects the old snapshots that stay
+  void write(ProducerStates producers, long endOffset, Segment active, LongPredicate isPinned)
+      throws IOException {
     if (producers.isEmpty() || lastOffset == endOffset) {
       return;
     }
@@ -63,7 +67,10 @@ final class ProducerSnapshots {
     }
     kept.add(endOffset);
     if (kept.size() > KEPT) {
-      disk.delete(ProducerSnapshot.path(directory, kept.removeFirst()));
+      long oldest = kept.removeFirst();
+      if (!isPinned.test(oldest)) {
+        disk.delete(ProducerSnapshot.path(directory, oldest));
+      }
     }
     lastOffset = endOffset;
     segment = active;

@@ -44,6 +44,7 @@ final class TieredReads {
               ? slice.endingAt(bound)
               : LogSlice.none();
         }
+        requireNoGap(remote, Math.min(bound, localStart));
       }
       try {
         return lookUps.read(isRemote ? localStart : offset, maxBytes, bound, atLeastOneBatch);
@@ -52,6 +53,17 @@ final class TieredReads {
           throw e;
         }
       }
+    }
+  }
+
+  LogSlice readLocal(long offset, int maxBytes, long bound) throws IOException {
+    return lookUps.read(offset, maxBytes, bound, true);
+  }
+
+  /// A broker's metadata may be older than its log. Going on at the local start would skip records.
+  private static void requireNoGap(RemoteLog remote, long localStart) throws RemoteReadPending {
+    if (remote.endOffset() < localStart) {
+      throw new RemoteReadPending(_ -> {}, null);
     }
   }
 
@@ -90,6 +102,7 @@ final class TieredReads {
       Optional<TimestampAndOffset> found =
           remote.offsetForTimestamp(timestamp, Math.min(bound, localStart));
       if (found.isEmpty()) {
+        requireNoGap(remote, Math.min(bound, localStart));
         found = lookUps.first(timestamp, Math.max(localStart, remote.startOffset()), bound);
       }
       if (local.startOffset() == localStart) {

@@ -251,6 +251,18 @@ public final class LogFiles {
     segments.remove((Long) baseOffset);
   }
 
+  /// Leaves the snapshots below `offset` out of this listing.
+  public void ignoreSnapshotsBelow(long offset) {
+    snapshots.removeIf(each -> each < offset);
+  }
+
+  /// Removes the producer snapshots below `offset`.
+  public void removeSnapshotsBelow(long offset) throws IOException {
+    while (!snapshots.isEmpty() && snapshots.getFirst() < offset) {
+      disk.delete(ProducerSnapshot.path(directory, snapshots.removeFirst()));
+    }
+  }
+
   /// Removes the producer snapshots above `endOffset`. Returns whether there were any.
   public boolean removeSnapshotsAbove(long endOffset) throws IOException {
     int before = snapshots.size();

@@ -83,10 +83,7 @@ final class RecoveredProducers {
   Collected collect(LogFiles files, List<Segment> segments, long endOffset) throws IOException {
     ProducerStates states = new ProducerStates(maxProducers);
     // A crash may have come between a restart from the store and its checkpoint.
-    boolean isRestarted =
-        lastSnapshot < 0
-            && segments.getFirst().baseOffset() == endOffset
-            && files.hasSnapshot(endOffset);
+    boolean isRestarted = lastSnapshot < 0 && files.hasSnapshot(segments.getFirst().baseOffset());
     if (!areThere && !isRestarted) {
       return new Collected(states, -1);
     }

@@ -59,7 +59,8 @@ public final class Custodian {
         && image.archive().writers().values().stream()
             .filter(each -> each.completeMs() >= 0 && isRunning(each, image))
             .min(Comparator.comparing((ArchiveWriterRecord each) -> !each.problem().isEmpty()))
-            .filter(each -> each.brokerId() == brokerId)
+            .filter(
+                each -> each.brokerId() == brokerId && each.brokerEpoch() == catalog.brokerEpoch())
             .isPresent();
   }
 

@@ -10,6 +10,7 @@ import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.tiering.bucket.Bucket;
+import io.millrace.tiering.bucket.Damage;
 import io.millrace.tiering.bucket.Keys;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -20,7 +21,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -44,17 +44,13 @@ public record Manifest(Store.Entry entry, long offset, long writtenMs, long rest
   private static final short VERSION = 0;
   private static final Pattern KEY = Pattern.compile(".*/(\\d{18})-(\\d{1,18})-(\\d{1,18})");
 
-  /// The manifests of an archive, from the oldest to the newest.
+  /// The usable manifests of an archive, from the oldest to the newest.
   public static List<Manifest> list(Bucket bucket, Uuid archive)
       throws IOException, InterruptedException {
-    List<Manifest> all = new ArrayList<>();
-    bucket.list(
-        Keys.manifests(archive), page -> page.forEach(each -> parse(each).ifPresent(all::add)));
-    all.sort(Comparator.comparingLong(Manifest::offset).thenComparingLong(Manifest::writtenMs));
-    return all;
+    return ManifestListing.of(bucket, archive).usable();
   }
 
-  private static Optional<Manifest> parse(Store.Entry entry) {
+  static Optional<Manifest> parse(Store.Entry entry) {
     Matcher key = KEY.matcher(entry.key());
     if (!key.matches()) {
       return Optional.empty();
@@ -110,11 +106,15 @@ public record Manifest(Store.Entry entry, long offset, long writtenMs, long rest
 
   /// Downloads the image.
   public ClusterImage read(Bucket bucket) throws IOException, InterruptedException {
+    return Damage.retried(() -> download(bucket));
+  }
+
+  private ClusterImage download(Bucket bucket) throws IOException, InterruptedException {
     ByteBuffer content = bucket.get(entry.key(), 0, Math.toIntExact(entry.bytes()));
     try {
       return decode(content);
     } catch (IOException | RuntimeException e) {
-      throw new IOException(
+      throw new Damage(
           "%s in %s cannot be read: %s".formatted(entry.key(), bucket.address(), e.getMessage()),
           e);
     }

@@ -50,8 +50,8 @@ final class Sweep {
   /// Returns whether nothing is left of purged topics.
   boolean run(Bucket bucket) throws IOException, InterruptedException {
     long purged = image.archive().state().purgedOffset();
-    List<Manifest> all = Manifest.list(bucket, image.archive().state().id());
-    List<Manifest> kept = kept(all);
+    ManifestListing listing = ManifestListing.of(bucket, image.archive().state().id());
+    List<Manifest> kept = kept(listing.usable());
     ClusterImage oldest = image;
     while (!kept.isEmpty()) {
       Optional<ClusterImage> read = tryRead(kept, bucket);
@@ -69,13 +69,11 @@ final class Sweep {
         oldest = newest;
       }
     }
-    Set<Manifest> staying = new HashSet<>(kept);
-    bucket.delete(
-        all.stream()
-            .filter(each -> !staying.contains(each))
-            .map(each -> each.entry().key())
-            .toList());
+    if (settings.hasBackup() || !listing.entries().isEmpty()) {
+      listing.keepOnly(kept, oldest.offset(), bucket);
+    }
     deleteObjects(bucket, oldest);
+
     return isPurged(oldest, purged);
   }
 

@@ -75,7 +75,7 @@ public final class Bucket implements Closeable {
     ByteBuffer bytes = call(Traffic.Request.GET, open -> open.get(key, position, length));
     traffic.noteBytes(Traffic.Request.GET, bytes.remaining());
     if (bytes.remaining() != length) {
-      throw new IOException("%s in %s is shorter than it was written".formatted(key, address));
+      throw new Damage("%s in %s is shorter than it was written".formatted(key, address), null);
     }
     return bytes.slice();
   }

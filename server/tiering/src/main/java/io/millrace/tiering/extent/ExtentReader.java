@@ -3,6 +3,7 @@ package io.millrace.tiering.extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.tiering.bucket.Buckets;
+import io.millrace.tiering.bucket.Damage;
 import io.millrace.tiering.bucket.Keys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,12 +22,23 @@ public record ExtentReader(Buckets buckets) {
 
   public ExtentIndex index(Extent extent) throws IOException, InterruptedException {
     long position = extent.position() + extent.bytes();
-    ByteBuffer bytes = buckets.read(extent.stored(), position, extent.indexBytes());
-    return ExtentIndex.decode(verified(bytes, extent.indexCrc(), extent, position));
+    return ExtentIndex.decode(
+        Damage.retried(
+            () ->
+                verified(
+                    buckets.read(extent.stored(), position, extent.indexBytes()),
+                    extent.indexCrc(),
+                    extent,
+                    position)));
   }
 
   /// Downloads consecutive blocks. They share one buffer.
   public List<ByteBuffer> blocks(Extent extent, List<ExtentIndex.Block> blocks)
+      throws IOException, InterruptedException {
+    return Damage.retried(() -> download(extent, blocks));
+  }
+
+  private List<ByteBuffer> download(Extent extent, List<ExtentIndex.Block> blocks)
       throws IOException, InterruptedException {
     int first = blocks.getFirst().position();
     int length = blocks.getLast().position() + blocks.getLast().bytes() - first;
@@ -58,11 +70,12 @@ public record ExtentReader(Buckets buckets) {
       throws IOException {
     if (ExtentIndex.checksum(bytes) != crc) {
       StoredObject object = extent.stored();
-      throw new IOException(
+      throw new Damage(
           "%s in %s is damaged: its checksum is wrong"
               .formatted(
                   Keys.part(object, position / object.partBytes()),
-                  buckets.of(object.archive()).address()));
+                  buckets.of(object.archive()).address()),
+          null);
     }
     return bytes;
   }

@@ -157,10 +157,14 @@ final class Wave implements AutoCloseable {
       }
       // One lost object must not end the uploads of its partition for good.
       LOG.error(
-          "Uploads of {} go on without the state of earlier producers: {}",
+          "Uploads of {} go on with the producer state of its local log: {}",
           job.led().name(),
           e.getMessage());
-      return Optional.empty();
+      return job.led()
+          .log()
+          .reshaping()
+          .producersAt(job.from())
+          .map(producers -> new ExtentIndex(List.of(), List.of(), producers));
     }
   }
 
@@ -180,7 +184,9 @@ final class Wave implements AutoCloseable {
             && archive.restored().undone().stream()
                 .anyMatch(
                     each ->
-                        each.producerId() == producer.producerId() && first <= each.lastOffset());
+                        each.producerId() == producer.producerId()
+                            && each.firstOffset() <= first
+                            && first <= each.lastOffset());
     return !isUndone && (first >= archive.start() || log.hasProducer(producer.producerId()));
   }
 
@@ -203,7 +209,7 @@ final class Wave implements AutoCloseable {
       // Records below the local start have outlived their retention.
       long offset = Math.max(writer.nextOffset(), log.logStartOffset());
       try (LogSlice slice =
-          log.read(offset, Math.clamp(maxBytes - writer.bytes(), 1, READ_BYTES), job.to(), true)) {
+          log.readLocal(offset, Math.clamp(maxBytes - writer.bytes(), 1, READ_BYTES), job.to())) {
         if (slice.sizeInBytes() == 0) {
           break;
         }
@@ -219,7 +225,7 @@ final class Wave implements AutoCloseable {
         if (writer.bytes() == before) {
           throw new IOException("the batch at offset " + offset + " cannot be read");
         }
-      } catch (OffsetOutOfRangeException | RemoteReadPending e) {
+      } catch (OffsetOutOfRangeException e) {
         throw new IOException("the log has changed during the upload", e);
       }
     }

@@ -1,0 +1,81 @@
+package io.millrace.storage.log;
+
+import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
+import io.millrace.storage.file.SmallFile;
+import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.producer.ProducerReplay;
+import io.millrace.storage.producer.ProducerSnapshot;
+import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The producer snapshot at the first segment of a tiered log. The local part of such a log may be
+/// seconds long, so its batches alone cannot rebuild the producers after a crash, a truncation or a
+/// move. The snapshot stands for the batches that are only in the store.
+record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
+  private static final Logger LOG = LoggerFactory.getLogger(StartSnapshot.class);
+
+  /// Returns the producers as of an offset of the local log; empty if there are none.
+  Optional<ByteBuffer> producersAt(long offset) throws IOException {
+    if (guarded.ask(state -> state.producers().isEmpty())) {
+      return Optional.empty();
+    }
+    ProducerStates states = guarded.ask(state -> state.producers().emptyCopy());
+    load(offset, states).runUpTo(offset, (_, _) -> {});
+    return states.isEmpty() ? Optional.empty() : Optional.of(ProducerSnapshot.encode(states));
+  }
+
+  private ProducerReplay load(long offset, ProducerStates states) throws IOException {
+    List<Segment> segments = guarded.ask(state -> state.segments().toList());
+    LogFiles files = LogFiles.listed(disk(), path);
+    files.ignoreSnapshotsBelow(segments.getFirst().baseOffset());
+    return new ProducerReplay(disk(), path, segments, home.host().clock().wallMs(), states)
+        .load(files, offset);
+  }
+
+  /// Prepares the snapshot for a new first segment. Takes no lock meanwhile, since it may have to
+  /// read all earlier segments. Returns the content if that is not on stable storage yet.
+  Optional<ByteBuffer> prepare(long offset) throws IOException {
+    ProducerStates states = guarded.ask(state -> state.producers().emptyCopy());
+    if (ProducerSnapshot.read(disk(), path, offset, states, 0)) {
+      try (Disk.File file =
+          disk().open(ProducerSnapshot.path(path, offset), Disk.OpenMode.EXISTING)) {
+        file.force();
+      }
+      disk().forceDirectory(path);
+      return Optional.empty();
+    }
+    try {
+      return producersAt(offset);
+    } catch (DamagedBatchException e) {
+      LOG.warn("{} keeps no producer state for offset {}: {}", path, offset, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /// Stores what [#prepare] has returned. A full disk must not keep segments from being deleted.
+  void write(long offset, ByteBuffer content) throws IOException {
+    try {
+      SmallFile.replace(disk(), ProducerSnapshot.path(path, offset), content);
+    } catch (DiskFullException e) {
+      LOG.warn("{} has no space for the producer state at offset {}", path, offset);
+    }
+  }
+
+  /// Deletes the snapshots of deleted segments.
+  void removeBelow(long offset) throws IOException {
+    LogFiles.listed(disk(), path).removeSnapshotsBelow(offset);
+  }
+
+  private Disk disk() {
+    return home.host().disk();
+  }
+}
