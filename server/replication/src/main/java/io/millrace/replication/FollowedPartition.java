@@ -176,11 +176,18 @@ public final class FollowedPartition implements HostedPartition {
     lock.lock();
     try {
       Position position =
-          new Position(log.logEndOffset(), leaderEpoch, log.latestEpoch(), log.logStartOffset());
+          new Position(log.logEndOffset(), leaderEpoch, lastFetchedEpoch(), log.logStartOffset());
       return hasStopped() ? Optional.empty() : Optional.of(position);
     } finally {
       lock.unlock();
     }
+  }
+
+  /// A log whose records are all in the store cannot diverge. After a crash, it may still know an
+  /// epoch from before it was restarted there.
+  private int lastFetchedEpoch() {
+    RemoteLog remote = log.logStartOffset() == log.logEndOffset() ? log.remote() : null;
+    return remote != null && remote.endOffset() >= log.logEndOffset() ? -1 : log.latestEpoch();
   }
 
   /// Handles the leader's response to a fetch from [#position]. Leaves the flush of its records to

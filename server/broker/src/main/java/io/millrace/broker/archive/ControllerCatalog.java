@@ -104,14 +104,17 @@ public record ControllerCatalog(
   /// A restore or a client is waiting, and the next controller is usually there within a second.
   private AlterArchiveResponse send(AlterArchiveRequest request, Deadline deadline)
       throws ControllerUnavailableException, InterruptedException {
-    while (true) {
+    for (boolean isFirst = true; ; isFirst = false) {
       var response =
           (AlterArchiveResponse)
               controller.send(ApiKey.ALTER_ARCHIVE, (short) 0, request, deadline);
       if (response.errorCode() != ErrorCode.NOT_CONTROLLER.code() || clock.isPast(deadline)) {
         return response;
       }
-      LOG.info("Sending a change of the store's catalog again, because the controller has changed");
+      if (isFirst) {
+        LOG.info(
+            "Sending a change of the store's catalog again, because the controller has changed");
+      }
       clock.sleep(RETRY);
     }
   }

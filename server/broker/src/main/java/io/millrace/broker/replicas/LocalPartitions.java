@@ -23,6 +23,7 @@ import io.millrace.storage.directory.LogOpenings;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
 import io.millrace.tiering.read.RemoteLogs;
 import io.millrace.tiering.read.Seeding;
 import java.io.IOException;
@@ -358,6 +359,13 @@ public final class LocalPartitions implements ImageListener {
   private boolean tryPrepareForRole(TopicPartition name, Replica replica, Partition placement)
       throws IOException {
     PartitionLog log = replica.log();
+    RemoteLog remote = log.remote();
+    if (remote != null
+        && log.damage().isOnlyAtBeginning()
+        && remote.endOffset() >= log.logStartOffset()) {
+      // Local retention on a full disk leaves no trace of what it has deleted.
+      log.damage().accept();
+    }
     if (!log.damage().isUnresolved()) {
       return true;
     }

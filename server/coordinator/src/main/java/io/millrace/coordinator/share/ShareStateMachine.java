@@ -94,6 +94,7 @@ public final class ShareStateMachine implements Machine {
     if (record.value() instanceof ShareSnapshotValue snapshot) {
       apply(entry, snapshot);
     } else if (record.value() instanceof ShareUpdateValue update) {
+      appliedCount += update.stateBatches().size();
       apply(entry, update);
     } else {
       entries.remove(key);
@@ -103,7 +104,7 @@ public final class ShareStateMachine implements Machine {
     heapBytes += entry.state.heapBytes();
   }
 
-  private void apply(Entry entry, ShareSnapshotValue snapshot) {
+  static void apply(Entry entry, ShareSnapshotValue snapshot) {
     long generation = OwnField.GENERATION.in(snapshot.unknownTaggedFields());
     // Kafka writes leader epoch 0 for a state that no leader has read.
     boolean isUnread = generation == OwnField.ABSENT && snapshot.leaderEpoch() == 0;
@@ -126,8 +127,7 @@ public final class ShareStateMachine implements Machine {
     }
   }
 
-  private void apply(Entry entry, ShareUpdateValue update) {
-    appliedCount += update.stateBatches().size();
+  static void apply(Entry entry, ShareUpdateValue update) {
     if (update.leaderEpoch() > entry.epochs.leaderEpoch()) {
       entry.epochs = entry.epochs.withLeaderEpoch(update.leaderEpoch());
     }

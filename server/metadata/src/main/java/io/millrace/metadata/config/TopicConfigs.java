@@ -58,6 +58,30 @@ public final class TopicConfigs {
     }
     checkLocal(config, TopicKeys.RETENTION_MS, TopicKeys.LOCAL_RETENTION_MS);
     checkLocal(config, TopicKeys.RETENTION_BYTES, TopicKeys.LOCAL_RETENTION_BYTES);
+    checkCopy(
+        config, TopicKeys.RETENTION_MS, TopicKeys.LOCAL_RETENTION_MS, TopicKeys.REMOTE_COPY_LAG_MS);
+    checkCopy(
+        config,
+        TopicKeys.RETENTION_BYTES,
+        TopicKeys.LOCAL_RETENTION_BYTES,
+        TopicKeys.REMOTE_COPY_LAG_BYTES);
+  }
+
+  /// Records cannot leave a disk before they are uploaded.
+  private static void checkCopy(
+      Config config, ConfigKey<Long> ofAll, ConfigKey<Long> ofLocal, ConfigKey<Long> lag) {
+    long all = config.get(ofAll);
+    long local = config.get(ofLocal) == -2 ? all : config.get(ofLocal);
+    if (config.get(TopicKeys.REMOTE_LOG_COPY_DISABLE) && local != all) {
+      throw new InvalidConfigException(
+          "with remote.log.copy.disable=true all new records stay on local disks: set %s to -2, not %d"
+              .formatted(ofLocal.name(), local));
+    }
+    if (local >= 0 && config.get(lag) > local) {
+      throw new InvalidConfigException(
+          "%s is %d, but must not exceed the local retention of %d (%s)"
+              .formatted(lag.name(), config.get(lag), local, ofLocal.name()));
+    }
   }
 
   private static void checkLocal(Config config, ConfigKey<Long> ofAll, ConfigKey<Long> ofLocal) {

@@ -32,7 +32,7 @@ final class LogAppends {
       }
     }
     state.reserve().admit(DiskReserve.Use.PRODUCED);
-    long offset = state.endOffset();
+    long offset = nextOffset(state, leaderEpoch, nowMs);
     batch.setBaseOffset(offset);
     batch.setPartitionLeaderEpoch(leaderEpoch);
     return write(state, batch.buffer(), offset, isLogAppendTime ? nowMs : -1, nowMs);
@@ -63,7 +63,7 @@ final class LogAppends {
     state.leadership().check(leaderEpoch);
     state.reserve().admit(DiskReserve.Use.ESSENTIAL);
     ByteBuffer batches = batch.buffer();
-    long offset = state.endOffset();
+    long offset = nextOffset(state, leaderEpoch, nowMs);
     long nextOffset = offset;
     for (batch.wrap(batches); batch.next(); nextOffset = batch.nextOffset()) {
       if (batch.hasProducerId() && !batch.isControl()) {
@@ -101,14 +101,15 @@ final class LogAppends {
       LogState state, EndMarker marker, short transactionVersion, int leaderEpoch, long nowMs)
       throws IOException {
     state.leadership().check(leaderEpoch);
-    long offset = state.endOffset();
     if (ProducerRules.checkMarker(state.producers(), marker, transactionVersion)) {
       // The marker is not written, but the producer's verification still ends.
       state.producers().verifications().end(marker.producerId());
       state.requestFlushIfDue(); // the caller waits for the whole log
-      return new AppendResult(offset - 1, offset - 1, -1, state.startOffset(), true);
+      long last = state.endOffset() - 1;
+      return new AppendResult(last, last, -1, state.startOffset(), true);
     }
     state.reserve().admit(DiskReserve.Use.ESSENTIAL);
+    long offset = nextOffset(state, leaderEpoch, nowMs);
     ByteBuffer bytes = marker.toBatch(nowMs);
     BatchCursor batch = RecordBatches.over(bytes);
     batch.next();
@@ -117,6 +118,12 @@ final class LogAppends {
     AppendResult result = write(state, bytes, offset, -1, nowMs);
     state.requestFlushIfDue();
     return result;
+  }
+
+  /// Returns the offset for the next batch, after skipping reserved ones.
+  private static long nextOffset(LogState state, int leaderEpoch, long nowMs) throws IOException {
+    skipTo(state, state.reservedBelow(), leaderEpoch, nowMs);
+    return state.endOffset();
   }
 
   /// Appends an empty batch that covers all offsets below `nextOffset`. Compaction leaves such

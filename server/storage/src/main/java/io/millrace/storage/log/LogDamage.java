@@ -18,6 +18,7 @@ public final class LogDamage {
   private final Set<RecoveryCase> cases;
   private volatile DamageMark mark;
   private volatile boolean isUnresolved;
+  private volatile boolean isFoundInUse;
 
   LogDamage(LogView log, Disk disk, Path path, LogRecovery.Findings found) {
     this.log = log;
@@ -43,6 +44,13 @@ public final class LogDamage {
     return isUnresolved && cases.contains(RecoveryCase.BEGINNING_MISSING);
   }
 
+  /// Whether nothing but the first records is missing.
+  public boolean isOnlyAtBeginning() {
+    return isAtBeginning()
+        && !isFoundInUse
+        && cases.stream().filter(RecoveryCase::isDamage).count() == 1;
+  }
+
   /// The first missing offset; the log end offset if only the end is missing. A follower truncates
   /// its log there, to fetch the missing records again.
   public long lostFrom() {
@@ -54,6 +62,7 @@ public final class LogDamage {
     DamageMark marked = mark.with(new DamageMark(lostFrom, 0));
     marked.write(disk, path);
     mark = marked;
+    isFoundInUse = true;
     isUnresolved = true;
   }
 

@@ -67,6 +67,9 @@ public final class LogState implements LogView {
   /// Offsets below this one may have been assigned to records that are lost.
   private volatile long nextOffsetAfterLoss;
 
+  /// Another cluster may have assigned the offsets below this one.
+  private long reservedBelow;
+
   /// Returns the high watermark of the replica; null while there is no replica.
   private volatile @Nullable LongSupplier highWatermark;
 
@@ -375,8 +378,14 @@ public final class LogState implements LogView {
     return nextOffsetAfterLoss;
   }
 
-  void reserveBelow(long offset) {
-    nextOffsetAfterLoss = Math.max(nextOffsetAfterLoss, offset);
+  /// See [PartitionLog#reserveOffsets].
+  void reserveOffsets(long from, long to) {
+    nextOffsetAfterLoss = Math.max(nextOffsetAfterLoss, from);
+    reservedBelow = to;
+  }
+
+  long reservedBelow() {
+    return reservedBelow;
   }
 
   /// Notes that a leader assigns the offsets. So the offsets of records that were lost here no

@@ -260,10 +260,11 @@ public final class PartitionLog {
         });
   }
 
-  /// Makes the next leader skip the offsets below `offset`, which another cluster may have
-  /// assigned.
-  public void reserveBelow(long offset) {
-    guarded.change(state -> state.reserveBelow(offset));
+  /// Keeps a leader from assigning offsets that another cluster may have assigned. Its log ends at
+  /// `from` or later, and skips to `to` with its next append: an idle partition would otherwise
+  /// show every group a huge lag.
+  public void reserveOffsets(long from, long to) {
+    guarded.change(state -> state.reserveOffsets(from, to));
   }
 
   /// Rejects appends of `leaderEpoch` and earlier epochs from now on. Appends in progress have

@@ -41,7 +41,7 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
     }
     boolean isReady =
         archive.isTiered() ? tryResume(replica, archive, placement) : tryDownload(replica, archive);
-    log.reserveBelow(archive.restored().nextOffset());
+    log.reserveOffsets(archive.restored().end(), archive.restored().nextOffset());
     return isReady;
   }
 

@@ -91,12 +91,13 @@ public record Restore(
         create(topic, backup);
       }
       commit(List.of(ArchiveRecord.builder().build()));
+      RestorePlan created = new RestorePlan(missing, List.of());
       return RestoreClusterResponse.builder()
           .archiveId(backup.id())
           .restoredMs(backup.restoredMs())
-          .topics(plan.topics().size())
-          .partitions((int) plan.partitions().count())
-          .bytes(plan.bytes())
+          .topics(missing.size())
+          .partitions((int) created.partitions().count())
+          .bytes(created.bytes())
           .offsets(plan.offsets())
           .notes(backup.notes())
           .build();
@@ -168,13 +169,33 @@ public record Restore(
       Optional<Topic> present = image.topic(name);
       if (present.isEmpty()) {
         missing.add(each);
-      } else if (present.get().id().equals(each.topic().id()) || ownTopics.contains(name)) {
-        backup.notes().add("Topic '%s' is there already, and stays as it is".formatted(name));
-      } else {
+      } else if (present.get().id().equals(each.topic().id())) {
+        requireSameEnds(each, image);
+      } else if (!ownTopics.contains(name)) {
         throw refusal("this cluster has another topic '%s'. Delete that first".formatted(name));
       }
     }
+    if (missing.size() < plan.topics().size()) {
+      backup
+          .notes()
+          .add(
+              "Topics that are there already stay as they are: "
+                  + (plan.topics().size() - missing.size()));
+    }
     return missing;
+  }
+
+  /// Otherwise groups would get offsets of records that are not there.
+  private static void requireSameEnds(RestorePlan.RestoredTopic wanted, ClusterImage image)
+      throws Catalog.Refused {
+    for (int index = 0; index < wanted.partitions().size(); index++) {
+      long end = image.archive().of(wanted.topic().id(), index).restored().end();
+      if (end != wanted.partitions().get(index).restored().end()) {
+        throw refusal(
+            "topic '%s' was restored to another point already. Remove it with 'millrace topic delete --purge', or leave it out with --topic"
+                .formatted(wanted.topic().name()));
+      }
+    }
   }
 
   private static Catalog.Refused refusal(String message) {

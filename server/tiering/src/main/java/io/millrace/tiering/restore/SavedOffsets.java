@@ -6,11 +6,10 @@ import io.millrace.coordinator.group.record.LegacyOffsetCommitKey;
 import io.millrace.coordinator.group.record.LegacyOffsetCommitValue;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
 import io.millrace.coordinator.group.record.OffsetCommitValue;
+import io.millrace.coordinator.share.ShareStartReplay;
 import io.millrace.coordinator.share.ShareStateMachine;
 import io.millrace.coordinator.share.record.ShareSnapshotKey;
-import io.millrace.coordinator.share.record.ShareSnapshotValue;
 import io.millrace.coordinator.share.record.ShareUpdateKey;
-import io.millrace.coordinator.share.record.ShareUpdateValue;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.protocol.ApiMessage;
@@ -43,6 +42,7 @@ final class SavedOffsets {
   private final Backup backup;
   private final long restoredMs;
   private final Map<Key, Value> values = new LinkedHashMap<>();
+  private final Map<Key, ShareStartReplay> shareStates = new HashMap<>();
 
   private record Key(String group, boolean isShareGroup, String topic, int partition) {}
 
@@ -130,6 +130,7 @@ final class SavedOffsets {
       return;
     } else if (rawValue == null) {
       values.remove(key);
+      shareStates.remove(key);
       return;
     }
     short version = rawValue.getShort();
@@ -138,10 +139,9 @@ final class SavedOffsets {
       values.put(key, new Value(commit.offset(), commit.metadata(), commit.topicId()));
     } else if (value instanceof LegacyOffsetCommitValue commit) {
       values.put(key, new Value(commit.offset(), commit.metadata(), Uuid.ZERO));
-    } else if (value instanceof ShareSnapshotValue state) {
-      values.put(key, new Value(state.startOffset(), "", Uuid.ZERO));
-    } else if (value instanceof ShareUpdateValue state && state.startOffset() >= 0) {
-      values.put(key, new Value(state.startOffset(), "", Uuid.ZERO));
+    } else {
+      long start = shareStates.computeIfAbsent(key, _ -> new ShareStartReplay()).apply(value);
+      values.put(key, new Value(start, "", Uuid.ZERO));
     }
   }
 

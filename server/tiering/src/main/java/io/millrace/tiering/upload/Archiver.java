@@ -107,6 +107,7 @@ public final class Archiver {
       return site.clock().deadlineIn(FIRST_RETRY.dividedBy(5));
     }
     try {
+      reports.settle();
       if (new Round().run(next)) {
         failures = 0;
         return next;

@@ -20,9 +20,21 @@ final class Reports {
   /// Follows the clock, so that metadata that were put back do not lead to the same names again.
   private long nextNumber;
 
+  /// Whether the last commit may still take effect.
+  private boolean isInDoubt;
+
   Reports(Site site) {
     this.site = site;
     this.nextNumber = site.clock().wallMs() * 1_000;
+  }
+
+  /// Returns when the catalog shows all commits of this broker that will ever take effect. A plan
+  /// from an older catalog would take records that local retention has deleted for expired, and
+  /// replace the extents that have them.
+  void settle() throws IOException, InterruptedException {
+    if (isInDoubt) {
+      report(_ -> {});
+    }
   }
 
   /// The next object, without its size.
@@ -71,6 +83,8 @@ final class Reports {
     news.accept(writer);
     List<MetadataRecord> all = new ArrayList<>(changes);
     all.add(writer.build());
+    isInDoubt = true;
     site.catalog().commit(site.clock(), all, false);
+    isInDoubt = false;
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.segment.LogSlice;
@@ -206,8 +207,15 @@ final class Wave implements AutoCloseable {
       if (writer.bytes() >= maxBytes) {
         return writer.nextOffset();
       }
-      // Records below the local start have outlived their retention.
+      // Records below the local start have outlived their retention, unless the store has them.
       long offset = Math.max(writer.nextOffset(), log.logStartOffset());
+      RemoteLog remote = log.remote();
+      if (offset > writer.nextOffset()
+          && remote != null
+          && remote.endOffset() > writer.nextOffset()) {
+        throw new IOException(
+            "the records from offset %d on have left the disk".formatted(writer.nextOffset()));
+      }
       try (LogSlice slice =
           log.readLocal(offset, Math.clamp(maxBytes - writer.bytes(), 1, READ_BYTES), job.to())) {
         if (slice.sizeInBytes() == 0) {

@@ -91,6 +91,7 @@ final class ConfigRules {
           TieringRules.check(
               TopicConfigs.effective(brokers, before),
               TopicConfigs.effective(brokers, relevant),
+              image.archive(),
               image
                   .topic(resource.name())
                   .map(topic -> image.archive().of(topic.id()).values())
