@@ -61,7 +61,16 @@ enum PlantedBug {
   LOSES_THE_JOURNAL("io.millrace.storage.recovery.JournalReplay", "replay", Instead.NOTHING),
   REPAIRS_WITHOUT_OTHERS(
       "io.millrace.storage.repair.SegmentRepair", "copyMissing", Instead.ANSWERS_TRUE),
-  REPLAYS_WHAT_WAS_CUT("io.millrace.storage.flush.Flusher", "forget", Instead.NOTHING);
+  REPLAYS_WHAT_WAS_CUT("io.millrace.storage.flush.Flusher", "forget", Instead.NOTHING),
+
+  // Code that is left out, in a cluster with an object store.
+  COMMITS_UNFINISHED_UPLOADS("io.millrace.tiering.bucket.Parts", "await", Instead.NOTHING),
+  TRUSTS_DOWNLOADS("io.millrace.tiering.extent.ExtentReader", "verify", Instead.NOTHING),
+  KEEPS_SWEPT_MANIFESTS("io.millrace.tiering.backup.ManifestListing", "keepOnly", Instead.NOTHING),
+  RESTORES_OPEN_TRANSACTIONS(
+      "io.millrace.tiering.restore.PartitionCut", "addUndone", Instead.NOTHING),
+  REUSES_RESTORED_OFFSETS(
+      "io.millrace.storage.log.PartitionLog", "reserveOffsets", Instead.NOTHING);
 
   private final @Nullable Omission omission;
 
@@ -71,6 +80,11 @@ enum PlantedBug {
 
   PlantedBug(String className, String method, Instead instead) {
     this.omission = new Omission(className, method, instead);
+  }
+
+  /// Whether the bug shows only in a cluster with an object store.
+  boolean needsStore() {
+    return compareTo(COMMITS_UNFINISHED_UPLOADS) >= 0;
   }
 
   /// The code that is left out, if that is the bug.

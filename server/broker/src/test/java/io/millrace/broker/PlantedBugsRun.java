@@ -27,7 +27,11 @@ final class PlantedBugsRun {
   static String search(PlantedBug bug, int seeds) {
     for (long seed = 0; seed < seeds; seed++) {
       try {
-        SimulatedClusterRun.run(seed, new PlantedBugs(bug, seed));
+        if (bug.needsStore()) {
+          SimulatedTieringRun.run(seed);
+        } else {
+          SimulatedClusterRun.run(seed, new PlantedBugs(bug, seed));
+        }
       } catch (AssertionError e) {
         return "%-34s %4d  %s".formatted(bug, seed, how(e));
       }

@@ -58,7 +58,7 @@ class PlantedBugsTest {
   @Test
   @Timeout(3600)
   void bugsAreFound() throws Exception {
-    find(bug -> !RARE.contains(bug) && !SIMILAR.contains(bug));
+    find(bug -> !RARE.contains(bug) && !SIMILAR.contains(bug) && !bug.needsStore());
   }
 
   @Test
@@ -66,6 +66,13 @@ class PlantedBugsTest {
   @Timeout(3600)
   void allOthersAreFound() throws Exception {
     find(bug -> RARE.contains(bug) || SIMILAR.contains(bug));
+  }
+
+  @Test
+  @Tag("nightly")
+  @Timeout(3600)
+  void bugsOfTheStoreAreFound() throws Exception {
+    find(PlantedBug::needsStore);
   }
 
   /// The planting mechanism changes nothing by itself. The code that this bug omits is present in

@@ -11,14 +11,10 @@ final class SimulatedTieringRun {
   }
 
   static SimulatedSeeds.Result run(long seed) {
-    return run(seed, SimulatedCluster.Seams.NONE);
-  }
-
-  static SimulatedSeeds.Result run(long seed, SimulatedCluster.Seams seams) {
     return SimulatedClusterRun.run(
         SimulatedTieringTest.class,
         seed,
-        seams,
+        SimulatedCluster.Seams.NONE,
         seed % 5 % 2 == 1
             ? SimulatedClusterRun.Variant.DISASTER
             : SimulatedClusterRun.Variant.TIERED);

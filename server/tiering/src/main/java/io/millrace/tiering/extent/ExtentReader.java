@@ -68,6 +68,11 @@ public record ExtentReader(Buckets buckets) {
 
   private ByteBuffer verified(ByteBuffer bytes, int crc, Extent extent, long position)
       throws IOException {
+    verify(bytes, crc, extent, position);
+    return bytes;
+  }
+
+  private void verify(ByteBuffer bytes, int crc, Extent extent, long position) throws IOException {
     if (ExtentIndex.checksum(bytes) != crc) {
       StoredObject object = extent.stored();
       throw new Damage(
@@ -77,6 +82,5 @@ public record ExtentReader(Buckets buckets) {
                   buckets.of(object.archive()).address()),
           null);
     }
-    return bytes;
   }
 }
