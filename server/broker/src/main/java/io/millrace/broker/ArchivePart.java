@@ -164,6 +164,8 @@ final class ArchivePart implements Part {
     tasks.add(site.host().tasks().startDedicated("manifests", () -> repeat(custodian::save)));
     tasks.add(site.host().tasks().startDedicated("sweeper", () -> repeat(custodian::sweep)));
     tasks.add(
+        site.host().tasks().startDedicated("store check", () -> repeat(archiver.losses()::check)));
+    tasks.add(
         site.host()
             .tasks()
             .startDedicated(

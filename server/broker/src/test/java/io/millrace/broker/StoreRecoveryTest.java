@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.TopicPartition;
+import io.millrace.tiering.bucket.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -133,5 +134,56 @@ final class StoreRecoveryTest {
                                       value)))
                       .hasMessageContainingAll(name, "local.retention.ms"));
     }
+  }
+
+  @Test
+  void anEmptiedBucketIsReportedAndFilledAgainFromTheDisks() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      site.create("plain", 1, 3, Map.of());
+      site.create("compacted", 1, 3, Map.of("cleanup.policy", "compact"));
+      site.create("cold", 1, 3, StoreCluster.TIERED);
+      List.of("plain", "compacted", "cold").forEach(topic -> site.write(topic, 0, 30));
+      site.awaitCold("cold");
+      site.awaitBackup();
+
+      site.store.keys().forEach(site.store::remove);
+      awaitProblem(site, "If they are lost for good, create that object");
+      site.store.write(Keys.marker(site.cluster.image().archive().state().id()), new byte[1]);
+      awaitProblem(site, "of cold-0: data/");
+      site.run(client -> client.admin().topics().trim(Map.of(new TopicPartition("cold", 0), 30L)));
+      site.await(() -> site.status().problems().isEmpty());
+      site.awaitBackup();
+      site.replace(1);
+      var _ = site.restore(-1);
+
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 30));
+      assertThat(site.read("compacted")).isEqualTo(StoreCluster.values(0, 30));
+    }
+  }
+
+  @Test
+  void aLostObjectIsFoundWithoutAReaderAndWrittenAgain() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      StoreContents contents = new StoreContents(site.host, site.store);
+      site.create("plain", 1, 1, Map.of());
+      site.write("plain", 0, 5);
+      site.awaitBackup();
+
+      site.dataKeys().forEach(site.store::remove);
+
+      site.await(
+          () ->
+              contents
+                  .dataKeys()
+                  .containsAll(StoreContents.keysOf(site.cluster.image().archive())));
+      assertThat(site.archive("plain").end()).isEqualTo(5);
+    }
+  }
+
+  private static void awaitProblem(StoreCluster site, String text) {
+    site.await(
+        () ->
+            site.cluster.image().archive().writers().values().stream()
+                .anyMatch(each -> each.problem().contains(text)));
   }
 }

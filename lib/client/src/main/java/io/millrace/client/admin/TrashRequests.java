@@ -68,7 +68,7 @@ record TrashRequests(Cluster cluster) {
       throw ClientException.Refused.because(
           what,
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-          "no deleted topic has this name. It may have expired, or been purged");
+          "no deleted topic has this name. It may have expired, been purged, or been deleted while a node ran an earlier version");
     }
     if (found.size() > 1) {
       throw ClientException.Refused.because(

@@ -30,6 +30,10 @@ public record ArchiveMetrics(Site site, Archiver archiver, Traffic traffic)
     page.sample(archive.partitions().mapToLong(PartitionArchive::bytes).sum());
     page.gauge(PREFIX + "extents", "Extents in the catalog. The limit is remote.log.max.extents.");
     page.sample(archive.extents());
+    page.gauge(
+        PREFIX + "lost_extents",
+        "Extents of this broker's partitions that are missing or damaged in the store.");
+    page.sample(archiver.losses().count());
     page.gauge(PREFIX + "cache_bytes", "Heap of downloaded records and indexes.");
     page.sample(site.downloads().cachedBytes());
     page.counter(PREFIX + "requests_total", "Requests to the store.");

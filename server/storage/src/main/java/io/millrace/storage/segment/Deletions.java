@@ -6,6 +6,7 @@ import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.storage.file.LogNames;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -42,7 +43,7 @@ public final class Deletions {
 
   /// Deletes segments that are no longer part of their log. Their files are renamed at once, so
   /// that a restart does not mistake them for segments of the log. If the directory has no space
-  /// for the new names, they are deleted at once.
+  /// for the new names, or a file is missing, they are deleted at once.
   public void addSegments(List<Segment> segments, long delayMs) throws IOException {
     addSegments(segments, LogNames.DELETED, delayMs);
   }
@@ -59,7 +60,7 @@ public final class Deletions {
       try {
         segment.rename(suffix);
         renamed.add(segment);
-      } catch (DiskFullException e) {
+      } catch (DiskFullException | NoSuchFileException e) {
         segment.deleteFiles();
       }
     }

@@ -5,25 +5,77 @@ import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.tiering.bucket.Buckets;
 import io.millrace.tiering.bucket.Damage;
 import io.millrace.tiering.bucket.Keys;
+import io.millrace.tiering.bucket.StoreFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Downloads parts of extents, and verifies them. Its methods wait for the store.
-public record ExtentReader(Buckets buckets) {
+public final class ExtentReader {
   /// The number of blocks that one request is best used for.
   public static final int BLOCKS_PER_REQUEST = 4;
+
+  private static final int MAX_FAULTS = 1_000;
+
+  private final Buckets buckets;
+
+  /// The extents whose downloads were damaged or missing. Positions are relative to the extent.
+  private final Map<Extent, Fault> faults = new ConcurrentHashMap<>();
+
+  private record Fault(long position, String message) {}
 
   /// Receives the batches of a block.
   public interface Visitor {
     void visit(ByteBuffer batches) throws IOException, InterruptedException;
   }
 
+  public ExtentReader(Buckets buckets) {
+    this.buckets = buckets;
+  }
+
+  public Buckets buckets() {
+    return buckets;
+  }
+
+  /// Why an extent could not be read, until the same part of it has been read.
+  public Optional<String> faultOf(Extent extent) {
+    return Optional.ofNullable(faults.get(extent)).map(Fault::message);
+  }
+
+  public boolean hasFaults() {
+    return !faults.isEmpty();
+  }
+
+  /// Runs the download of a range of an extent, and notes whether the store has it intact.
+  private <T> T checked(Extent extent, long from, long to, Damage.Download<T> download)
+      throws IOException, InterruptedException {
+    try {
+      T result = Damage.retried(download);
+      faults.computeIfPresent(
+          extent, (_, fault) -> fault.position >= from && fault.position < to ? null : fault);
+      return result;
+    } catch (StoreFailure e) {
+      throw e;
+    } catch (IOException e) {
+      if (faults.size() >= MAX_FAULTS) {
+        faults.clear();
+      }
+      faults.put(extent, new Fault(from, String.valueOf(e.getMessage())));
+      throw e;
+    }
+  }
+
   public ExtentIndex index(Extent extent) throws IOException, InterruptedException {
     long position = extent.position() + extent.bytes();
     return ExtentIndex.decode(
-        Damage.retried(
+        checked(
+            extent,
+            extent.bytes(),
+            Long.MAX_VALUE,
             () ->
                 verified(
                     buckets.read(extent.stored(), position, extent.indexBytes()),
@@ -35,7 +87,11 @@ public record ExtentReader(Buckets buckets) {
   /// Downloads consecutive blocks. They share one buffer.
   public List<ByteBuffer> blocks(Extent extent, List<ExtentIndex.Block> blocks)
       throws IOException, InterruptedException {
-    return Damage.retried(() -> download(extent, blocks));
+    return checked(
+        extent,
+        blocks.getFirst().position(),
+        blocks.getLast().position() + 1L,
+        () -> download(extent, blocks));
   }
 
   private List<ByteBuffer> download(Extent extent, List<ExtentIndex.Block> blocks)

@@ -266,7 +266,7 @@ public record Restore(
       backup
           .notes()
           .add(
-              "Topic '%s' has %d replicas instead of %d: this cluster has no more brokers"
+              "Topic '%s' has replication factor %d instead of %d: this cluster has no more brokers"
                   .formatted(topic.name(), factor, topic.replicationFactor()));
     }
     List<MetadataRecord> extents = new ArrayList<>(List.of(Archive.recordToDrop(topic.id())));

@@ -45,6 +45,7 @@ public final class Archiver {
   private final Reports reports;
   private final StoreCheck check;
   private final Upkeep upkeep;
+  private final Losses losses;
   private final Pace pace;
   private volatile String problem = "";
   private int failures;
@@ -61,7 +62,8 @@ public final class Archiver {
     this.decisions = decisions;
     this.reports = new Reports(site);
     this.check = new StoreCheck(site);
-    this.upkeep = new Upkeep(site);
+    this.losses = new Losses(site);
+    this.upkeep = new Upkeep(site, losses);
     this.pace =
         new Pace(
             site.clock(),
@@ -70,6 +72,10 @@ public final class Archiver {
                     .broker()
                     .get()
                     .get(BrokerKeys.REMOTE_LOG_MANAGER_COPY_MAX_BYTES_PER_SECOND));
+  }
+
+  public Losses losses() {
+    return losses;
   }
 
   /// Why the last round has failed; empty if it has not.
@@ -165,7 +171,9 @@ public final class Archiver {
       OptionalLong settledMs =
           site.settings().hasBackup() ? decisions.settledMs() : OptionalLong.of(-1);
       keepBooks();
-      check.ensure();
+      if (check.ensure()) {
+        losses.checkSoon();
+      }
       Deadline end = site.clock().deadlineIn(LONGEST_ROUND);
       while (!site.clock().isPast(end)
           && pass((claim, archive) -> claim.nextAppend(claim.in(archive)), Deadline.NEVER)) {
@@ -173,9 +181,12 @@ public final class Archiver {
       }
       boolean isComplete = cover() && isWhole && settledMs.isPresent();
       long pending = isComplete ? 0 : pendingBytes();
+      String lost = losses.describe(claims);
       reports.report(
           writer -> {
-            writer.problem(partitionProblem).pendingBytes(pending);
+            writer
+                .problem(partitionProblem.isEmpty() ? lost : partitionProblem)
+                .pendingBytes(pending);
             if (isComplete) {
               writer
                   .completeMs(startMs)

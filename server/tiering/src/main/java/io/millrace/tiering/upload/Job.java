@@ -15,6 +15,9 @@ record Job(LedPartition led, Source source, long from, long to, long bytes) {
     COPY,
     /// The log, from which compaction has removed records since they were uploaded.
     COMPACTED,
+    /// The log, in place of extents that the store has lost.
+    REPAIR,
+
     /// The extents that are replaced.
     STORE
   }

@@ -29,6 +29,7 @@ final class StoreCheck {
 
   private boolean isProbed;
   private boolean isPassed;
+  private boolean wasMissing;
 
   StoreCheck(Site site) {
     this.site = site;
@@ -37,25 +38,25 @@ final class StoreCheck {
         new Uuid(site.host().entropy().nextLong() >>> 1 | 1, site.host().entropy().nextLong());
   }
 
-  /// Has the check repeated, after a failure of the store.
+  /// Lets the marker of an empty archive be written again, after a failure of the store.
   void reset() {
     isPassed = false;
   }
 
-  void ensure() throws IOException, InterruptedException {
-    if (isPassed) {
-      return;
-    }
+  /// Runs in every round, since a bucket can be emptied and a directory unmounted at any time.
+  /// Returns whether the marker is back after it was missing.
+  boolean ensure() throws IOException, InterruptedException {
     Bucket bucket = site.buckets().own();
     if (!isProbed) {
       bucket.probe("probes/" + proposedId);
     }
-    Uuid id = ensureBegun(bucket);
+    Uuid id = isPassed ? site.archive().state().id() : ensureBegun(bucket);
     try {
       bucket.get(Keys.marker(id), 0, 1);
     } catch (NoSuchFileException e) {
+      wasMissing = true;
       throw new IOException(
-          "%s lacks %s, so it is not the store of this cluster. Give all nodes the same remote.storage.url, and copy the objects along when it changes"
+          "%s lacks %s, so it is not the store of this cluster. Give all nodes the same remote.storage.url, and copy the objects along when it changes. If they are lost for good, create that object with any text"
               .formatted(bucket.address(), Keys.marker(id)),
           e);
     }
@@ -64,6 +65,9 @@ final class StoreCheck {
     }
     isProbed = true;
     isPassed = true;
+    boolean isBack = wasMissing;
+    wasMissing = false;
+    return isBack;
   }
 
   /// One broker creates the marker, and only while the store has nothing that could be missed.

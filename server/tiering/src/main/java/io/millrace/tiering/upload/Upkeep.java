@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// - Small extents are merged, so the catalog grows with the bytes and not with the rounds.
 /// - A compacted log replaces its extents, so old values leave the backup too.
+/// - Extents that the store has lost are written again.
 /// - Extents leave shared objects that also hold deleted records.
 /// - Extents that a restore has borrowed are copied, so that its source can be deleted.
 ///
@@ -46,6 +47,7 @@ final class Upkeep {
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(10);
 
   private final Site site;
+  private final Losses losses;
   private final Map<LedPartition, Memory> memories = new WeakHashMap<>();
   private Set<StoredObject> toEmpty = Set.of();
   private Deadline nextSurvey;
@@ -62,8 +64,9 @@ final class Upkeep {
     @Nullable Deadline pausedUntil;
   }
 
-  Upkeep(Site site) {
+  Upkeep(Site site, Losses losses) {
     this.site = site;
+    this.losses = losses;
     this.nextSurvey = site.clock().deadlineIn(Duration.ZERO);
     this.deletedPausedUntil = nextSurvey;
   }
@@ -88,7 +91,9 @@ final class Upkeep {
     PartitionArchive archive = claim.in(catalog);
     return isIdle(claim, archive)
         ? Optional.empty()
-        : replacement(claim, archive, catalog).or(() -> merge(claim, archive));
+        : replacement(claim, archive, catalog)
+            .or(() -> repair(claim, archive))
+            .or(() -> merge(claim, archive));
   }
 
   /// The next rewrite that frees an object. These go into objects of their own: quiet partitions
@@ -96,7 +101,7 @@ final class Upkeep {
   Optional<Job> nextMove(Claim claim, Archive catalog) {
     PartitionArchive archive = claim.in(catalog);
     List<Extent> extents = isIdle(claim, archive) ? List.of() : archive.extents();
-    Predicate<Extent> moves = each -> mustMove(each, catalog);
+    Predicate<Extent> moves = each -> mustMove(each, catalog) && losses.of(each).isEmpty();
     for (int first = 0; first < extents.size(); first++) {
       if (moves.test(extents.get(first))) {
         return Optional.of(rewrite(claim, archive, longestRun(claim, archive, first, moves)));
@@ -147,6 +152,23 @@ final class Upkeep {
             && !site.clock().isPast(memory.pausedUntil));
   }
 
+  /// Writes the first lost extent again whose records are on disk. A compacted log is replaced as a
+  /// whole instead.
+  private Optional<Job> repair(Claim claim, PartitionArchive archive) {
+    PartitionLog log = claim.led().log();
+    if (log.config().retention().isCompacting() || !losses.areKnown()) {
+      return Optional.empty();
+    }
+    for (Extent each : archive.extents()) {
+      long from = Math.max(archive.start(), each.baseOffset());
+      if (from >= log.logStartOffset() && losses.of(each).isPresent()) {
+        return Optional.of(
+            new Job(claim.led(), Job.Source.REPAIR, from, each.endOffset(), each.bytes()));
+      }
+    }
+    return Optional.empty();
+  }
+
   private Optional<Job> merge(Claim claim, PartitionArchive archive) {
     List<Extent> extents = archive.extents();
     long smallBytes = TopicPolicy.extentBytes(claim.led().log().config(), archive) / MIN_MERGED;
@@ -161,7 +183,10 @@ final class Upkeep {
       first = isDue ? i : first;
       later += extents.get(i).bytes();
     }
-    List<Extent> run = first < 0 ? List.of() : longestRun(claim, archive, first, _ -> true);
+    List<Extent> run =
+        first < 0 || losses.of(extents.get(first)).isPresent()
+            ? List.of()
+            : longestRun(claim, archive, first, each -> losses.of(each).isEmpty());
     return run.size() < 2 ? Optional.empty() : Optional.of(rewrite(claim, archive, run));
   }
 
@@ -244,7 +269,9 @@ final class Upkeep {
         archive.extents().stream().mapToLong(each -> each.stored().createdMs()).min().orElseThrow();
     return gain > Math.max(MIN_COMPACTED_GAIN, localBytes / 2)
         || (gain > 0 && site.clock().wallMs() - oldestMs > DAY_MS)
-        || catalog.isBorrowed(archive.extents().getFirst().stored());
+        || catalog.isBorrowed(archive.extents().getFirst().stored())
+        || (losses.areKnown()
+            && archive.extents().stream().anyMatch(each -> losses.of(each).isPresent()));
   }
 
   /// Notes a job that is committed.

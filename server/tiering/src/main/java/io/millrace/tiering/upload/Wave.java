@@ -153,7 +153,7 @@ final class Wave implements AutoCloseable {
     } catch (RemoteReadPending | StoreFailure e) {
       throw new StoreFailure(e.getMessage(), e);
     } catch (IOException e) {
-      if (job.source() != Job.Source.APPEND) {
+      if (job.source() != Job.Source.APPEND && job.source() != Job.Source.REPAIR) {
         throw e;
       }
       // One lost object must not end the uploads of its partition for good.
