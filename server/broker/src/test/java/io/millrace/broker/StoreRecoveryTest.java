@@ -186,4 +186,38 @@ final class StoreRecoveryTest {
             site.cluster.image().archive().writers().values().stream()
                 .anyMatch(each -> each.problem().contains(text)));
   }
+
+  @Test
+  void recordsThatCompactionHasRemovedStayAwayWhenTheTopicIsTiered() {
+    try (StoreCluster site = new StoreCluster(1, "log.cleaner.backoff.ms", "500")) {
+      site.create(
+          "values",
+          1,
+          1,
+          Map.of(
+              "internal.segment.bytes",
+              "4000",
+              "cleanup.policy",
+              "compact",
+              "min.compaction.lag.ms",
+              "5000"));
+      site.write("values", 0, 40);
+      site.awaitBackup();
+      site.await(() -> site.log(site.leader("values"), "values").reshaping().compactedTo() > 0);
+      site.pass(Duration.ofSeconds(5));
+      var compacted = site.read("values");
+
+      site.set(
+          "values",
+          "cleanup.policy",
+          "delete",
+          "remote.storage.enable",
+          "true",
+          "local.retention.bytes",
+          "0");
+      site.awaitCold("values");
+
+      assertThat(site.read("values")).isEqualTo(compacted).hasSizeLessThan(40);
+    }
+  }
 }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -269,7 +270,10 @@ final class LogLoader {
   }
 
   private static void report(TopicPartition partition, LogRecovery.Opened opened) {
-    String text = RecoveryCase.textOf(opened.findings().cases());
+    // Files that wait for their removal are usual, most of all in tiered logs.
+    Set<RecoveryCase> cases = new TreeSet<>(opened.findings().cases());
+    cases.remove(RecoveryCase.LEFTOVERS_REMOVED);
+    String text = RecoveryCase.textOf(cases);
     if (!text.isEmpty()) {
       List<String> setAside = opened.findings().setAside();
       LOG.warn(

@@ -245,7 +245,11 @@ public final class Archiver {
       List<MetadataRecord> changes = new ArrayList<>();
       for (Claim claim : claims) {
         claim
-            .bookkeeping(claim.in(archive), site.settings().hasBackup(), startMs)
+            .bookkeeping(
+                claim.in(archive),
+                site.settings().hasBackup(),
+                !upkeep.delaysTiering(claim, claim.in(archive)),
+                startMs)
             .ifPresent(changes::add);
       }
       reports.commitAll(changes);

@@ -47,10 +47,14 @@ record Claim(LedPartition led, TopicPolicy policy, long target, boolean isCurren
 
   /// The change that needs no store: retention, a switch of tiering, or the loss of records in an
   /// unclean election. Empty if there is none.
-  Optional<MetadataRecord> bookkeeping(PartitionArchive archive, boolean hasBackup, long nowMs) {
+  ///
+  /// @param mayTier whether the extents can stand for the local log
+  Optional<MetadataRecord> bookkeeping(
+      PartitionArchive archive, boolean hasBackup, boolean mayTier, long nowMs) {
     PartitionLog log = led.log();
     boolean isTiered =
-        policy.isTiered() || (archive.isTiered() && archive.start() < archive.restored().end());
+        (policy.isTiered() && mayTier)
+            || (archive.isTiered() && archive.start() < archive.restored().end());
     PartitionArchiveRecord.Builder change =
         changeOf(led).mode(isTiered ? PartitionArchive.TIERED : PartitionArchive.BACKUP);
     if (isTiered && archive.isTiered()) {

@@ -58,6 +58,12 @@ final class Upkeep {
     /// Where the replacement of a compacted log goes on; -1 if none is under way.
     long replacedTo = -1;
 
+    /// How far the log was compacted when the last replacement began, and when the last one that
+    /// has ended began.
+    long replacing = -1;
+
+    long replaced = -1;
+
     /// The offset below which the log is known to differ from the store.
     long differsBelow;
 
@@ -156,7 +162,7 @@ final class Upkeep {
   /// whole instead.
   private Optional<Job> repair(Claim claim, PartitionArchive archive) {
     PartitionLog log = claim.led().log();
-    if (log.config().retention().isCompacting() || !losses.areKnown()) {
+    if (!losses.areKnown() || followsCompaction(log, archive)) {
       return Optional.empty();
     }
     for (Extent each : archive.extents()) {
@@ -233,15 +239,16 @@ final class Upkeep {
   private Optional<Job> replacement(Claim claim, PartitionArchive archive, Archive catalog) {
     PartitionLog log = claim.led().log();
     // Newer values have to be in the store before older ones leave it.
-    if (!log.config().retention().isCompacting()
-        || archive.isTiered()
-        || archive.end() < log.reshaping().compactedTo()) {
+    if (!followsCompaction(log, archive) || archive.end() < log.reshaping().compactedTo()) {
       return Optional.empty();
     }
     Memory memory = memories.computeIfAbsent(claim.led(), _ -> new Memory());
     long localBytes = claim.bytesBetween(0, archive.end());
     if (memory.replacedTo < 0 || memory.replacedTo >= archive.end()) {
-      memory.replacedTo = isOutdated(archive, log.sizeInBytes(), catalog) ? archive.start() : -1;
+      boolean isDue =
+          delaysTiering(claim, archive) || isOutdated(archive, log.sizeInBytes(), catalog);
+      memory.replacedTo = isDue ? archive.start() : -1;
+      memory.replacing = log.reshaping().compactedTo();
     }
     if (memory.replacedTo < 0) {
       return Optional.empty();
@@ -263,6 +270,24 @@ final class Upkeep {
         new Job(claim.led(), Job.Source.COMPACTED, from, to, claim.bytesBetween(from, to)));
   }
 
+  /// Whether the extents may have records that compaction has removed from the log.
+  private static boolean followsCompaction(PartitionLog log, PartitionArchive archive) {
+    return !archive.isTiered()
+        && (log.config().retention().isCompacting()
+            || log.reshaping().compactedTo() > archive.start());
+  }
+
+  /// Whether a partition that was compacted has to be uploaded again before it is tiered. Otherwise
+  /// clients would read removed records from the store.
+  boolean delaysTiering(Claim claim, PartitionArchive archive) {
+    PartitionLog log = claim.led().log();
+    Memory memory = memories.get(claim.led());
+    return claim.policy().isTiered()
+        && !archive.extents().isEmpty()
+        && followsCompaction(log, archive)
+        && (memory == null || memory.replaced != log.reshaping().compactedTo());
+  }
+
   private boolean isOutdated(PartitionArchive archive, long localBytes, Archive catalog) {
     long gain = archive.bytes() - localBytes;
     long oldestMs =
@@ -279,7 +304,9 @@ final class Upkeep {
     if (job.source() == Job.Source.COMPACTED) {
       boolean isLast =
           job.to() >= site.archive().of(job.led().topicId(), job.led().name().partition()).end();
-      memories.computeIfAbsent(job.led(), _ -> new Memory()).replacedTo = isLast ? -1 : job.to();
+      Memory memory = memories.computeIfAbsent(job.led(), _ -> new Memory());
+      memory.replacedTo = isLast ? -1 : job.to();
+      memory.replaced = isLast ? memory.replacing : memory.replaced;
     }
   }
 
