@@ -3,6 +3,7 @@ package io.millrace.chaos;
 import io.millrace.bench.peer.Repository;
 import io.millrace.chaos.cluster.ChaosSettings;
 import io.millrace.chaos.cluster.Scenario;
+import io.millrace.chaos.cluster.Storage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +70,14 @@ public final class ChaosCommand implements Callable<Integer> {
   private boolean isOwnOnly;
 
   @Option(
+      names = "--tiering",
+      description = {
+        "Gives the nodes an object store in the run's directory, and tiers all topics. The run fails",
+        "if no record was read from the store."
+      })
+  private boolean isTiered;
+
+  @Option(
       names = "--power-losses",
       paramLabel = "N",
       description = {
@@ -91,11 +100,24 @@ public final class ChaosCommand implements Callable<Integer> {
   private ChaosCommand() {}
 
   public static void main(String[] args) {
+    // picocli does not catch errors. The clients would outlive the network of the run, and send
+    // their requests to whatever has its addresses outside.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (_, error) -> {
+              error.printStackTrace();
+              System.exit(WRONG);
+            });
     System.exit(new CommandLine(new ChaosCommand()).execute(args));
   }
 
   @Override
   public Integer call() throws Exception {
+    if (isTiered && powerLosses > 0) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "--tiering: --power-losses reads no records; use --scenario power-loss instead");
+    }
     Repository repository = Repository.find();
     long chosen = seed == null ? System.currentTimeMillis() : seed;
     Path folder =
@@ -110,7 +132,7 @@ public final class ChaosCommand implements Callable<Integer> {
               Duration.ofMillis((long) (minutes * 60_000)),
               chosen,
               wanted,
-              durability,
+              new Storage(durability, isTiered),
               rate,
               repository,
               folder.toAbsolutePath());

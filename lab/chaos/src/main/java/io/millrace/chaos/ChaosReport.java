@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// The results of a run as text.
 ///
 /// @param skipped requested scenarios that are not possible here, with the reasons
-/// @param queues what each share group has done
+/// @param summaries what each share group has done, and how many reads were cold
 /// @param anomalies all violations that were found
 record ChaosReport(
     ChaosSettings settings,
@@ -25,7 +25,7 @@ record ChaosReport(
     List<String> skipped,
     List<Episode> episodes,
     Session session,
-    List<String> queues,
+    List<String> summaries,
     double seconds,
     List<String> anomalies) {
   /// A gap is attributed to a fault if it begins at most this long after the fault was healed.
@@ -43,7 +43,7 @@ record ChaosReport(
         "chaos: %d brokers, seed %d, %s, %d records/s requested, %.0f s, %s",
         settings.brokers(),
         settings.seed(),
-        settings.durability(),
+        settings.storage().durability(),
         settings.rate(),
         seconds,
         network);
@@ -54,7 +54,7 @@ record ChaosReport(
         recording.failed(),
         recording.indeterminate(),
         recording.readCount());
-    queues.forEach(summary -> line(text, "%s", summary));
+    summaries.forEach(summary -> line(text, "%s", summary));
     skipped.forEach(reason -> line(text, "skipped: %s", reason));
     text.append("\nUnavailability: the longest time without an acknowledgement, per partition and");
     text.append(" fault, in ms.\n");

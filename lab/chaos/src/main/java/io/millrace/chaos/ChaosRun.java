@@ -6,6 +6,7 @@ import io.millrace.chaos.cluster.Scenario;
 import io.millrace.chaos.workload.Availability;
 import io.millrace.chaos.workload.Clients;
 import io.millrace.chaos.workload.ClusterView;
+import io.millrace.chaos.workload.ColdReads;
 import io.millrace.chaos.workload.FinalRead;
 import io.millrace.chaos.workload.Keys;
 import io.millrace.chaos.workload.Queues;
@@ -24,6 +25,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -87,7 +89,7 @@ final class ChaosRun {
               reason -> skipped.add(scenario.title() + " " + reason), () -> possible.add(scenario));
     }
     Nemesis nemesis;
-    List<String> queueSummaries;
+    List<String> summaries = new ArrayList<>();
     try (ClusterView view = new ClusterView(clients, settings.brokers())) {
       view.awaitBrokers(CAUGHT_UP);
       view.createTopics(keys, settings);
@@ -103,12 +105,22 @@ final class ChaosRun {
       if (!isOwnOnly) {
         queues.start(settings, random.split());
       }
+      Optional<ColdReads> coldReads =
+          settings.storage().isTiered()
+              ? Optional.of(new ColdReads(session, view))
+              : Optional.empty();
+      coldReads.ifPresent(reads -> reads.start(workload, random.split()));
       nemesis.run(settings.duration());
       workload.stop();
       out.accept("final phase");
       cluster.healAll();
-      finish(cluster, view, session, anomalies);
-      queueSummaries = isOwnOnly ? List.of() : queues.finish();
+      awaitRecovery(cluster, view, anomalies);
+      coldReads.ifPresent(ColdReads::awaitColdPartitions);
+      readAll(cluster, session, anomalies);
+      if (!isOwnOnly) {
+        summaries.addAll(queues.finish());
+      }
+      coldReads.map(ColdReads::finish).ifPresent(summaries::add);
     }
     out.accept("checking");
     anomalies.addAll(session.recording().anomalies());
@@ -122,7 +134,7 @@ final class ChaosRun {
         skipped,
         nemesis.episodes(),
         session,
-        queueSummaries,
+        summaries,
         (System.nanoTime() - startNs) / 1e9,
         anomalies);
   }
@@ -132,7 +144,7 @@ final class ChaosRun {
         run, clients, keys, new Recording(), new Availability(keys.count()), new AtomicBoolean());
   }
 
-  private void finish(Cluster cluster, ClusterView view, Session session, List<String> anomalies)
+  private static void awaitRecovery(Cluster cluster, ClusterView view, List<String> anomalies)
       throws Exception {
     try {
       cluster.awaitReady(READY);
@@ -146,6 +158,9 @@ final class ChaosRun {
       behind = view.underReplicated();
     }
     behind.forEach(text -> anomalies.add("under-replicated after heal: " + text));
+  }
+
+  private void readAll(Cluster cluster, Session session, List<String> anomalies) throws Exception {
     // The groups have to catch up.
     Session last = session.withOwnEnd();
     Workload members = new Workload(last, isOwnOnly);
@@ -163,6 +178,9 @@ final class ChaosRun {
   }
 
   private void deleteData() throws IOException {
+    if (Files.exists(settings.store())) {
+      deleteTree(settings.store());
+    }
     for (int id = 1; id <= settings.brokers(); id++) {
       Files.deleteIfExists(settings.directory().resolve("node-" + id + ".img"));
       Path data = settings.directory().resolve("node-" + id);

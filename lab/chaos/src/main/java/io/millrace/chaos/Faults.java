@@ -171,7 +171,8 @@ final class Faults {
 
   /// Cuts the power of one node, or sometimes of all at once.
   private Fault powerLoss() throws IOException, InterruptedException {
-    boolean all = stage.random().nextInt(4) == 0 && cluster.settings().durability().equals("fsync");
+    boolean all =
+        stage.random().nextInt(4) == 0 && cluster.settings().storage().durability().equals("fsync");
     List<Integer> ids = all ? stage.takeAll() : stage.take(1);
     for (int id : ids) {
       cluster.node(id).pause();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bench.peer.Repository;
 import io.millrace.chaos.cluster.ChaosSettings;
 import io.millrace.chaos.cluster.Scenario;
+import io.millrace.chaos.cluster.Storage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,36 +19,45 @@ class ChaosRunTest {
   @Test
   @Timeout(600)
   void threeNodesSurviveKillsAndPauses() throws Exception {
-    check(false);
+    check(false, false);
   }
 
   @Test
   @Tag("nightly")
   @Timeout(600)
   void theyDoSoWithOnlyMillracesOwnClient() throws Exception {
-    check(true);
+    check(true, false);
   }
 
-  private static void check(boolean isOwnOnly) throws Exception {
+  @Test
+  @Tag("nightly")
+  @Timeout(600)
+  void theyDoSoWithTieredTopics() throws Exception {
+    assertThat(check(false, true).text()).containsPattern("tiering: [1-9]\\d* cold reads");
+  }
+
+  private static ChaosReport check(boolean isOwnOnly, boolean isTiered) throws Exception {
     Repository repository = Repository.find();
     Path runs = Files.createDirectories(ChaosSettings.runs(repository));
     Path folder = Files.createTempDirectory(runs, "test-");
     ChaosSettings settings =
         new ChaosSettings(
             3,
-            Duration.ofSeconds(8),
+            Duration.ofSeconds(isTiered ? 30 : 8),
             1,
             List.of(Scenario.KILL_LEADER, Scenario.KILL_CONTROLLER, Scenario.PAUSE),
-            "fsync",
+            new Storage("fsync", isTiered),
             300,
             repository,
             folder);
     ChaosReport report = new ChaosRun(settings, isOwnOnly, System.out::println).run();
     assertThat(report.isClean()).as(report.text()).isTrue();
     assertThat(report.episodes()).isNotEmpty();
-    assertThat(report.queues())
+    assertThat(report.summaries())
+        .filteredOn(summary -> summary.contains("dead letters"))
         .hasSize(isOwnOnly ? 0 : 2)
         .noneMatch(summary -> summary.contains(" 0 dead letters"));
     assertThat(report.session().recording().acknowledged()).isGreaterThan(1_000);
+    return report;
   }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 /// @param duration the duration of the phase with faults
 /// @param seed decides the choice and the timing of faults
 /// @param scenarios the faults to choose from; none for a run without faults
-/// @param durability the durability mode of the topics: fsync or replicated
 /// @param rate the records per second of all plain producers together
 /// @param repository the repository with `bin/millrace`
 /// @param directory the directory for data, logs and report. It must not exist, or be empty
@@ -20,7 +19,7 @@ public record ChaosSettings(
     Duration duration,
     long seed,
     List<Scenario> scenarios,
-    String durability,
+    Storage storage,
     int rate,
     Repository repository,
     Path directory) {
@@ -36,15 +35,16 @@ public record ChaosSettings(
     if (rate < 1 || rate > MAX_RATE) {
       throw new IllegalArgumentException("--rate: " + rate + " is not from 1 to " + MAX_RATE);
     }
-    if (!durability.equals("fsync") && !durability.equals("replicated")) {
-      throw new IllegalArgumentException(
-          "--durability: '" + durability + "' is neither fsync nor replicated");
-    }
   }
 
   /// The default directory for runs.
   public static Path runs(Repository repository) {
     return repository.root().resolve("lab/chaos/target/runs");
+  }
+
+  /// The object store of a run with tiering. It is not on the disk of any node.
+  public Path store() {
+    return directory.resolve("store");
   }
 
   public int replicationFactor() {

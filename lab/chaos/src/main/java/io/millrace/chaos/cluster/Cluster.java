@@ -65,7 +65,7 @@ public final class Cluster implements AutoCloseable {
       node.remove("controller.quorum.voters");
       node.put("listeners", "PLAINTEXT://" + address.bootstrap());
     }
-    node.put("log.durability", settings.durability());
+    node.putAll(settings.storage().nodeSettings(settings.store()));
     // Lets share groups notice a dead consumer in seconds.
     node.put("group.share.min.heartbeat.interval.ms", "1000");
     node.put("group.share.min.session.timeout.ms", "1000");

@@ -15,9 +15,12 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -111,6 +114,7 @@ public final class ClusterView implements AutoCloseable {
   void createTopic(String topic, int partitions, Map<String, String> own, ChaosSettings settings)
       throws NoAnswer, InterruptedException {
     Map<String, String> all = new HashMap<>(own);
+    all.putAll(settings.storage().topicSettings());
     all.put("min.insync.replicas", Integer.toString(settings.minInsyncReplicas()));
     NewTopic wanted =
         new NewTopic(topic, partitions, (short) settings.replicationFactor()).configs(all);
@@ -144,6 +148,26 @@ public final class ClusterView implements AutoCloseable {
     } catch (NoAnswer e) {
       return -1;
     }
+  }
+
+  /// The first offset on the leader's disk, for the partitions whose leaders answer within a
+  /// second.
+  Map<TopicPartition, Long> localStartOffsets(List<TopicPartition> partitions) {
+    Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
+    partitions.forEach(partition -> wanted.put(partition, OffsetSpec.earliestLocal()));
+    ListOffsetsResult result = admin.listOffsets(wanted, new ListOffsetsOptions().timeoutMs(1000));
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      try {
+        starts.put(partition, get("local start", result.partitionResult(partition)).offset());
+      } catch (NoAnswer _) {
+        // The leader has a fault.
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+    }
+    return starts;
   }
 
   public Map<TopicPartition, TopicPartitionInfo> describe() throws NoAnswer, InterruptedException {
