@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.metadata.archive;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.metadata.controller.archive;
+
+import org.jspecify.annotations.NullMarked;

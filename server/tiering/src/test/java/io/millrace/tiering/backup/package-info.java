@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.tiering.backup;
+
+import org.jspecify.annotations.NullMarked;

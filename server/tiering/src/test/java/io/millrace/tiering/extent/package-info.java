@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.tiering.extent;
+
+import org.jspecify.annotations.NullMarked;
