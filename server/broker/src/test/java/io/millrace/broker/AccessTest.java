@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.admin.BackupOperations;
+import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.Net;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
@@ -14,6 +16,7 @@ import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.RestoreClusterRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -218,6 +221,26 @@ final class AccessTest {
       allow(needed.toArray(AclBinding[]::new));
       topics.undelete("gone", "mine");
       assertThat(root.describe("mine").id()).isEqualTo(deleted.id());
+    }
+  }
+
+  @Test
+  void theBackupNeedsDescribeAndARestoreNeedsAlter() throws Exception {
+    forbidAll();
+    RestoreClusterRequest request =
+        RestoreClusterRequest.builder().url("file:" + directory.resolve("no-backup")).build();
+    String denied = "(?i).*cluster.authorization.failed.*";
+    try (Client guest = Client.connect(anonymous())) {
+      BackupOperations backup = new ClusterOperations(guest.cluster()).backup();
+      assertThatThrownBy(() -> backup.describe(Duration.ofMinutes(1))).hasMessageMatching(denied);
+
+      allow(
+          rule(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL, AclOperation.DESCRIBE));
+      assertThat(backup.describe(Duration.ofMinutes(1))).isEmpty();
+      assertThatThrownBy(() -> backup.restore(request)).hasMessageMatching(denied);
+
+      allow(rule(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL, AclOperation.ALTER));
+      assertThatThrownBy(() -> backup.restore(request)).hasMessageContaining("remote.storage.url");
     }
   }
 

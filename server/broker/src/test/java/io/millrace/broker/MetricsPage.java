@@ -47,7 +47,7 @@ record MetricsPage(Map<String, Double> samples) {
     }
   }
 
-  private static MetricsPage parse(String text) {
+  static MetricsPage parse(String text) {
     Map<String, Double> samples = new TreeMap<>();
     Set<String> types = new HashSet<>();
     String current = "";

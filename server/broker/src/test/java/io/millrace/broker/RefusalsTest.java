@@ -172,6 +172,14 @@ final class RefusalsTest {
       }
     }
     assertThat(samples).hasSizeGreaterThan(50);
+    assertThat(samples)
+        .extracting(ValidRequests.Sample::api)
+        .filteredOn(api -> api.name().matches(".*_ARCHIVE|RESTORE_CLUSTER"))
+        .as("only the controller listener serves AlterArchive")
+        .isEqualTo(
+            isController
+                ? List.of(ApiKey.ALTER_ARCHIVE)
+                : List.of(ApiKey.DESCRIBE_ARCHIVE, ApiKey.RESTORE_CLUSTER));
     assertThat(wrong).isEmpty();
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Deadline;
+import io.millrace.host.Net;
 import io.millrace.host.StoreAddress;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.protocol.TopicPartition;
@@ -15,6 +17,7 @@ import io.millrace.simulator.SimulatedStore.Request;
 import io.millrace.simulator.StoreFaults.Fault;
 import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.AbortedTransaction;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -220,6 +223,52 @@ final class TieredStorageTest {
       assertThat(site.read("cold")).containsExactly("at -20", "at 100");
       assertThat(site.log(site.leader("cold"), "cold").logStartOffset()).isEqualTo(2);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HANG", "DOWN"})
+  void theLagMetricsGrowWhileTheStoreIsAway(Fault fault) {
+    String pending = "millrace_store_pending_bytes";
+    String age = "millrace_backup_age_seconds";
+    try (StoreCluster site = withColdTopic(1, 1, "http.listeners", "http://b1:9404")) {
+      site.awaitBackup();
+      assertThat(metrics(site).value(pending)).isZero();
+      site.store.faults().set(fault);
+      for (int round = 1; round <= 2; round++) {
+        site.write("cold", 0, 10);
+        site.pass(Duration.ofSeconds(5));
+
+        MetricsPage page = metrics(site);
+        assertThat(page.value(pending)).isBetween(round * 2_000.0, round * 3_000.0);
+        assertThat(page.value(age)).isBetween(round * 5.0, round * 5.0 + 3);
+      }
+      if (fault == Fault.DOWN) {
+        assertThat(metrics(site).value("millrace_store_failing")).isOne();
+      }
+
+      site.store.faults().heal();
+      site.awaitBackup();
+      site.awaitBackup();
+      MetricsPage page = metrics(site);
+      assertThat(page.value(pending)).isZero();
+      assertThat(page.value("millrace_store_failing")).isZero();
+      assertThat(page.value(age)).isLessThan(3);
+    }
+  }
+
+  private static MetricsPage metrics(StoreCluster site) {
+    String response =
+        site.ask(
+            _ -> {
+              try (Net.Connection connection =
+                  site.host.net().connect(new Net.Endpoint("b1", 9404), Deadline.NEVER)) {
+                connection.write(UTF_8.encode("GET /metrics HTTP/1.0\r\n\r\n"));
+                ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
+                while (connection.read(bytes) >= 0) {}
+                return UTF_8.decode(bytes.flip()).toString();
+              }
+            });
+    return MetricsPage.parse(response.substring(response.indexOf("\r\n\r\n") + 4));
   }
 
   @Test
