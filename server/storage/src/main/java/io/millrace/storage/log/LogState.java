@@ -35,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,9 @@ public final class LogState implements LogView {
   /// Offsets below this one may have been assigned to records that are lost.
   private volatile long nextOffsetAfterLoss;
 
+  /// Another cluster may have assigned the offsets below this one.
+  private long reservedBelow;
+
   /// Returns the high watermark of the replica; null while there is no replica.
   private volatile @Nullable LongSupplier highWatermark;
 
@@ -73,6 +77,7 @@ public final class LogState implements LogView {
   private long rollJitterMs;
 
   private boolean haveEpochsChanged;
+  private BooleanSupplier isTiered = () -> false;
 
   LogState(
       LogHome home,
@@ -268,12 +273,23 @@ public final class LogState implements LogView {
   void roll(long baseOffset, long nowMs) throws IOException {
     Segment sealed = segments.active();
     sealed.seal();
-    snapshots.write(producers, endOffset, sealed);
+    snapshots.write(producers, endOffset, sealed, this::isPinned);
     int count = segments.count();
     Segment next = Segment.create(host.disk(), path, baseOffset, nowMs);
     segments = segments.replace(count, count, next);
     segmentBudget.noteSealed();
     flush.request();
+  }
+
+  /// Any segment of a tiered log may become the first, which needs a [StartSnapshot].
+  private boolean isPinned(long snapshotOffset) {
+    return isTiered.getAsBoolean()
+        && snapshotOffset >= segments.first().baseOffset()
+        && segments.get(segments.indexOf(snapshotOffset)).baseOffset() == snapshotOffset;
+  }
+
+  void setTiered(BooleanSupplier test) {
+    isTiered = test;
   }
 
   /// Begins a leader epoch at the end of the log, even before it has a record. So replicas with
@@ -362,8 +378,14 @@ public final class LogState implements LogView {
     return nextOffsetAfterLoss;
   }
 
-  void reserveBelow(long offset) {
-    nextOffsetAfterLoss = Math.max(nextOffsetAfterLoss, offset);
+  /// See [PartitionLog#reserveOffsets].
+  void reserveOffsets(long from, long to) {
+    nextOffsetAfterLoss = Math.max(nextOffsetAfterLoss, from);
+    reservedBelow = to;
+  }
+
+  long reservedBelow() {
+    return reservedBelow;
   }
 
   /// Notes that a leader assigns the offsets. So the offsets of records that were lost here no
@@ -404,7 +426,7 @@ public final class LogState implements LogView {
     Segment active = segments.active();
     active.writeIndexes();
     if (isClosing || snapshots.isDue(active)) {
-      snapshots.write(producers, endOffset, active);
+      snapshots.write(producers, endOffset, active, this::isPinned);
     }
     if (haveEpochsChanged) {
       Path file = path.resolve(LogNames.LEADER_EPOCHS);

@@ -174,6 +174,7 @@ public final class PartitionLog {
   /// Sets the source of [#remote], which must be cheap and take no lock.
   public void attach(Supplier<@Nullable RemoteLog> remote) {
     reads.attach(remote);
+    guarded.change(state -> state.setTiered(() -> remote.get() != null));
   }
 
   /// The offset that the next record gets.
@@ -259,10 +260,11 @@ public final class PartitionLog {
         });
   }
 
-  /// Makes the next leader skip the offsets below `offset`, which another cluster may have
-  /// assigned.
-  public void reserveBelow(long offset) {
-    guarded.change(state -> state.reserveBelow(offset));
+  /// Keeps a leader from assigning offsets that another cluster may have assigned. Its log ends at
+  /// `from` or later, and skips to `to` with its next append: an idle partition would otherwise
+  /// show every group a huge lag.
+  public void reserveOffsets(long from, long to) {
+    guarded.change(state -> state.reserveOffsets(from, to));
   }
 
   /// Rejects appends of `leaderEpoch` and earlier epochs from now on. Appends in progress have
@@ -461,11 +463,25 @@ public final class PartitionLog {
     try {
       return reads.read(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
     } catch (IOException e) {
-      if (!isOffline() && offset >= view.startOffset()) {
-        home.damages().add(partition, offset);
-      }
-      throw e;
+      throw noteDamage(offset, e);
     }
+  }
+
+  /// Reads at least one batch, and never from the store: an offset that is only there is out of
+  /// range.
+  public LogSlice readLocal(long offset, int maxBytes, long upperBoundOffset) throws IOException {
+    try {
+      return reads.readLocal(offset, maxBytes, upperBoundOffset);
+    } catch (IOException e) {
+      throw noteDamage(offset, e);
+    }
+  }
+
+  private IOException noteDamage(long offset, IOException failure) {
+    if (!isOffline() && offset >= view.startOffset()) {
+      home.damages().add(partition, offset);
+    }
+    return failure;
   }
 
   /// The first record below `upperBoundOffset` whose timestamp is at or after `timestamp`.
