@@ -97,7 +97,7 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
   private void deliver() throws InterruptedException {
     while (!isClosed) {
       host.clock().sleep(micros(lagMicros()));
-      if (!isClosed && quorum.reachesMajority(this)) {
+      if (!isClosed && quorum.reachesMajority(this) && !quorum.isDelayed(nodeId)) {
         isHandingOver = true;
         learn(Objects.requireNonNull(follower));
         isHandingOver = false;

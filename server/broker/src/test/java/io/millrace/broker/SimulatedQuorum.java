@@ -58,6 +58,7 @@ final class SimulatedQuorum {
   private boolean isCommitting;
   private boolean isRestless = true;
   private int elections;
+  private int delayed = Quorum.NOBODY;
 
   /// The records of one append.
   record Entry(long baseOffset, int epoch, List<MetadataRecord> records) {
@@ -90,6 +91,15 @@ final class SimulatedQuorum {
   /// From now on, elects a leader only when there is none, so that the cluster can settle.
   void calmDown() {
     isRestless = false;
+  }
+
+  /// Keeps all news from this node, until the next call. [Quorum#NOBODY] ends the delay.
+  void delay(int nodeId) {
+    delayed = nodeId;
+  }
+
+  boolean isDelayed(int nodeId) {
+    return delayed == nodeId;
   }
 
   /// Deposes the current leader.

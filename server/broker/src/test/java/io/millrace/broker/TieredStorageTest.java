@@ -11,6 +11,7 @@ import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.host.StoreAddress;
+import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedStore.Request;
@@ -269,6 +270,45 @@ final class TieredStorageTest {
               }
             });
     return MetricsPage.parse(response.substring(response.indexOf("\r\n\r\n") + 4));
+  }
+
+  /// The broker gives up on a commit that has succeeded. When its metadata catch up, local
+  /// retention deletes those records. An upload that was planned before would replace their extents
+  /// with empty ones.
+  @Test
+  void aCommitThatTheBrokerSeesLateLosesNothing() {
+    try (StoreCluster site = new StoreCluster(2)) {
+      SimulatedQuorum quorum = site.cluster.quorum();
+      quorum.calmDown();
+      // More than a broker uploads at a time, so that some wait for the slow store.
+      int partitions = 16;
+      site.create("cold", partitions, 1, StoreCluster.TIERED);
+      writeToAll(site, partitions);
+      site.awaitBackup();
+      site.store.setLatency(Duration.ofSeconds(3));
+      writeToAll(site, partitions);
+      int follower = 3 - quorum.leaderId();
+      site.pass(Duration.ofSeconds(1));
+      quorum.delay(follower);
+      site.await(
+          () -> site.cluster.image().archive().partitions().allMatch(each -> each.end() == 2));
+      site.pass(Duration.ofSeconds(31)); // the timeout of a commit is 30 s
+      quorum.delay(Quorum.NOBODY);
+      site.store.setLatency(Duration.ofMillis(20));
+      site.pass(Duration.ofSeconds(5));
+
+      assertThat(site.cluster.image().archive().allExtents().map(Extent::bytes)).doesNotContain(0);
+      assertThat(site.read("cold")).hasSize(2 * partitions);
+    }
+  }
+
+  /// Each record is large enough for an object of its own.
+  private static void writeToAll(StoreCluster site, int partitions) {
+    NewRecord<String, String> record = NewRecord.of(null, "x".repeat(2_500));
+    site.run(
+        client ->
+            IntStream.range(0, partitions)
+                .forEach(i -> client.topic("cold").send(record.withPartition(i))));
   }
 
   @Test
