@@ -85,6 +85,8 @@ final class OwnProducer implements Runnable {
     }
     return switch (failure) {
       case ClientException.TimedOut late when late.mayHaveHappened() -> Event.Type.INFO;
+      // A close that runs out of time also fails the records that are in flight.
+      case ClientException.Closed _ -> Event.Type.INFO;
       case ClientException e -> Event.Type.FAIL;
       case null, default -> Event.Type.INFO;
     };
