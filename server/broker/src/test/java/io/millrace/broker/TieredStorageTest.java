@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,13 +9,16 @@ import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Deadline;
+import io.millrace.host.Net;
 import io.millrace.host.StoreAddress;
+import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedStore.Request;
 import io.millrace.simulator.StoreFaults.Fault;
 import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.AbortedTransaction;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -220,6 +224,91 @@ final class TieredStorageTest {
       assertThat(site.read("cold")).containsExactly("at -20", "at 100");
       assertThat(site.log(site.leader("cold"), "cold").logStartOffset()).isEqualTo(2);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HANG", "DOWN"})
+  void theLagMetricsGrowWhileTheStoreIsAway(Fault fault) {
+    String pending = "millrace_store_pending_bytes";
+    String age = "millrace_backup_age_seconds";
+    try (StoreCluster site = withColdTopic(1, 1, "http.listeners", "http://b1:9404")) {
+      site.awaitBackup();
+      assertThat(metrics(site).value(pending)).isZero();
+      site.store.faults().set(fault);
+      for (int round = 1; round <= 2; round++) {
+        site.write("cold", 0, 10);
+        site.pass(Duration.ofSeconds(5));
+
+        MetricsPage page = metrics(site);
+        assertThat(page.value(pending)).isBetween(round * 2_000.0, round * 3_000.0);
+        assertThat(page.value(age)).isBetween(round * 5.0, round * 5.0 + 3);
+      }
+      if (fault == Fault.DOWN) {
+        assertThat(metrics(site).value("millrace_store_failing")).isOne();
+      }
+
+      site.store.faults().heal();
+      site.awaitBackup();
+      site.awaitBackup();
+      MetricsPage page = metrics(site);
+      assertThat(page.value(pending)).isZero();
+      assertThat(page.value("millrace_store_failing")).isZero();
+      assertThat(page.value(age)).isLessThan(3);
+    }
+  }
+
+  private static MetricsPage metrics(StoreCluster site) {
+    String response =
+        site.ask(
+            _ -> {
+              try (Net.Connection connection =
+                  site.host.net().connect(new Net.Endpoint("b1", 9404), Deadline.NEVER)) {
+                connection.write(UTF_8.encode("GET /metrics HTTP/1.0\r\n\r\n"));
+                ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
+                while (connection.read(bytes) >= 0) {}
+                return UTF_8.decode(bytes.flip()).toString();
+              }
+            });
+    return MetricsPage.parse(response.substring(response.indexOf("\r\n\r\n") + 4));
+  }
+
+  /// The broker gives up on a commit that has succeeded. When its metadata catch up, local
+  /// retention deletes those records. An upload that was planned before would replace their extents
+  /// with empty ones.
+  @Test
+  void aCommitThatTheBrokerSeesLateLosesNothing() {
+    try (StoreCluster site = new StoreCluster(2)) {
+      SimulatedQuorum quorum = site.cluster.quorum();
+      quorum.calmDown();
+      // More than a broker uploads at a time, so that some wait for the slow store.
+      int partitions = 16;
+      site.create("cold", partitions, 1, StoreCluster.TIERED);
+      writeToAll(site, partitions);
+      site.awaitBackup();
+      site.store.setLatency(Duration.ofSeconds(3));
+      writeToAll(site, partitions);
+      int follower = 3 - quorum.leaderId();
+      site.pass(Duration.ofSeconds(1));
+      quorum.delay(follower);
+      site.await(
+          () -> site.cluster.image().archive().partitions().allMatch(each -> each.end() == 2));
+      site.pass(Duration.ofSeconds(31)); // the timeout of a commit is 30 s
+      quorum.delay(Quorum.NOBODY);
+      site.store.setLatency(Duration.ofMillis(20));
+      site.pass(Duration.ofSeconds(5));
+
+      assertThat(site.cluster.image().archive().allExtents().map(Extent::bytes)).doesNotContain(0);
+      assertThat(site.read("cold")).hasSize(2 * partitions);
+    }
+  }
+
+  /// Each record is large enough for an object of its own.
+  private static void writeToAll(StoreCluster site, int partitions) {
+    NewRecord<String, String> record = NewRecord.of(null, "x".repeat(2_500));
+    site.run(
+        client ->
+            IntStream.range(0, partitions)
+                .forEach(i -> client.topic("cold").send(record.withPartition(i))));
   }
 
   @Test
