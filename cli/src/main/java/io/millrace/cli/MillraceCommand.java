@@ -1,9 +1,9 @@
 package io.millrace.cli;
 
-import io.millrace.cli.backup.BackupCommand;
-import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.cli.access.AclCommand;
 import io.millrace.cli.access.UserCommand;
+import io.millrace.cli.backup.BackupCommand;
+import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.cli.client.ProfileCommand;
 import io.millrace.cli.cluster.ClusterCommand;
 import io.millrace.cli.completion.Completion;
@@ -74,8 +74,8 @@ final class MillraceCommand implements Callable<Integer> {
           new Listed("completion", Summary.COMPLETION, Completion.class),
           new Listed("cluster", Summary.CLUSTER, ClusterCommand.class),
           new Listed("backup", Summary.BACKUP, BackupCommand.class),
-new Listed("restore", Summary.RESTORE, RestoreCommand.class),
-new Listed("log", Summary.LOG, LogCommand.class),
+          new Listed("restore", Summary.RESTORE, RestoreCommand.class),
+          new Listed("log", Summary.LOG, LogCommand.class),
           new Listed("import", Summary.IMPORT, ImportCommand.class),
           new Listed("bench", Summary.BENCH, Bench.class),
           new Listed("chaos", Summary.CHAOS, Chaos.class));
@@ -129,7 +129,7 @@ new Listed("log", Summary.LOG, LogCommand.class),
     switch (to.getCommand()) {
       case ClusterCommand _ -> ClusterCommand.addSubcommands(to);
       case BackupCommand _ -> BackupCommand.addSubcommands(to);
-case LogCommand _ -> LogCommand.addSubcommands(to);
+      case LogCommand _ -> LogCommand.addSubcommands(to);
       case TopicCommand _ -> TopicCommand.addSubcommands(to);
       case GroupCommand _ -> GroupCommand.addSubcommands(to);
       case ConfigCommand _ -> ConfigCommand.addSubcommands(to);

@@ -1,11 +1,11 @@
 package io.millrace.cli.backup;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import io.millrace.cli.text.Summary;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /// `millrace backup`
 @Command(name = "backup", description = Summary.BACKUP, mixinStandardHelpOptions = true)
@@ -23,6 +23,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "Name a subcommand: " + String.join(", ", spec.subcommands().keySet()));
+    throw new CommandLine.ParameterException(
+        spec.commandLine(), "Name a subcommand: " + String.join(", ", spec.subcommands().keySet()));
   }
 }

@@ -1,26 +1,26 @@
 package io.millrace.cli.backup;
 
-import io.millrace.metadata.config.BrokerConfigs;
-import io.millrace.protocol.message.DescribeArchiveResponse;
-import java.time.Duration;
-import java.io.IOException;
-import io.millrace.host.jdk.JdkHost;
-import java.util.List;
-import java.util.Map;
-import java.io.PrintWriter;
-import io.millrace.schema.text.Printable;
-import io.millrace.metadata.SharedSettings;
-import io.millrace.protocol.Uuid;
-import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
+import io.millrace.cli.cluster.AdminCommand;
+import io.millrace.cli.stored.VerifyTable;
 import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.host.jdk.JdkHost;
+import io.millrace.metadata.SharedSettings;
+import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.DescribeArchiveResponse;
+import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
+import io.millrace.schema.text.Printable;
 import io.millrace.tiering.restore.Backup;
 import io.millrace.tiering.restore.RestorePlan;
 import io.millrace.tiering.restore.Verification;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Mixin;
-import io.millrace.cli.cluster.AdminCommand;
-import io.millrace.cli.stored.VerifyTable;
+import picocli.CommandLine.Option;
 
 /// `millrace backup verify`
 @Command(
@@ -33,23 +33,30 @@ final class BackupVerify extends AdminCommand {
 
   @Mixin private final BackupOptions options = new BackupOptions();
 
-  @Option(names = "--data", description = "Also downloads all records, and verifies their checksums.")
+  @Option(
+      names = "--data",
+      description = "Also downloads all records, and verifies their checksums.")
   private boolean readsAll;
 
   private boolean works;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     Backup.Choice choice = options.hasAddress() ? options.choice() : ofCluster(client);
-    try (Backup backup = Backup.open(new JdkHost((_, failure) -> failure.printStackTrace()), choice, Uuid.ZERO)) {
-      RestorePlan plan = RestorePlan.of(backup, SharedSettings.ofAllBrokers(BrokerConfigs.read(Map.of()), backup.image()));
+    try (Backup backup =
+        Backup.open(new JdkHost((_, failure) -> failure.printStackTrace()), choice, Uuid.ZERO)) {
+      RestorePlan plan =
+          RestorePlan.of(
+              backup, SharedSettings.ofAllBrokers(BrokerConfigs.read(Map.of()), backup.image()));
       out.printf("archive %s: %s%n", backup.id(), BackupOptions.upTo(backup.restoredMs()));
       out.printf(
           "%s, %s, %s, offsets of %s%n",
           BackupOptions.count(plan.topics().size(), "topic"),
           BackupOptions.count(plan.partitions().count(), "partition"),
           VerifyTable.size(plan.bytes()),
-          BackupOptions.count(plan.offsets().stream().map(RestoredOffset::groupId).distinct().count(), "group"));
+          BackupOptions.count(
+              plan.offsets().stream().map(RestoredOffset::groupId).distinct().count(), "group"));
       backup.notes().forEach(each -> out.println(Printable.message(each)));
       out.flush();
       List<String> problems = Verification.problems(backup, plan, readsAll);
@@ -58,14 +65,22 @@ final class BackupVerify extends AdminCommand {
       out.println(
           !works
               ? "a restore would lack records"
-              : readsAll ? "a restore would work: all checksums are right" : "a restore would work: all objects are there (--data also reads them)");
+              : readsAll
+                  ? "a restore would work: all checksums are right"
+                  : "a restore would work: all objects are there (--data also reads them)");
     }
   }
 
   private Backup.Choice ofCluster(ClusterOperations client) throws IOException {
     DescribeArchiveResponse store =
-        client.backup().describe(TIMEOUT).filter(DescribeArchiveResponse::isBackupEnabled)
-            .orElseThrow(() -> new IOException("this cluster has no backup: set remote.storage.url on all its nodes, or name a backup with --from"));
+        client
+            .backup()
+            .describe(TIMEOUT)
+            .filter(DescribeArchiveResponse::isBackupEnabled)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "this cluster has no backup: set remote.storage.url on all its nodes, or name a backup with --from"));
     if (store.archiveId().isZero()) {
       throw new IOException("the backup has not begun. 'millrace backup status' says why");
     }

@@ -41,7 +41,10 @@ public abstract class AdminCommand implements Callable<Integer> {
     } catch (IOException | ClientException e) {
       spec.commandLine()
           .getErr()
-          .println("millrace: " + (asksCluster() ? bootstrap + ": " : "") + Printable.message(e.getMessage()));
+          .println(
+              "millrace: "
+                  + (asksCluster() ? bootstrap + ": " : "")
+                  + Printable.message(e.getMessage()));
       return ClusterCommand.FAILED;
     }
   }
@@ -64,11 +67,11 @@ public abstract class AdminCommand implements Callable<Integer> {
       throws IOException, InterruptedException;
 
   /// Whether a failure comes from the cluster, so that its message names that.
-protected boolean asksCluster() {
-  return true;
-}
+  protected boolean asksCluster() {
+    return true;
+  }
 
-/// The exit code after [#run] has returned.
+  /// The exit code after [#run] has returned.
   protected int exitCode() {
     return 0;
   }

@@ -53,7 +53,8 @@ final class Balance extends AdminCommand {
   private boolean waits;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     if (topic != null && action != Action.unpin) {
       throw usageError("TOPIC", "only unpin takes a topic");
     }

@@ -25,7 +25,8 @@ final class CanStop extends AdminCommand {
   private boolean canStop;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     List<String> obstacles = client.stopObstacles(node);
     print(node, obstacles, out);
     if (waits && !obstacles.isEmpty()) {

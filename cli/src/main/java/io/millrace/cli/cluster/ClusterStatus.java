@@ -54,24 +54,28 @@ final class ClusterStatus extends AdminCommand {
     report.print(out, Instant.now(), ZoneId.systemDefault());
     directories.print(out);
     losses.print(out);
-printStore(client, out);
+    printStore(client, out);
   }
 
   /// Says nothing of a cluster without a store, or to a user who may not know.
-private static void printStore(ClusterOperations client, PrintWriter out) {
-  try {
-    client.backup().describe(BROKER_TIMEOUT).ifPresent(store -> {
-      out.println();
-      StoreReport.print(store, out);
-    });
-  } catch (ClusterOperations.RefusedException e) {
-    // The rest of the status is still useful.
-  } catch (IOException e) {
-    out.println("\nstore: unknown, because the broker does not respond");
+  private static void printStore(ClusterOperations client, PrintWriter out) {
+    try {
+      client
+          .backup()
+          .describe(BROKER_TIMEOUT)
+          .ifPresent(
+              store -> {
+                out.println();
+                StoreReport.print(store, out);
+              });
+    } catch (ClusterOperations.RefusedException e) {
+      // The rest of the status is still useful.
+    } catch (IOException e) {
+      out.println("\nstore: unknown, because the broker does not respond");
+    }
   }
-}
 
-/// Queries every unfenced broker, and reports those that do not respond in time.
+  /// Queries every unfenced broker, and reports those that do not respond in time.
   private static void askBrokers(
       ClusterOperations client,
       DescribeClusterResponse cluster,

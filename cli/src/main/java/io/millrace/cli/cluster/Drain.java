@@ -35,7 +35,8 @@ final class Drain extends AdminCommand {
   private boolean isCancel;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     Integer broker = named == null ? option : named;
     if (broker == null || (named != null && option != null)) {
       throw usageError("--broker", "name one broker, as in 'millrace cluster drain 3'");

@@ -36,7 +36,8 @@ final class MovePartition extends AdminCommand {
   private boolean isCancel;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     if (isCancel != brokers.isEmpty()) {
       throw usageError("--to", "name the brokers, as in --to 1,2,3, or give --cancel");
     }

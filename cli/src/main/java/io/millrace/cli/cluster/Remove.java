@@ -30,7 +30,8 @@ final class Remove extends AdminCommand {
   private int node;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     Retries retries = retries();
     client.discoverBrokers();
     Optional<DescribeClusterResponse.DescribeClusterBroker> broker = broker(client.cluster());

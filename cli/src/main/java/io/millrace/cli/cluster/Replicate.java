@@ -25,7 +25,8 @@ final class Replicate extends AdminCommand {
   private int factor;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException, InterruptedException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     if (factor < 1) {
       throw usageError("--factor", "a partition has at least one replica, not " + factor);
     }

@@ -1,9 +1,9 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.protocol.message.DescribeArchiveResponse;
-import java.io.PrintWriter;
-import io.millrace.schema.text.Printable;
 import io.millrace.cli.stored.VerifyTable;
+import io.millrace.protocol.message.DescribeArchiveResponse;
+import io.millrace.schema.text.Printable;
+import java.io.PrintWriter;
 
 /// Prints the state of a cluster's object store and backup.
 public final class StoreReport {
@@ -16,11 +16,15 @@ public final class StoreReport {
           Printable.text(store.url()),
           VerifyTable.size(store.bytes()),
           store.archiveId().isZero() ? "" : " in archive " + store.archiveId(),
-          store.pendingBytes() == 0 ? "" : ", " + VerifyTable.size(store.pendingBytes()) + " waiting on local disks");
+          store.pendingBytes() == 0
+              ? ""
+              : ", " + VerifyTable.size(store.pendingBytes()) + " waiting on local disks");
       out.println("backup: " + backup(store));
     }
     if (store.borrowedBytes() > 0) {
-      out.printf("%s are still being copied from the backup that was restored: keep that%n", VerifyTable.size(store.borrowedBytes()));
+      out.printf(
+          "%s are still being copied from the backup that was restored: keep that%n",
+          VerifyTable.size(store.borrowedBytes()));
     }
     store.problems().forEach(each -> out.println("PROBLEM: " + Printable.message(each)));
   }
@@ -31,6 +35,7 @@ public final class StoreReport {
     }
     return store.restorableAgeMs() < 0
         ? "not complete yet"
-        : "restores everything up to %d s ago".formatted(Math.ceilDiv(store.restorableAgeMs(), 1000));
+        : "restores everything up to %d s ago"
+            .formatted(Math.ceilDiv(store.restorableAgeMs(), 1000));
   }
 }

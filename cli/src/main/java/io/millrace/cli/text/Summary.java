@@ -30,9 +30,11 @@ public final class Summary {
       "Prints a script for bash, zsh or fish: source <(millrace completion)";
   public static final String CLUSTER =
       "Starts a local cluster, shows a cluster's status, and changes its nodes.";
-  public static final String BACKUP = "Shows how far the backup and the object store are, and verifies a backup.";
-public static final String RESTORE = "Fills an empty cluster from the backup of another, and returns before the old records are read.";
-public static final String LOG = "Inspects the files of a stopped broker without changing them.";
+  public static final String BACKUP =
+      "Shows how far the backup and the object store are, and verifies a backup.";
+  public static final String RESTORE =
+      "Fills an empty cluster from the backup of another, and returns before the old records are read.";
+  public static final String LOG = "Inspects the files of a stopped broker without changing them.";
   public static final String IMPORT =
       "Imports the topics, records, groups and transactions of a stopped Apache Kafka"
           + " (3.7 or newer, KRaft) that keeps its metadata on the same machine. Kafka's files"

@@ -224,7 +224,7 @@ final class BackupTest {
       site.run(client -> client.admin().groups().seek("readers", Map.of(PLAIN, 3L)));
 
       assertThat(site.restore(-1, "plain").notes())
-          .anyMatch(each -> each.contains("is there already"));
+          .anyMatch(each -> each.contains("are there already"));
       assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 6));
       site.run(
           client ->
@@ -261,7 +261,10 @@ final class BackupTest {
       site.awaitBackup();
       site.awaitBackup();
       site.store.flipByte(
-          site.store.keys().stream().filter(key -> key.startsWith("manifests/")).toList().getLast(),
+          site.store.keys().stream()
+              .filter(key -> key.matches("manifests/.*/\\d.*"))
+              .toList()
+              .getLast(),
           50);
       site.replace(1);
 

@@ -2,8 +2,6 @@ package io.millrace.broker;
 
 import io.millrace.checker.Action;
 import io.millrace.checker.Event;
-/// Ends a [SimulatedClusterRun] with the loss of all nodes, restores the backup into an empty
-/// cluster, and compares that with the history.
 import io.millrace.checker.Mop;
 import io.millrace.checker.Operation;
 import io.millrace.client.Client;
@@ -33,6 +31,8 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+/// Ends a [SimulatedClusterRun] with the loss of all nodes, restores the backup into an empty
+/// cluster, and compares that with the history.
 final class ClusterDisaster {
   /// Begins the message of each failure.
   private static final String PREFIX = "after the restore, ";

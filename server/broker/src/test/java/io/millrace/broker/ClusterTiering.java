@@ -2,8 +2,6 @@ package io.millrace.broker;
 
 import io.millrace.checker.Mop;
 import io.millrace.checker.Operation;
-/// The object store of a [SimulatedClusterRun]: its settings, its faults, and what it must hold
-/// after they are healed.
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.record.BatchCursor;
@@ -23,6 +21,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
+/// The object store of a [SimulatedClusterRun]: its settings, its faults, and what it must hold
+/// after they are healed.
 final class ClusterTiering {
   private final Simulation simulation;
   private final SimulatedCluster cluster;

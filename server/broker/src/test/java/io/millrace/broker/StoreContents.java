@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-/// Reads a simulated store between the steps of a simulation, without time and without faults.
 import java.util.stream.Collectors;
 
+/// Reads a simulated store between the steps of a simulation, without time and without faults.
 final class StoreContents {
   private final SimulatedStore store;
   private final Buckets buckets;

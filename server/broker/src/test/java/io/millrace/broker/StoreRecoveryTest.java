@@ -101,7 +101,7 @@ final class StoreRecoveryTest {
           client -> {
             client.admin().queues().seek("workers", Map.of(PLAIN, 0L));
             try (var _ = client.topic("plain").queue("workers").start(_ -> {})) {
-              while (client.admin().queues().offsets("workers").get(PLAIN) < 20) {
+              while (client.admin().queues().offsets("workers").getOrDefault(PLAIN, 0L) < 20) {
                 site.host.clock().sleep(Duration.ofMillis(100));
               }
             }

@@ -1,12 +1,12 @@
 package io.millrace.console;
 
-import io.millrace.protocol.message.DescribeArchiveResponse;
 import io.millrace.client.Client;
 import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.Net;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.OwnField;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeArchiveResponse;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.ErrorCode;
@@ -47,7 +47,7 @@ final class Overview {
     }
     lines.flush();
     controller();
-store();
+    store();
   }
 
   private void partitions(String clusterId) throws IOException {
@@ -179,18 +179,23 @@ store();
   }
 
   private void store() throws IOException {
-  List<String> problems;
-  try {
-    problems = cluster.backup().describe(TIMEOUT).map(DescribeArchiveResponse::problems).orElse(List.of());
-  } catch (IOException e) {
-    return; // the brokers are listed as not responding, or as refusing this user
+    List<String> problems;
+    try {
+      problems =
+          cluster
+              .backup()
+              .describe(TIMEOUT)
+              .map(DescribeArchiveResponse::problems)
+              .orElse(List.of());
+    } catch (IOException e) {
+      return; // the brokers are listed as not responding, or as refusing this user
+    }
+    for (String problem : problems) {
+      attention(true, "Object store: " + problem, "#/nodes");
+    }
   }
-  for (String problem : problems) {
-    attention(true, "Object store: " + problem, "#/nodes");
-  }
-}
 
-private void attention(boolean isUrgent, String text, String link) throws IOException {
+  private void attention(boolean isUrgent, String text, String link) throws IOException {
     lines.add(new JsonLine().put("attention", text).put("isUrgent", isUrgent).put("link", link));
   }
 }

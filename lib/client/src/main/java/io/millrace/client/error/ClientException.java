@@ -136,7 +136,8 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// The client was closed, or has stopped because one of its tasks failed.
+  /// The client was closed, or has stopped because one of its tasks failed. A record that was in
+  /// flight may have been stored.
   public static final class Closed extends ClientException {
     private static final long serialVersionUID = 1L;
 

@@ -1,15 +1,9 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.tiering.bucket.Buckets;
-import io.millrace.tiering.Catalog;
-import io.millrace.broker.archive.ControllerCatalog;
-import io.millrace.tiering.read.Downloads;
-import io.millrace.tiering.read.RemoteLogs;
-import io.millrace.tiering.read.Seeding;
-import io.millrace.tiering.TieringSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.ClusterImages;
+import io.millrace.broker.archive.ControllerCatalog;
 import io.millrace.broker.peer.ControllerChannel;
 import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.metadata.ClusterImage;
@@ -35,6 +29,12 @@ import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.log.LogDirectoryOptions;
+import io.millrace.tiering.Catalog;
+import io.millrace.tiering.TieringSettings;
+import io.millrace.tiering.bucket.Buckets;
+import io.millrace.tiering.read.Downloads;
+import io.millrace.tiering.read.RemoteLogs;
+import io.millrace.tiering.read.Seeding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,10 +85,14 @@ class LocalPartitionsTest {
         };
     DirectoryAssignments assignments = new DirectoryAssignments(host, 1, () -> 1, controller);
     assignments.start();
-    Catalog catalog = new ControllerCatalog(1, () -> 1, ClusterImages.committed(() -> image), controller, host.clock());
-TieringSettings settings = new TieringSettings(Optional.empty(), () -> BrokerConfigs.read(Map.of()), 0);
-Downloads downloads = new Downloads(host, new Buckets(host, Optional.empty(), () -> image.archive()), settings);
-local =
+    Catalog catalog =
+        new ControllerCatalog(
+            1, () -> 1, ClusterImages.committed(() -> image), controller, host.clock());
+    TieringSettings settings =
+        new TieringSettings(Optional.empty(), () -> BrokerConfigs.read(Map.of()), 0);
+    Downloads downloads =
+        new Downloads(host, new Buckets(host, Optional.empty(), () -> image.archive()), settings);
+    local =
         new LocalPartitions(
             roles(),
             new LocalPartitions.Storage(
@@ -96,8 +100,8 @@ local =
                 assignments,
                 new ReplicaMoves(
                     host, 1, ClusterImages.committed(() -> image), directories, assignments),
-new RemoteLogs(catalog, downloads, settings),
-new Seeding(catalog, downloads, () -> {})),
+                new RemoteLogs(catalog, downloads, settings),
+                new Seeding(catalog, downloads, () -> {})),
             new BrokerSettings(1, BrokerConfigs.read(Map.of())));
   }
 

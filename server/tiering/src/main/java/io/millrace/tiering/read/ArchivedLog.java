@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the extents of one partition as a log. See [RemoteLog] for the methods.
+/// Reads the extents of one partition as a log. See [io.millrace.storage.log.RemoteLog] for the
+/// methods.
 public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
   public LogSlice read(long offset, int maxBytes, long bound) throws IOException {
     List<Extent> extents = archive.extents();

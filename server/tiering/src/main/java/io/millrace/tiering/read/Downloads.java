@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// The indexes and blocks of extents, from a node's caches. Methods throw [RemoteReadPending] until
-/// a download has ended.
+/// The indexes and blocks of extents, from a node's caches. Methods throw
+/// [io.millrace.storage.log.RemoteReadPending] until a download has ended.
 public final class Downloads implements Closeable {
   /// How far a reader that goes from block to block is read ahead.
   private static final int AHEAD_BYTES = 32 << 20;

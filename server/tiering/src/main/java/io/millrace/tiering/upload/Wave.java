@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,7 @@ final class Wave implements AutoCloseable {
   private final Reports reports;
   private final Parts parts;
   private final List<Done> done = new ArrayList<>();
-  private final Map<ObjectWriter, StoredObject> finished = new IdentityHashMap<>();
+  private final IdentityHashMap<ObjectWriter, StoredObject> finished = new IdentityHashMap<>();
   private @Nullable ObjectWriter shared;
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private long bytes;

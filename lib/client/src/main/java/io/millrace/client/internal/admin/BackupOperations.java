@@ -1,33 +1,33 @@
 package io.millrace.client.internal.admin;
 
 import io.millrace.client.admin.Admin;
-import io.millrace.protocol.message.ApiKey;
-import java.util.ArrayList;
-import io.millrace.protocol.ByTopic;
-import io.millrace.client.error.ClientException;
+import io.millrace.client.admin.Groups;
+import io.millrace.client.admin.Queues;
 import io.millrace.client.cluster.Cluster;
-import java.util.Comparator;
 import io.millrace.client.cluster.CoordinatorKind;
+import io.millrace.client.error.ClientException;
+import io.millrace.connection.VersionedRequest;
+import io.millrace.protocol.ByTopic;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeArchiveRequest;
 import io.millrace.protocol.message.DescribeArchiveResponse;
-import java.time.Duration;
 import io.millrace.protocol.message.ErrorCode;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitResponse;
-import java.util.Optional;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import io.millrace.protocol.TopicPartition;
 import java.util.TreeMap;
-import io.millrace.connection.VersionedRequest;
-import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
-import io.millrace.client.admin.Queues;
-import io.millrace.client.admin.Groups;
 
 /// Describes a cluster's object store, and restores backups. Methods throw `IOException` with a
 /// message for the operator.
@@ -49,7 +49,9 @@ public final class BackupOperations {
   /// Empty if the cluster has no store, and nothing is wrong with that.
   public Optional<DescribeArchiveResponse> describe(Duration timeout) throws IOException {
     Optional<DescribeArchiveResponse> response =
-        operations.trySend(ApiKey.DESCRIBE_ARCHIVE, DescribeArchiveRequest.builder().build(), timeout).map(DescribeArchiveResponse.class::cast);
+        operations
+            .trySend(ApiKey.DESCRIBE_ARCHIVE, DescribeArchiveRequest.builder().build(), timeout)
+            .map(DescribeArchiveResponse.class::cast);
     if (response.isPresent()) {
       ClusterOperations.check(response.get().errorCode(), response.get().errorMessage());
     }
@@ -62,7 +64,10 @@ public final class BackupOperations {
         (RestoreClusterResponse)
             operations
                 .trySend(ApiKey.RESTORE_CLUSTER, request, RESTORE_LIMIT)
-                .orElseThrow(() -> new IOException("this cluster cannot restore: it runs Kafka, or an earlier version of Millrace"));
+                .orElseThrow(
+                    () ->
+                        new IOException(
+                            "this cluster cannot restore: it runs Kafka, or an earlier version of Millrace"));
     if (response.errorCode() != ErrorCode.NONE.code()) {
       throw new IOException(response.errorMessage());
     }
@@ -75,13 +80,15 @@ public final class BackupOperations {
   /// @return for each group, an empty text or why it has failed
   public SortedMap<String, String> commit(List<RestoredOffset> offsets) {
     Map<String, List<RestoredOffset>> byGroup = new TreeMap<>();
-    offsets.forEach(each -> byGroup.computeIfAbsent(each.groupId(), id -> new ArrayList<>()).add(each));
+    offsets.forEach(
+        each -> byGroup.computeIfAbsent(each.groupId(), id -> new ArrayList<>()).add(each));
     SortedMap<String, String> results = new TreeMap<>();
     byGroup.forEach(
         (id, ofGroup) -> {
           try {
             // The old coordinators may still have had the state of a deleted share group.
-            List<RestoredOffset> committed = ofGroup.stream().filter(each -> !each.isShareGroup()).toList();
+            List<RestoredOffset> committed =
+                ofGroup.stream().filter(each -> !each.isShareGroup()).toList();
             if (committed.isEmpty()) {
               seekShareGroup(id, ofGroup);
             } else {
@@ -107,7 +114,8 @@ public final class BackupOperations {
 
   private void commitGroup(String id, List<RestoredOffset> offsets) {
     Set<TopicPartition> present = new Groups(cluster).offsets(id).keySet();
-    List<RestoredOffset> wanted = offsets.stream().filter(each -> !present.contains(partitionOf(each))).toList();
+    List<RestoredOffset> wanted =
+        offsets.stream().filter(each -> !present.contains(partitionOf(each))).toList();
     if (wanted.isEmpty()) {
       return;
     }
@@ -124,12 +132,21 @@ public final class BackupOperations {
                             .committedOffset(each.offset())
                             .committedMetadata(each.metadata())
                             .build(),
-                    (name, partitions) -> OffsetCommitRequest.OffsetCommitRequestTopic.builder().name(name).partitions(partitions).build()))
+                    (name, partitions) ->
+                        OffsetCommitRequest.OffsetCommitRequestTopic.builder()
+                            .name(name)
+                            .partitions(partitions)
+                            .build()))
             .build();
     String what = "restoring the offsets of group '" + id + "'";
     OffsetCommitResponse response =
         cluster.atCoordinator(
-            CoordinatorKind.GROUP, id, what, VersionedRequest.of(ApiKey.OFFSET_COMMIT, COMMIT_VERSION, request), OffsetCommitResponse.class, BackupOperations::firstError);
+            CoordinatorKind.GROUP,
+            id,
+            what,
+            VersionedRequest.of(ApiKey.OFFSET_COMMIT, COMMIT_VERSION, request),
+            OffsetCommitResponse.class,
+            BackupOperations::firstError);
     ClientException.Refused.ensureDone(what, firstError(response).code(), null);
   }
 

@@ -406,18 +406,19 @@ public final class ClusterOperations {
   }
 
   /// The operations on the cluster's object store.
-public BackupOperations backup() {
-  return new BackupOperations(this, cluster);
-}
+  public BackupOperations backup() {
+    return new BackupOperations(this, cluster);
+  }
 
-/// Sends a request of Millrace's own to any broker. Empty if that does not know the API.
-Optional<ApiMessage> trySend(ApiKey api, ApiMessage request, Duration timeout) throws IOException {
-  return cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api)
-      ? Optional.of(send(anyBroker(), api, 0, request, timeout))
-      : Optional.empty();
-}
+  /// Sends a request of Millrace's own to any broker. Empty if that does not know the API.
+  Optional<ApiMessage> trySend(ApiKey api, ApiMessage request, Duration timeout)
+      throws IOException {
+    return cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api)
+        ? Optional.of(send(anyBroker(), api, 0, request, timeout))
+        : Optional.empty();
+  }
 
-/// The cluster has answered with an error.
+  /// The cluster has answered with an error.
   public static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
