@@ -40,6 +40,7 @@ public final class PeerRecords implements OtherReplicas {
   private static final short FETCH_VERSION = 13;
 
   private static final int FETCH_BYTES = 1 << 20;
+  private static final int DOWNLOAD_WAIT_MS = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /// How long consumers wait for a replica that may have a record, but is unavailable. After that
@@ -118,8 +119,11 @@ public final class PeerRecords implements OtherReplicas {
   }
 
   private Answer ask(int id, PartitionLog log, OffsetRange missing) throws InterruptedException {
+    boolean isTiered = log.remote() != null;
     FetchRequest request =
         FetchRequest.builder()
+            .minBytes(1)
+            .maxWaitMs(isTiered ? DOWNLOAD_WAIT_MS : 0)
             .maxBytes(FETCH_BYTES)
             .sessionEpoch(-1)
             .topics(
@@ -141,14 +145,17 @@ public final class PeerRecords implements OtherReplicas {
               peers.send(id, ApiKey.FETCH, FETCH_VERSION, request, clock.deadlineIn(TIMEOUT));
       List<FetchResponse.PartitionData> partitions = new ArrayList<>();
       response.responses().forEach(topic -> partitions.addAll(topic.partitions()));
-      return partitions.isEmpty() ? new Answer.Unknown() : answer(partitions.getFirst(), missing);
+      return partitions.isEmpty()
+          ? new Answer.Unknown()
+          : answer(partitions.getFirst(), missing, isTiered);
     } catch (IOException e) {
       LOG.debug("Broker {} did not return records of {}", id, log.partition(), e);
       return new Answer.Unknown();
     }
   }
 
-  private static Answer answer(FetchResponse.PartitionData data, OffsetRange missing) {
+  private static Answer answer(
+      FetchResponse.PartitionData data, OffsetRange missing, boolean isTiered) {
     ErrorCode error = ErrorCode.forCode(data.errorCode());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
       return new Answer.None(); // It has deleted the records, or lags.
@@ -159,7 +166,10 @@ public final class PeerRecords implements OtherReplicas {
     if (data.records() instanceof RecordData.Buffer buffer && buffer.sizeInBytes() > 0) {
       return new Answer.Batches(buffer.bytes());
     }
-    return data.highWatermark() >= missing.to() ? new Answer.None() : new Answer.Unknown();
+    // A replica also responds without records while it downloads them from the store.
+    return !isTiered && data.highWatermark() >= missing.to()
+        ? new Answer.None()
+        : new Answer.Unknown();
   }
 
   @Override

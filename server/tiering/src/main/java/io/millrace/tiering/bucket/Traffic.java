@@ -1,6 +1,9 @@
 package io.millrace.tiering.bucket;
 
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Counts the requests of a node to stores.
 public final class Traffic {
@@ -12,27 +15,37 @@ public final class Traffic {
     DELETE
   }
 
-  private final AtomicLongArray requests = new AtomicLongArray(Request.values().length);
-  private final AtomicLongArray failures = new AtomicLongArray(Request.values().length);
-  private final AtomicLongArray bytes = new AtomicLongArray(Request.values().length);
+  private record Counts(AtomicLong succeeded, AtomicLong failed, AtomicLong bytes) {}
+
+  private final Map<Request, Counts> counts = new EnumMap<>(Request.class);
+
+  public Traffic() {
+    for (Request each : Request.values()) {
+      counts.put(each, new Counts(new AtomicLong(), new AtomicLong(), new AtomicLong()));
+    }
+  }
+
+  private Counts of(Request request) {
+    return Objects.requireNonNull(counts.get(request));
+  }
 
   void note(Request request, boolean hasFailed) {
-    (hasFailed ? failures : requests).incrementAndGet(request.ordinal());
+    (hasFailed ? of(request).failed : of(request).succeeded).incrementAndGet();
   }
 
   void noteBytes(Request request, int count) {
-    bytes.addAndGet(request.ordinal(), count);
+    of(request).bytes.addAndGet(count);
   }
 
   public long succeeded(Request request) {
-    return requests.get(request.ordinal());
+    return of(request).succeeded.get();
   }
 
   public long failed(Request request) {
-    return failures.get(request.ordinal());
+    return of(request).failed.get();
   }
 
   public long bytes(Request request) {
-    return bytes.get(request.ordinal());
+    return of(request).bytes.get();
   }
 }

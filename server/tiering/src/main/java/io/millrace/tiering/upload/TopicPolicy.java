@@ -1,5 +1,6 @@
 package io.millrace.tiering.upload;
 
+import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.TopicKeys;
@@ -10,7 +11,7 @@ import io.millrace.storage.segment.LogSegments;
 /// What a topic's settings ask of the store.
 ///
 /// @param isBackedUp whether records are uploaded as soon as they are committed
-record TopicPolicy(Config config, boolean isBackedUp) {
+record TopicPolicy(Config config, boolean isBackedUp, boolean isTiered) {
   private static final String TRANSACTION_STATE = "__transaction_state";
   private static final long AS_TOTAL = -2;
 
@@ -29,12 +30,10 @@ record TopicPolicy(Config config, boolean isBackedUp) {
         config,
         site.settings().hasBackup()
             && config.get(TopicKeys.BACKUP_ENABLE)
-            && !topic.equals(TRANSACTION_STATE));
-  }
-
-  boolean isTiered() {
-    return config.get(TopicKeys.REMOTE_STORAGE_ENABLE)
-        && !config.get(TopicKeys.CLEANUP_POLICY).contains("compact");
+            && !topic.equals(TRANSACTION_STATE),
+        config.get(TopicKeys.REMOTE_STORAGE_ENABLE)
+            && !config.get(TopicKeys.CLEANUP_POLICY).contains("compact")
+            && !TopicNames.isInternal(topic));
   }
 
   boolean isCopyDisabled() {

@@ -89,6 +89,7 @@ final class ConfigRules {
         case TOPIC -> {
           TopicConfigs.check(relevant, brokers);
           TieringRules.check(
+              resource.name(),
               TopicConfigs.effective(brokers, before),
               TopicConfigs.effective(brokers, relevant),
               image.archive(),

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller.config;
 
+import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.Config;
@@ -14,7 +15,18 @@ final class TieringRules {
 
   /// Throws [InvalidConfigException].
   static void check(
-      Config before, Config after, Archive archive, Collection<PartitionArchive> partitions) {
+      String topic,
+      Config before,
+      Config after,
+      Archive archive,
+      Collection<PartitionArchive> partitions) {
+    if (TopicNames.isInternal(topic)
+        && after.get(TopicKeys.REMOTE_STORAGE_ENABLE)
+        && !before.get(TopicKeys.REMOTE_STORAGE_ENABLE)) {
+      throw new InvalidConfigException(
+          "remote.storage.enable cannot be true for %s: its coordinator loads it from the disk"
+              .formatted(topic));
+    }
     boolean isTiered = partitions.stream().anyMatch(PartitionArchive::isTiered);
     if (archive.hasBegun()
         && before.get(TopicKeys.REMOTE_STORAGE_ENABLE)
