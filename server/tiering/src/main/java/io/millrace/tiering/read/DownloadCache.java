@@ -168,8 +168,12 @@ final class DownloadCache<V> implements Closeable {
   boolean prefetch(List<Item> items, Download<V> download) {
     lock.lock();
     try {
-      return items.stream().anyMatch(entries::containsKey)
-          || (queue.size() <= limits.queued / 2 && start(items, download, limits.bytes / 2));
+      for (Item each : items) {
+        if (entries.containsKey(each)) {
+          return true;
+        }
+      }
+      return queue.size() <= limits.queued / 2 && start(items, download, limits.bytes / 2);
     } finally {
       lock.unlock();
     }
