@@ -48,6 +48,19 @@ public final class StoreCommand implements Callable<Integer> {
       description = "A new folder for all data. It is deleted afterwards.")
   private Path folder;
 
+  @Option(
+      names = "--parts",
+      split = ",",
+      description = "Some of ${COMPLETION-CANDIDATES}. Default: all.")
+  private List<Part> parts = List.of(Part.values());
+
+  private enum Part {
+    READ,
+    LATENCY,
+    RESTORE,
+    QUIET
+  }
+
   @Override
   public Integer call() throws Exception {
     Path home = Files.createDirectory(folder).toAbsolutePath();
@@ -57,22 +70,15 @@ public final class StoreCommand implements Callable<Integer> {
             new JdkHost((_, failure) -> failure.printStackTrace())
                 .stores()
                 .open(StoreAddress.parse(server.url("bench")))) {
-      try (StoreRig rig = new StoreRig(home.resolve("old"), server.url("bench"))) {
-        rig.createTiered(COLD.topic());
-        rig.fill(COLD.topic(), megabytes * 10, RECORD_BYTES);
-        rig.awaitUploaded(COLD);
-        move(rig);
-        read(rig, store);
-        latency(rig);
-        rig.createWide("wide", WIDE_PARTITIONS, 3);
-        rig.awaitBackup();
+      if (!parts.equals(List.of(Part.QUIET))) {
+        measureFull(home, server.url("bench"), store);
       }
-      try (StoreRig rig = new StoreRig(home.resolve("new"), server.url("bench"))) {
-        restore(rig, server.url("bench"));
+      if (parts.contains(Part.QUIET)) {
+        try (StoreRig rig = new StoreRig(home.resolve("quiet"), server.url("bench/quiet"))) {
+          quiet(rig, store);
+        }
       }
-      try (StoreRig rig = new StoreRig(home.resolve("quiet"), server.url("bench/quiet"))) {
-        quiet(rig, store);
-      }
+
     } finally {
       try (Stream<Path> files = Files.walk(home)) {
         for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -81,6 +87,30 @@ public final class StoreCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  private void measureFull(Path home, String url, Store store) throws Exception {
+    try (StoreRig rig = new StoreRig(home.resolve("old"), url)) {
+      rig.createTiered(COLD.topic());
+      rig.fill(COLD.topic(), megabytes * 10, RECORD_BYTES);
+      rig.awaitUploaded(COLD);
+      // Afterwards no replica has the records on its disk.
+      move(rig);
+      if (parts.contains(Part.READ)) {
+        read(rig, store);
+      }
+      if (parts.contains(Part.LATENCY)) {
+        latency(rig);
+      }
+      if (!parts.contains(Part.RESTORE)) {
+        return;
+      }
+      rig.createWide("wide", WIDE_PARTITIONS, 3);
+      rig.awaitBackup();
+    }
+    try (StoreRig rig = new StoreRig(home.resolve("new"), url)) {
+      restore(rig, url);
+    }
   }
 
   private static double secondsSince(long startNanos) {

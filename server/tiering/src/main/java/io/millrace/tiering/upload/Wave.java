@@ -98,10 +98,21 @@ final class Wave implements AutoCloseable {
             : archive.extents().get(archive.indexOf(end - 1)).lastEpoch();
     ExtentWriter.Written written =
         writer.finish(end, lastEpoch, each -> isKept(each, log, archive));
+    if (job.source() == Job.Source.REPAIR) {
+      requireSameTransactions(archive.extents().get(archive.indexOf(job.from())), written.extent());
+    }
     done.add(new Done(Claim.changeOf(job.led()), written.extent(), written.index(), object));
     bytes += writer.bytes();
     if (isAlone) {
       finished.put(object, object.finish());
+    }
+  }
+
+  /// The local log may not know where a transaction began, and aborted records would reappear.
+  private static void requireSameTransactions(Extent lost, Extent written) throws IOException {
+    if (written.baseOffset() == lost.baseOffset()
+        && (written.abortedFrom() != lost.abortedFrom() || written.openFrom() != lost.openFrom())) {
+      throw new IOException("the log lacks the beginning of a transaction");
     }
   }
 
