@@ -4,17 +4,20 @@ import io.millrace.bucket.S3Server;
 import io.millrace.host.Store;
 import io.millrace.host.StoreAddress;
 import io.millrace.host.jdk.JdkHost;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -29,6 +32,7 @@ import picocli.CommandLine.Option;
 public final class StoreCommand implements Callable<Integer> {
   private static final TopicPartition COLD = new TopicPartition("cold", 0);
   private static final int RECORD_BYTES = 100_000;
+  private static final int PART_BYTES = 16 << 20;
   private static final int WIDE_PARTITIONS = 1_000;
   private static final int QUIET_PARTITIONS = 10_000;
   private static final Duration WINDOW = Duration.ofSeconds(20);
@@ -100,7 +104,7 @@ public final class StoreCommand implements Callable<Integer> {
         read(rig, store);
       }
       if (parts.contains(Part.LATENCY)) {
-        latency(rig);
+        latency(rig, store);
       }
       if (!parts.contains(Part.RESTORE)) {
         return;
@@ -141,7 +145,7 @@ public final class StoreCommand implements Callable<Integer> {
     }
   }
 
-  private void latency(StoreRig rig) throws Exception {
+  private void latency(StoreRig rig, Store store) throws Exception {
     rig.createWide("hot", 1, 3);
     rig.createTiered("backlog");
     rig.set(ConfigResource.Type.TOPIC, "backlog", "remote.log.copy.disable", "true");
@@ -158,6 +162,10 @@ public final class StoreCommand implements Callable<Integer> {
     }
     var _ = rig.produceP99("hot", WINDOW);
     double quiet = rig.produceP99("hot", WINDOW);
+    double control = withOwnTraffic(rig, store);
+    System.out.printf(
+        "p99 of producing while another program has that traffic with the store: %.1f ms, ratio %.2f%n",
+        control, control / quiet);
     rig.set(ConfigResource.Type.TOPIC, "backlog", "remote.log.copy.disable", "false");
     AtomicBoolean isOver = new AtomicBoolean();
     try (ExecutorService background = Executors.newSingleThreadExecutor()) {
@@ -170,6 +178,34 @@ public final class StoreCommand implements Callable<Integer> {
       System.out.printf(
           "p99 of producing: quiet %.1f ms, with an upload and a cold reader at 25 MB/s each %.1f ms, ratio %.2f%n",
           quiet, busy, busy / quiet);
+    }
+  }
+
+  /// The store shares the cores and the disk with the brokers. This shows what that alone costs.
+  private static double withOwnTraffic(StoreRig rig, Store store) throws Exception {
+    AtomicBoolean isOver = new AtomicBoolean();
+    try (ExecutorService background = Executors.newSingleThreadExecutor()) {
+      Future<Boolean> traffic =
+          background.submit(
+              () -> {
+                byte[] part = new byte[PART_BYTES];
+                new SplittableRandom(2).nextBytes(part);
+                long start = System.nanoTime();
+                for (long i = 0; !isOver.get(); i++) {
+                  LockSupport.parkNanos(
+                      start
+                          + i * PART_BYTES * 1_000_000_000 / BACKGROUND_BYTES_PER_SECOND
+                          - System.nanoTime());
+                  store.put("control/" + i, ByteBuffer.wrap(part));
+                  var _ = store.get("control/" + i, 0, PART_BYTES);
+                }
+                return true;
+              });
+      Thread.sleep(StoreRig.INTERVAL);
+      double p99 = rig.produceP99("hot", WINDOW);
+      isOver.set(true);
+      traffic.get();
+      return p99;
     }
   }
 

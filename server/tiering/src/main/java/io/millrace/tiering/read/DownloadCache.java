@@ -50,7 +50,15 @@ final class DownloadCache<V> implements Closeable {
   /// @param queued the number of downloads that may wait for a worker
   record Limits(long bytes, IntSupplier workers, int queued) {}
 
+  /// The memory of entries that were downloaded together. Their values may share one buffer, so it
+  /// is free only when the last of them is evicted.
+  private static final class Memory {
+    long bytes;
+    int entries;
+  }
+
   private static final class Entry<V> {
+    final Memory memory;
     final Set<Runnable> listeners = new LinkedHashSet<>(2);
     @Nullable V value;
     @Nullable IOException failure;
@@ -58,6 +66,10 @@ final class DownloadCache<V> implements Closeable {
 
     /// Until when a value is not evicted, or a failure not tried again.
     Deadline heldUntil = Deadline.NEVER;
+
+    Entry(Memory memory) {
+      this.memory = memory;
+    }
   }
 
   private record Job<V>(List<Entry<V>> entries, Download<V> download) {}
@@ -184,7 +196,7 @@ final class DownloadCache<V> implements Closeable {
     lock.lock();
     try {
       if (!entries.containsKey(item) && makeRoom(sizeOf(item))) {
-        Entry<V> entry = add(item);
+        Entry<V> entry = add(item, new Memory());
         entry.value = value;
         entry.heldUntil = host.clock().deadlineIn(Duration.ZERO);
       }
@@ -217,16 +229,19 @@ final class DownloadCache<V> implements Closeable {
       return false;
     }
     List<Entry<V>> added = new ArrayList<>();
+    Memory memory = new Memory();
     for (Item item : items) {
-      added.add(add(item));
+      added.add(add(item, memory));
     }
     enqueue(new Job<>(added, download));
     return true;
   }
 
   @GuardedBy("lock")
-  private Entry<V> add(Item item) {
-    Entry<V> entry = new Entry<>();
+  private Entry<V> add(Item item, Memory memory) {
+    Entry<V> entry = new Entry<>(memory);
+    memory.bytes += sizeOf(item);
+    memory.entries++;
     entries.put(item, entry);
     usedBytes.addAndGet(sizeOf(item));
     return entry;
@@ -255,7 +270,8 @@ final class DownloadCache<V> implements Closeable {
     while (usedBytes.get() + bytes > limits.bytes && oldest.hasNext()) {
       Map.Entry<Item, Entry<V>> each = oldest.next();
       if (each.getValue().heldUntil.hasPassed(now)) {
-        usedBytes.addAndGet(-sizeOf(each.getKey()));
+        Memory memory = each.getValue().memory;
+        usedBytes.addAndGet(--memory.entries == 0 ? -memory.bytes : 0);
         oldest.remove();
       }
     }

@@ -134,13 +134,7 @@ public final class Downloads implements Closeable {
       Extent extent, List<ExtentIndex.Block> wanted) {
     return () -> {
       pace.await(wanted.stream().mapToLong(ExtentIndex.Block::bytes).sum());
-      List<ByteBuffer> shared = reader.blocks(extent, wanted);
-      // Copies, so that evicting a block frees its memory.
-      return shared.size() == 1
-          ? shared
-          : shared.stream()
-              .map(each -> ByteBuffer.allocate(each.remaining()).put(each).flip())
-              .toList();
+      return reader.blocks(extent, wanted);
     };
   }
 
