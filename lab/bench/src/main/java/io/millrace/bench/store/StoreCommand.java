@@ -1,5 +1,6 @@
 package io.millrace.bench.store;
 
+import io.millrace.bench.Tool;
 import io.millrace.bucket.S3Server;
 import io.millrace.host.Store;
 import io.millrace.host.StoreAddress;
@@ -160,12 +161,15 @@ public final class StoreCommand implements Callable<Integer> {
           "remote.log.manager." + limit + ".max.bytes.per.second",
           Long.toString(BACKGROUND_BYTES_PER_SECOND));
     }
+    // The writeback of what was filled in would delay the first flushes.
+    Tool.run(List.of("sync")).orFail();
     var _ = rig.produceP99("hot", WINDOW);
     double quiet = rig.produceP99("hot", WINDOW);
     double control = withOwnTraffic(rig, store);
     System.out.printf(
         "p99 of producing while another program has that traffic with the store: %.1f ms, ratio %.2f%n",
         control, control / quiet);
+    Tool.run(List.of("sync")).orFail();
     rig.set(ConfigResource.Type.TOPIC, "backlog", "remote.log.copy.disable", "false");
     AtomicBoolean isOver = new AtomicBoolean();
     try (ExecutorService background = Executors.newSingleThreadExecutor()) {

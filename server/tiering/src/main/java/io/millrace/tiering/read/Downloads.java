@@ -26,6 +26,7 @@ public final class Downloads implements Closeable {
 
   private final ExtentReader reader;
   private final Pace pace;
+  private final int blocksPerRequest;
   private final DownloadCache<ExtentIndex> indexes;
   private final DownloadCache<ByteBuffer> blocks;
 
@@ -38,6 +39,9 @@ public final class Downloads implements Closeable {
             settings.cacheBytes() / 4,
             config.get().get(BrokerKeys.REMOTE_LOG_INDEX_FILE_CACHE_TOTAL_SIZE_BYTES));
     reader = new ExtentReader(buckets);
+    // Each request costs both sides CPU, but several readers have to fit into the cache.
+    blocksPerRequest =
+        ExtentReader.BLOCKS_PER_REQUEST * (settings.cacheBytes() >= 8L * AHEAD_BYTES ? 2 : 1);
     pace =
         new Pace(
             host.clock(),
@@ -116,10 +120,7 @@ public final class Downloads implements Closeable {
     int end = Math.min(index.blocks().size(), index.blockOf(bound - 1) + 1);
     long left = bytes;
     for (int first = from, next; first < end && left > 0; first = next) {
-      next =
-          Math.min(
-              end,
-              first + ExtentReader.BLOCKS_PER_REQUEST - first % ExtentReader.BLOCKS_PER_REQUEST);
+      next = Math.min(end, first + blocksPerRequest - first % blocksPerRequest);
       List<ExtentIndex.Block> group = index.blocks().subList(first, next);
       if (!blocks.prefetch(
           group.stream().map(each -> itemOf(extent, each)).toList(), download(extent, group))) {
