@@ -155,6 +155,8 @@ class RefusedCommandTest {
             }));
     examples.put(TransactionCommand.Resume.class, List.of(_ -> new TransactionCommand.Resume(ID)));
     examples.put(TransactionCommand.Expire.class, List.of(_ -> new TransactionCommand.Expire()));
+    examples.put(
+        TransactionCommand.OldestCommit.class, List.of(_ -> new TransactionCommand.OldestCommit()));
     return examples;
   }
 
