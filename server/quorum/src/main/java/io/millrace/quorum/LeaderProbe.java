@@ -9,7 +9,7 @@ import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -38,7 +38,9 @@ final class LeaderProbe {
   private final Host host;
   private final QuorumTransport transport;
   private final Engine engine;
-  private final AtomicBoolean isProbing = new AtomicBoolean();
+
+  /// The reports that no probe has covered yet. The leader may die just after it has answered one.
+  private final AtomicInteger reports = new AtomicInteger();
 
   /// Gives access to the engine.
   @FunctionalInterface
@@ -55,12 +57,18 @@ final class LeaderProbe {
 
   /// Reports that a connection from another voter was closed. Called by any thread.
   void onDisconnected() {
-    if (isProbing.compareAndSet(false, true)) {
+    if (reports.getAndIncrement() == 0) {
       host.tasks().start("leader-probe", this::run);
     }
   }
 
   private void run() throws InterruptedException {
+    for (int covered = reports.get(); covered > 0; covered = reports.addAndGet(-covered)) {
+      probe();
+    }
+  }
+
+  private void probe() throws InterruptedException {
     try {
       RaftServer.Division division = engine.division();
       RaftPeerId leaderId = division.getInfo().getLeaderId();
@@ -71,8 +79,6 @@ final class LeaderProbe {
       }
     } catch (IOException e) {
       LOG.debug("Could not probe the leader of the metadata quorum: {}", e.getMessage());
-    } finally {
-      isProbing.set(false);
     }
   }
 
