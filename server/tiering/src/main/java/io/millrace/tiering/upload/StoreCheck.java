@@ -24,8 +24,8 @@ final class StoreCheck {
 
   private final Site site;
 
-  /// The id for the archive, if this broker begins it.
-  private final Uuid proposedId;
+  /// The id for the archive, if this broker begins it. Drawn with the first check.
+  private Uuid proposedId = Uuid.ZERO;
 
   private boolean isProbed;
   private boolean isPassed;
@@ -33,9 +33,6 @@ final class StoreCheck {
 
   StoreCheck(Site site) {
     this.site = site;
-    // A positive first half never begins with a dash, which would look like an option.
-    this.proposedId =
-        new Uuid(site.host().entropy().nextLong() >>> 1 | 1, site.host().entropy().nextLong());
   }
 
   /// Lets the marker of an empty archive be written again, after a failure of the store.
@@ -47,6 +44,11 @@ final class StoreCheck {
   /// Returns whether the marker is back after it was missing.
   boolean ensure() throws IOException, InterruptedException {
     Bucket bucket = site.buckets().own();
+    if (proposedId.isZero()) {
+      // A positive first half never begins with a dash, which would look like an option.
+      proposedId =
+          new Uuid(site.host().entropy().nextLong() >>> 1 | 1, site.host().entropy().nextLong());
+    }
     if (!isProbed) {
       bucket.probe("probes/" + proposedId);
     }
