@@ -77,9 +77,9 @@ final class Examples {
       millrace cluster remove-voter 3
       millrace cluster remove 4
       millrace backup status
-      millrace backup verify --from s3://my-bucket/millrace --data
-      millrace restore --from s3://my-bucket/millrace
-      millrace restore --from s3://my-bucket/millrace --topic orders --until -2h
+      millrace backup verify --from s3://my-bucket/logs --data
+      millrace restore --from s3://my-bucket/logs
+      millrace restore --from s3://my-bucket/logs --topic orders --until -2h
       millrace log dump ./data -p orders-0 --records
       millrace log verify ./data
       millrace import --from /var/lib/kafka --to ./data
