@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,8 +14,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 final class DeployTest {
   @ParameterizedTest
-  @ValueSource(strings = {"test_image", "test_chart", "test_package"})
+  @ValueSource(strings = {"test_image", "test_package"})
   void passes(String tests) throws Exception {
+    check(tests);
+  }
+
+  @Test
+  @Tag("nightly")
+  void theChartPasses() throws Exception {
+    check("test_chart");
+  }
+
+  private static void check(String tests) throws Exception {
     assumeThat(System.getProperty("user.name")).isEqualTo("root");
     assumeThat(System.getProperty("os.name")).isEqualTo("Linux");
 

@@ -191,13 +191,16 @@ final class AdministrationWithKafkaTest {
   }
 
   @Test
-  void kafkaKeepsNoDeletedTopics() throws InterruptedException {
+  void kafkaKeepsNoDeletedTopicsOrBackup() throws InterruptedException {
     admin.topics().create(NewTopic.of("purged"));
     awaitTopic("purged", 1);
     admin.topics().purge("purged");
     await(() -> !run("topic list").contains("purged"));
     assertThat(admin.topics().listDeleted()).isEmpty();
     assertThat(refusal("topic undelete purged")).contains("keeps no deleted topics");
+    assertThat(refusal("backup status")).contains("has no object store");
+    assertThat(refusal("backup verify")).contains("has no backup");
+    assertThat(refusal("restore --from file:/backup")).contains("it runs Kafka");
     var deleted = new DeletedTopic("purged", Uuid.ZERO, 1, Instant.EPOCH, Instant.EPOCH);
     for (Runnable call :
         List.<Runnable>of(
