@@ -26,19 +26,17 @@ public final class LogRetention {
   static int run(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
     rollIfOld(state, home, nowMs);
     LogConfig.Retention config = state.config().retention();
-    LogSegments segments = state.segments();
-    int count = deletable(segments, config, state.startOffset(), state.committedOffset(), nowMs);
-    try {
-      if (count == segments.count() && !tryRoll(state, nowMs)) {
-        count--;
-      }
-      if (count > 0) {
-        home.deletions().addSegments(state.replace(0, count), config.fileDeleteDelayMs());
-      }
-      return count;
-    } catch (IOException e) {
-      throw home.failure().happen(e);
+    int count =
+        seal(
+            state,
+            home,
+            deletable(
+                state.segments(), config, state.startOffset(), state.committedOffset(), nowMs),
+            nowMs);
+    if (count > 0) {
+      deleteFirst(state, home, count);
     }
+    return count;
   }
 
   /// Returns the offset at which the local retention lets a tiered log begin, at most `bound`. An
@@ -49,11 +47,8 @@ public final class LogRetention {
     long limit = Math.min(bound, state.committedOffset());
     int count = deletable(state.segments(), local, state.startOffset(), limit, nowMs);
     if (count == state.segments().count()) {
-      try {
-        count -= tryRoll(state, nowMs) ? 0 : 1;
-      } catch (IOException e) {
-        throw home.failure().happen(e);
-      }
+      count = seal(state, home, count, nowMs);
+
     } else if (state.segments().count() == 1
         && isExpired(state.segments().active(), local, nowMs)) {
       roll(state, home, nowMs);
@@ -64,15 +59,26 @@ public final class LogRetention {
   /// Deletes the segments before the one that holds `offset`.
   static void deleteBelow(LogState state, LogHome home, long offset)
       throws LogDirectoryFailedException {
+    LogSegments segments = state.segments();
+    deleteFirst(state, home, segments.indexOf(Math.max(offset, segments.first().baseOffset())));
+  }
+
+  /// Rolls the active segment if it is among the first `count`. Returns how many of them are
+  /// sealed.
+  private static int seal(LogState state, LogHome home, int count, long nowMs)
+      throws LogDirectoryFailedException {
+    try {
+      return count == state.segments().count() && !tryRoll(state, nowMs) ? count - 1 : count;
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
+  }
+
+  private static void deleteFirst(LogState state, LogHome home, int count)
+      throws LogDirectoryFailedException {
     try {
       home.deletions()
-          .addSegments(
-              state.replace(
-                  0,
-                  state
-                      .segments()
-                      .indexOf(Math.max(offset, state.segments().first().baseOffset()))),
-              state.config().retention().fileDeleteDelayMs());
+          .addSegments(state.replace(0, count), state.config().retention().fileDeleteDelayMs());
     } catch (IOException e) {
       throw home.failure().happen(e);
     }

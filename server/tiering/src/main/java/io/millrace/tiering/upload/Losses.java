@@ -35,7 +35,6 @@ public final class Losses {
   private volatile Map<StoredObject, String> missing = Map.of();
   private volatile Deadline next;
   private volatile int count;
-  private String reported = "";
 
   Losses(Site site) {
     this.site = site;
@@ -70,7 +69,7 @@ public final class Losses {
   }
 
   /// Returns the number of pages. The catalog is read first, so all its objects were stored before
-  /// the listing. One that was swept meanwhile has left the catalog, and nobody asks for it.
+  /// the listing. An object that was swept meanwhile has left the catalog, so no extent reports it.
   private int findMissing() throws IOException, InterruptedException {
     Archive archive = site.archive();
     Map<String, StoredObject> expected = new HashMap<>();
@@ -154,7 +153,6 @@ public final class Losses {
         }
       }
     }
-    count = all;
     String line =
         all == 0
             ? ""
@@ -163,10 +161,10 @@ public final class Losses {
                     ? ". 'millrace backup verify --data' names %d more ranges".formatted(all - 1)
                     : "")
                 + ". What is still on disk is uploaded again. Put the other objects back, or skip their records with 'millrace topic trim'";
-    if (!line.isEmpty() && reported.isEmpty()) {
+    if (all > 0 && count == 0) {
       LOG.error("Records are missing: {}", line);
     }
-    reported = line;
+    count = all;
     return line;
   }
 }
