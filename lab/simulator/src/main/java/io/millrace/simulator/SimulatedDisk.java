@@ -7,6 +7,7 @@ import io.millrace.simulator.Inode.DirectoryInode;
 import io.millrace.simulator.Inode.FileInode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -73,6 +75,54 @@ public final class SimulatedDisk implements Disk {
   public DiskBackup backUp(Path directory) {
     try {
       return new DiskBackup(directory(directory));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The files in a directory and below it. Takes no simulated time.
+  public List<Path> files(Path directory) {
+    if (!(find(directory) instanceof DirectoryInode found)) {
+      return List.of();
+    }
+    List<Path> files = new ArrayList<>();
+    found
+        .names()
+        .forEach(
+            (name, inode) -> {
+              Path path = directory.resolve(name);
+              files.addAll(inode instanceof FileInode ? List.of(path) : files(path));
+            });
+    return files;
+  }
+
+  /// The content of a file; empty if there is none. Takes no simulated time.
+  public Optional<byte[]> content(Path path) {
+    if (!(find(path) instanceof FileInode file)) {
+      return Optional.empty();
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.bytes().size()));
+    file.bytes().read(bytes, 0);
+    return Optional.of(bytes.array());
+  }
+
+  /// Durably replaces the content of a file, or removes it, even while the node has it open. Takes
+  /// no simulated time. The disk needs enough space.
+  public void tamper(Path path, Optional<byte[]> content) {
+    try {
+      trace("tamper", path, content.map(bytes -> bytes.length).orElse(-1));
+      DirectoryInode parent = directory(Objects.requireNonNull(path.getParent()));
+      String name = String.valueOf(path.getFileName());
+      FileInode file = file(path, parent.names().computeIfAbsent(name, _ -> new FileInode(budget)));
+      if (content.isPresent()) {
+        file.bytes().truncate(content.get().length);
+        file.bytes().write(ByteBuffer.wrap(content.get()), 0);
+        file.bytes().force();
+      } else {
+        parent.names().remove(name);
+        file.unnamed();
+      }
+      parent.force();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -381,6 +381,11 @@ public final class BrokerServer {
     return partitions;
   }
 
+  /// For tests that watch the metadata. Empty until the node has read them.
+  Optional<ClusterImage> image() {
+    return Optional.ofNullable(metadata).map(ClusterMetadata::committed);
+  }
+
   /// For tests that move coordinators.
   CoordinatorsPart coordinators() {
     return Objects.requireNonNull(coordinators);

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A client hides a wrong response when it retries; a tap checks the response before that. A tap
 /// can also change a message or drop a request.
-final class ClientWire implements Net {
+public final class ClientWire implements Net {
   private final Host host;
   private final List<Tap> taps;
 
   /// Sees each request before the network does. Must not block.
-  interface Tap {
+  public interface Tap {
     void sending(Exchange exchange);
   }
 
   /// A request, and the listeners for its response.
-  static final class Exchange {
+  public static final class Exchange {
     private final Endpoint node;
     private final ApiKey api;
     private final short version;
@@ -60,7 +60,7 @@ final class ClientWire implements Net {
       return version;
     }
 
-    ApiMessage request() {
+    public ApiMessage request() {
       return request;
     }
 
@@ -94,7 +94,7 @@ final class ClientWire implements Net {
   }
 
   /// Runs a check inside the client. The client may catch a failure, so a new task throws it.
-  static void judge(Host host, Runnable check) {
+  public static void judge(Host host, Runnable check) {
     try {
       check.run();
     } catch (AssertionError | RuntimeException e) {

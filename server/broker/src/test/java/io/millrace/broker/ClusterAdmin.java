@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 ///
 /// Elections and moves of replicas are raw requests, because the product's client does not offer
 /// them. Each is sent once, and its outcome is ignored.
-final class ClusterAdmin {
+public final class ClusterAdmin {
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
   private static final int TIMEOUT_MS = 1_000;
@@ -37,20 +37,30 @@ final class ClusterAdmin {
   private final SimulatedHost host;
   private final List<Net.Endpoint> nodes;
   private final ConnectionPool pool;
-  private final ClusterHistory history;
+  private final Supplier<List<TopicPartition>> partitions;
   private final int brokers;
   private final int replicas;
 
-  ClusterAdmin(
+  public ClusterAdmin(
       SimulatedHost host,
       List<Net.Endpoint> nodes,
       ClusterHistory history,
       int brokers,
       int replicas) {
+    this(host, nodes, history::partitions, brokers, replicas);
+  }
+
+  /// @param partitions those that may be moved; never empty
+  public ClusterAdmin(
+      SimulatedHost host,
+      List<Net.Endpoint> nodes,
+      Supplier<List<TopicPartition>> partitions,
+      int brokers,
+      int replicas) {
     this.host = host;
     this.nodes = nodes;
     this.pool = new ConnectionPool(host, host.name(), MAX_RESPONSE);
-    this.history = history;
+    this.partitions = partitions;
     this.brokers = brokers;
     this.replicas = replicas;
   }
@@ -83,6 +93,11 @@ final class ClusterAdmin {
     }
   }
 
+  private TopicPartition anyPartition(SplittableRandom random) {
+    List<TopicPartition> all = partitions.get();
+    return all.get(random.nextInt(all.size()));
+  }
+
   private Net.Endpoint anyNode() {
     return nodes.get(host.entropy().nextInt(nodes.size()));
   }
@@ -112,7 +127,7 @@ final class ClusterAdmin {
 
   /// Tells a broker to move one of its replicas to another log directory.
   void moveReplica(Net.Endpoint broker, Path directory, SplittableRandom random) {
-    TopicPartition partition = history.partition(random.nextInt(history.keyCount()));
+    TopicPartition partition = anyPartition(random);
     AlterReplicaLogDirsRequest request =
         AlterReplicaLogDirsRequest.builder()
             .dirs(
@@ -132,7 +147,7 @@ final class ClusterAdmin {
 
   /// Reassigns one key's partition to other replicas, or reorders its replicas.
   void reassign(SplittableRandom random) {
-    TopicPartition partition = history.partition(random.nextInt(history.keyCount()));
+    TopicPartition partition = anyPartition(random);
     TreeMap<Long, Integer> shuffled = new TreeMap<>();
     for (int id = 1; id <= brokers; id++) {
       shuffled.put(random.nextLong(), id);

@@ -15,17 +15,20 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Injects faults. Each run picks its own subset of faults, so that some runs see a lot of one.
-final class ClusterNemesis {
+public final class ClusterNemesis {
   private static final Path DATA = Path.of("/data");
 
   private final Simulation simulation;
   private final SimulatedCluster cluster;
-  private final ClusterHistory history;
+  private final Consumer<String> notes;
+  private final Set<Fault> excluded;
   private final SplittableRandom random;
 
   /// For faults that need several log directories.
@@ -45,7 +48,7 @@ final class ClusterNemesis {
   private final StorageNemesis storage;
 
   /// The faults and other events.
-  enum Fault {
+  public enum Fault {
     KILL,
     CRASH,
     STOP,
@@ -79,26 +82,39 @@ final class ClusterNemesis {
     NO_DESCRIPTORS
   }
 
-  ClusterNemesis(
+  public ClusterNemesis(
       Simulation simulation,
       SimulatedCluster cluster,
       ClusterHistory history,
       ClusterAdmin admin,
       List<String> clientHosts) {
+    this(simulation, simulation.seed(), cluster, history::note, admin, clientHosts, Set.of());
+  }
+
+  /// @param excluded faults that never occur
+  public ClusterNemesis(
+      Simulation simulation,
+      long seed,
+      SimulatedCluster cluster,
+      Consumer<String> notes,
+      ClusterAdmin admin,
+      List<String> clientHosts,
+      Set<Fault> excluded) {
     this.simulation = simulation;
     this.cluster = cluster;
-    this.history = history;
+    this.notes = notes;
+    this.excluded = excluded;
     this.admin = admin;
     this.clientHosts = List.copyOf(clientHosts);
-    this.random = new SplittableRandom(simulation.seed() * 7919 + 3);
-    this.directoryRandom = new SplittableRandom(simulation.seed() * 7919 + 4);
-    this.spaceRandom = new SplittableRandom(simulation.seed() * 7919 + 5);
-    this.damageRandom = new SplittableRandom(simulation.seed() * 7919 + 6);
+    this.random = new SplittableRandom(seed * 7919 + 3);
+    this.directoryRandom = new SplittableRandom(seed * 7919 + 4);
+    this.spaceRandom = new SplittableRandom(seed * 7919 + 5);
+    this.damageRandom = new SplittableRandom(seed * 7919 + 6);
     this.storage =
         new StorageNemesis(
-            cluster, new SplittableRandom(simulation.seed() * 7919 + 7), this::note, this::restart);
+            cluster, new SplittableRandom(seed * 7919 + 7), this::note, this::restart, excluded);
     for (Fault fault : EnumSet.range(Fault.KILL, Fault.ALL_DOWN)) {
-      if (random.nextInt(3) == 0) {
+      if (random.nextInt(3) == 0 && !excluded.contains(fault)) {
         faults.add(fault);
       }
     }
@@ -111,7 +127,7 @@ final class ClusterNemesis {
   }
 
   /// Lets some time pass, then injects a fault.
-  void disturb() {
+  public void disturb() {
     storage.disturb();
     damage();
     for (Node node : cluster.nodes()) {
@@ -121,12 +137,12 @@ final class ClusterNemesis {
           breakSecondDirectory(node); // The directory may even fail to open.
         }
       } else if (node.host().isPaused() && random.nextInt(3) == 0) {
-        history.note("resume " + node.name());
+        notes.accept("resume " + node.name());
         node.host().resume();
       }
     }
     apply(faults.get(random.nextInt(faults.size())));
-    if (spaceRandom.nextInt(6) == 0) {
+    if (spaceRandom.nextInt(6) == 0 && !excluded.contains(Fault.DISK_FULL)) {
       apply(Fault.DISK_FULL);
     } else if (spaceRandom.nextInt(6) == 0) {
       cluster.nodes().forEach(ClusterNemesis::makeRoom);
@@ -144,7 +160,9 @@ final class ClusterNemesis {
   /// records. The tail of a log is left alone: after a crash, corruption there looks like a torn
   /// write.
   private void damage() {
-    if (simulation.seed() % 4 != 1 || damageRandom.nextInt(2) == 0) {
+    if (simulation.seed() % 4 != 1
+        || excluded.contains(Fault.DAMAGE)
+        || damageRandom.nextInt(2) == 0) {
       return;
     }
     Node node = cluster.nodes().getFirst();
@@ -157,7 +175,7 @@ final class ClusterNemesis {
             "%s-%d".formatted(damageRandom.nextBoolean() ? "a" : "b", damageRandom.nextInt(2)));
     int choice = damageRandom.nextInt(Integer.MAX_VALUE);
     simulation.host("vandal").tasks().start("damage", () -> vandalize(disk, replica, choice));
-    history.note("DAMAGE " + node.name() + " " + replica);
+    notes.accept("DAMAGE " + node.name() + " " + replica);
     counts.merge(Fault.DAMAGE, 1, Integer::sum);
   }
 
@@ -268,7 +286,7 @@ final class ClusterNemesis {
   }
 
   private void note(Fault fault, Node node) {
-    history.note(fault + " " + node.name());
+    notes.accept(fault + " " + node.name());
     counts.merge(fault, 1, Integer::sum);
   }
 
@@ -356,7 +374,7 @@ final class ClusterNemesis {
   /// Repairs a disk that had errors before the node restarts: data that never reached the disk is
   /// lost with the page cache.
   private void restart(Node node) {
-    history.note("start " + node.name());
+    notes.accept("start " + node.name());
     makeRoom(node);
     node.host().disk().faults().heal();
     if (brokenDisks.remove(node.id())) {
@@ -366,9 +384,15 @@ final class ClusterNemesis {
     node.restart();
   }
 
+  /// Repairs the disks of all nodes, and changes nothing else.
+  public void calm() {
+    storage.heal();
+    cluster.nodes().forEach(node -> node.host().disk().faults().heal());
+  }
+
   /// Removes all faults and starts the nodes that are down. Called until the cluster is healthy,
   /// because a node that is about to fail may still do so.
-  void heal() {
+  public void heal() {
     storage.heal();
     simulation.network().healAll();
     cluster.quorum().calmDown();

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Connects Millrace's own client on a simulated host. [FetchAudit] taps every such client.
-final class ProductClients {
+public final class ProductClients {
   /// Hides KIP-848, so that the client joins groups by the classic protocol, cooperatively.
-  static final Tap CLASSIC_GROUPS = without("group.version");
+  public static final Tap CLASSIC_GROUPS = without("group.version");
 
   /// Also makes the coordinator refuse the cooperative assignor, so that the client joins eagerly.
   static final Tap EAGER_GROUPS =
@@ -41,34 +41,46 @@ final class ProductClients {
       };
 
   /// Hides KIP-890, so that the client adds partitions itself and keeps its epoch.
-  static final Tap TRANSACTIONS_V1 = without("transaction.version");
+  public static final Tap TRANSACTIONS_V1 = without("transaction.version");
 
   /// Lets the client use the newest protocols.
-  static final Tap NEWEST = _ -> {};
+  public static final Tap NEWEST = _ -> {};
 
   private final String bootstrap;
 
-  ProductClients(List<Net.Endpoint> nodes) {
+  public ProductClients(List<Net.Endpoint> nodes) {
     this.bootstrap = nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
   }
 
   /// A client that reads only committed records.
-  Client connect(SimulatedHost host, Tap... taps) {
+  public Client connect(SimulatedHost host, Tap... taps) {
     return connect(host, true, taps);
   }
 
-  /// The timeouts are short, because a run lasts some seconds.
-  Client connect(SimulatedHost host, boolean readsCommitted, Tap... taps) {
+  public Client connect(SimulatedHost host, boolean readsCommitted, Tap... taps) {
+    return connect(host, settings(host, readsCommitted), taps);
+  }
+
+  /// A client that reads only committed records, and creates no topic by using it.
+  public Client connectToExisting(SimulatedHost host, Tap... taps) {
+    return Client.on(
+        host.with(new ClientWire(host, List.of(taps))), settings(host, true).createTopics(false));
+  }
+
+  private static Client connect(SimulatedHost host, ClientSettings settings, Tap... taps) {
     List<Tap> all = new ArrayList<>(List.of(taps));
     all.add(new FetchAudit());
-    return Client.on(
-        host.with(new ClientWire(host, all)),
-        ClientSettings.of(bootstrap)
-            .clientId(host.name())
-            .logEvents(false)
-            .committedOnly(readsCommitted)
-            .requestTimeout(Duration.ofMillis(1_500))
-            .deliveryTimeout(Duration.ofSeconds(8)));
+    return Client.on(host.with(new ClientWire(host, all)), settings);
+  }
+
+  /// The timeouts are short, because a run lasts some seconds.
+  private ClientSettings settings(SimulatedHost host, boolean readsCommitted) {
+    return ClientSettings.of(bootstrap)
+        .clientId(host.name())
+        .logEvents(false)
+        .committedOnly(readsCommitted)
+        .requestTimeout(Duration.ofMillis(1_500))
+        .deliveryTimeout(Duration.ofSeconds(8));
   }
 
   /// Repeats a call until it does not time out.

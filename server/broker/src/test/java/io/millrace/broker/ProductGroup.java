@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /// A group whose members use Millrace's own client. The history gets every record that they handle.
-abstract class ProductGroup {
+public abstract class ProductGroup {
   static final Duration SESSION = Duration.ofSeconds(6);
 
   /// Longer than any handler takes, so a member that sends heartbeats is never removed.
@@ -46,7 +46,7 @@ abstract class ProductGroup {
   }
 
   /// The settings with which a broker soon notices that a member is gone.
-  static Map<String, String> brokerSettings() {
+  public static Map<String, String> brokerSettings() {
     Map<String, String> settings = new TreeMap<>();
     settings.put("group.initial.rebalance.delay.ms", "200");
     settings.put("group.consumer.min.heartbeat.interval.ms", "500");

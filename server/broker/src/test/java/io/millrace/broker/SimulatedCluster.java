@@ -4,6 +4,7 @@ import io.millrace.broker.config.BrokerConfig;
 import io.millrace.broker.config.Machine;
 import io.millrace.broker.config.ServerProperties;
 import io.millrace.broker.metadata.MetadataLogFactory;
+import io.millrace.broker.metadata.QuorumLogs;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
@@ -13,6 +14,7 @@ import io.millrace.metadata.Topic;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
+import io.millrace.simulator.DiskBackup;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.io.IOException;
@@ -28,17 +30,26 @@ import org.jspecify.annotations.Nullable;
 
 /// Brokers on simulated hosts, whose metadata log is a [SimulatedQuorum], and what can happen to
 /// them. Its methods are called between the steps of the simulation.
-final class SimulatedCluster {
+public final class SimulatedCluster {
   private static final long BUFFER_BYTES = 64L << 20;
 
   /// Of each internal topic.
   static final int STATE_PARTITIONS = 2;
 
+  private static final Path ROOT = Path.of("/");
   private static final int PORT = 9092;
   private static final int CONTROLLER_PORT = 9093;
 
   private final Simulation simulation;
-  private final SimulatedQuorum quorum;
+  private final String prefix;
+
+  /// Whether the only node keeps the metadata in its own file.
+  private final boolean isAlone;
+
+  private SimulatedQuorum quorum;
+
+  /// The last metadata that a node which is alone has shown.
+  private ClusterImage seen = ClusterImage.EMPTY;
 
   /// The quorum that starting nodes find; a different one while the controllers have lost their
   /// disks.
@@ -52,7 +63,7 @@ final class SimulatedCluster {
   private final List<Path> directories;
 
   /// Hooks where a test can interpose between the parts of a node.
-  interface Seams {
+  public interface Seams {
     Seams NONE = new Seams() {};
 
     /// Changes the settings that all nodes start with.
@@ -71,19 +82,23 @@ final class SimulatedCluster {
   }
 
   /// A broker, whether it runs or not.
-  final class Node {
+  public final class Node {
     private final int id;
     private final SimulatedHost host;
     private @Nullable BrokerServer server;
     private boolean isServing;
     private boolean isStopping;
     private int starts;
+    private String lastFailure = "";
 
     Node(int id) {
       this.id = id;
-      this.host = simulation.host("b" + id);
+      this.host = simulation.host(prefix + id);
       host.dieOf(
-          failure -> failure instanceof IOException && !(isServing && isOfFullDisk(failure)));
+          failure -> {
+            lastFailure = String.valueOf(failure.getMessage());
+            return failure instanceof IOException && !(isServing && isOfFullDisk(failure));
+          });
     }
 
     /// A node may refuse to start on a full disk, but must not die of one.
@@ -92,29 +107,34 @@ final class SimulatedCluster {
           || (failure != null && isOfFullDisk(failure.getCause()));
     }
 
-    int id() {
+    public int id() {
       return id;
     }
 
-    SimulatedHost host() {
+    public SimulatedHost host() {
       return host;
     }
 
-    String name() {
+    public String name() {
       return host.name();
     }
 
-    Net.Endpoint address() {
+    public Net.Endpoint address() {
       return new Net.Endpoint(host.name(), PORT);
     }
 
     /// Whether the node serves clients. A paused or isolated node still believes that it does.
-    boolean isServing() {
+    public boolean isServing() {
       return isServing && host.isUp() && !isStopping;
     }
 
-    boolean isStopping() {
+    public boolean isStopping() {
       return isStopping && host.isUp();
+    }
+
+    /// The message that the process has last ended with.
+    public String lastFailure() {
+      return lastFailure;
     }
 
     /// The running process; empty while it starts and after its end.
@@ -123,7 +143,7 @@ final class SimulatedCluster {
     }
 
     /// Starts the process, which serves clients some time later, if nothing is in the way.
-    void start() {
+    public void start() {
       int start = ++starts;
       isServing = false;
       isStopping = false;
@@ -131,11 +151,13 @@ final class SimulatedCluster {
           new BrokerServer(
               seams.host(host, SimulatedCluster.this::image),
               config(id),
-              (_, _, _, _) ->
-                  seams.log(
-                      new MetadataLogFactory.Opened(
-                          found.logFor(host, id), MetadataLogFactory.QuorumMessages.NONE),
-                      SimulatedCluster.this::image));
+              isAlone
+                  ? new QuorumLogs()
+                  : (_, _, _, _) ->
+                      seams.log(
+                          new MetadataLogFactory.Opened(
+                              found.logFor(host, id), MetadataLogFactory.QuorumMessages.NONE),
+                          SimulatedCluster.this::image));
       server = next;
       host.tasks()
           .start(
@@ -147,7 +169,7 @@ final class SimulatedCluster {
     }
 
     /// Shuts down cleanly, which takes a while, and ends the process.
-    void stop() {
+    public void stop() {
       BrokerServer running = server;
       if (running == null || !isServing()) {
         return;
@@ -173,34 +195,49 @@ final class SimulatedCluster {
     }
 
     /// `kill -9`.
-    void kill() {
+    public void kill() {
       server = null;
       isServing = false;
       host.kill();
     }
 
     /// The power fails.
-    void crash() {
+    public void crash() {
       server = null;
       isServing = false;
       host.crash();
     }
 
     /// Starts a node that is down.
-    void restart() {
+    public void restart() {
       host.restart();
       start();
     }
   }
 
   /// Brokers 1 to `count`, of which the first `voters` keep the metadata.
-  SimulatedCluster(
+  public SimulatedCluster(
       Simulation simulation,
       int count,
       int voters,
       List<Path> directories,
       Map<String, String> settings,
       Seams seams) {
+    this(simulation, "b", count, voters, directories, settings, seams);
+  }
+
+  /// @param prefix of the host names
+  /// @param voters 0 for a single node with a real metadata log
+  public SimulatedCluster(
+      Simulation simulation,
+      String prefix,
+      int count,
+      int voters,
+      List<Path> directories,
+      Map<String, String> settings,
+      Seams seams) {
+    this.prefix = prefix;
+    this.isAlone = voters == 0;
     this.directories = List.copyOf(directories);
     this.simulation = simulation;
     this.settings = new TreeMap<>(settings);
@@ -208,7 +245,7 @@ final class SimulatedCluster {
     seams.adjust(this.settings);
     List<Quorum.Voter> all = new ArrayList<>();
     for (int id = 1; id <= voters; id++) {
-      all.add(new Quorum.Voter(id, Uuid.ZERO, "CONTROLLER", "b" + id, CONTROLLER_PORT));
+      all.add(new Quorum.Voter(id, Uuid.ZERO, "CONTROLLER", prefix + id, CONTROLLER_PORT));
     }
     quorum = new SimulatedQuorum(simulation, all);
     found = quorum;
@@ -219,7 +256,7 @@ final class SimulatedCluster {
 
   private BrokerConfig config(int id) {
     Map<String, String> all = new TreeMap<>(settings);
-    String name = "b" + id;
+    String name = prefix + id;
     boolean isVoter = id <= quorum.voters().size();
     all.put("node.id", Integer.toString(id));
     all.put("process.roles", isVoter ? "broker,controller" : "broker");
@@ -238,6 +275,11 @@ final class SimulatedCluster {
     all.put("log.dirs", String.join(",", directories.stream().map(Path::toString).toList()));
     // An observer would have to ask the others, which may not be up yet.
     all.put("cluster.id", "c2ltdWxhdGVkY2x1c3Rlcg");
+    if (isAlone) {
+      all.keySet()
+          .removeAll(
+              List.of("process.roles", "controller.listener.names", "controller.quorum.voters"));
+    }
     ServerProperties.Builder properties = ServerProperties.builder();
     all.forEach((key, value) -> properties.put(key, value, "simulation"));
     return BrokerConfig.of(properties.build(), new Machine(() -> name, _ -> false, BUFFER_BYTES));
@@ -267,12 +309,47 @@ final class SimulatedCluster {
         seams);
   }
 
+  /// The disks of all nodes at one moment, with the metadata that they hold.
+  public static final class Copy {
+    private final List<DiskBackup> disks;
+    private final SimulatedQuorum quorum;
+    private final int entries;
+
+    private Copy(List<DiskBackup> disks, SimulatedQuorum quorum) {
+      this.disks = disks;
+      this.quorum = quorum;
+      this.entries = quorum.committedCount();
+    }
+  }
+
+  public Copy copy() {
+    return new Copy(nodes.stream().map(node -> node.host().disk().backUp(ROOT)).toList(), quorum);
+  }
+
+  /// Cuts the power of all nodes, and replaces their disks. They are left down.
+  public void putBack(Copy copy) {
+    for (Node node : nodes) {
+      if (node.host().isUp()) {
+        node.crash();
+      }
+      node.host().disk().setCapacity(1L << 40);
+      node.host().disk().restore(ROOT, copy.disks.get(node.id() - 1));
+    }
+    quorum = copy.quorum.copy(copy.entries, quorum.voters());
+    found = quorum;
+    seen = ClusterImage.EMPTY;
+  }
+
+  public boolean isAlone() {
+    return isAlone;
+  }
+
   /// Changes a setting for the nodes that start from now on.
-  void set(String name, String value) {
+  public void set(String name, String value) {
     settings.put(name, value);
   }
 
-  List<Path> directories() {
+  public List<Path> directories() {
     return directories;
   }
 
@@ -280,21 +357,30 @@ final class SimulatedCluster {
     return quorum;
   }
 
-  List<Node> nodes() {
+  public List<Node> nodes() {
     return nodes;
   }
 
-  Node node(int id) {
+  public Node node(int id) {
     return nodes.get(id - 1);
   }
 
-  List<Net.Endpoint> addresses() {
+  public List<Net.Endpoint> addresses() {
     return nodes.stream().map(Node::address).toList();
   }
 
   /// The metadata that all nodes will converge on.
-  ClusterImage image() {
-    return quorum.image();
+  public ClusterImage image() {
+    if (!isAlone) {
+      return quorum.image();
+    }
+    // A node that starts goes through its earlier images.
+    node(1)
+        .server()
+        .flatMap(BrokerServer::image)
+        .filter(now -> now.offset() >= seen.offset() || node(1).isServing())
+        .ifPresent(now -> seen = now);
+    return seen;
   }
 
   /// Whether the broker at an address really leads a partition. A deposed leader that does not know
@@ -307,13 +393,13 @@ final class SimulatedCluster {
   }
 
   /// Starts all and waits until they serve.
-  void start(Duration limit) {
+  public void start(Duration limit) {
     nodes.forEach(Node::start);
     simulation.runUntil(() -> nodes.stream().allMatch(Node::isServing), limit);
   }
 
   /// Whether every broker serves, and every partition has a leader and all replicas in sync.
-  boolean isWhole() {
+  public boolean isWhole() {
     return nodes.stream().allMatch(Node::isServing)
         && image().brokers().values().stream().allMatch(Broker::isActive)
         && image().topics().all().stream().allMatch(SimulatedCluster::isWhole);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /// A program with a host of its own. It can be started, asked to stop, suspended and killed.
-final class SimulatedProgram {
+public final class SimulatedProgram {
   private final Simulation simulation;
   private final SimulatedHost host;
   private final Body body;
@@ -15,17 +15,17 @@ final class SimulatedProgram {
   private long stopNanos;
 
   /// One run of the program.
-  interface Body {
+  public interface Body {
     void run(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException;
   }
 
-  SimulatedProgram(Simulation simulation, String hostName, Body body) {
+  public SimulatedProgram(Simulation simulation, String hostName, Body body) {
     this.simulation = simulation;
     this.host = simulation.host(hostName);
     this.body = body;
   }
 
-  static boolean haveEnded(List<SimulatedProgram> programs) {
+  public static boolean haveEnded(List<SimulatedProgram> programs) {
     for (SimulatedProgram program : programs) {
       if (program.isRunning) {
         return false;
@@ -35,7 +35,7 @@ final class SimulatedProgram {
   }
 
   /// Ensures that the program is running and not stopping. A run that is stopping is killed first.
-  void start() {
+  public void start() {
     if (isRunning && stopNanos == Long.MAX_VALUE) {
       return;
     }
@@ -51,7 +51,7 @@ final class SimulatedProgram {
             });
   }
 
-  void stop() {
+  public void stop() {
     stopIn(Duration.ZERO);
   }
 
@@ -59,7 +59,7 @@ final class SimulatedProgram {
     stopNanos = Math.min(stopNanos, simulation.nanos() + delay.toNanos());
   }
 
-  void kill() {
+  public void kill() {
     if (isRunning) {
       host.kill();
       host.restart();

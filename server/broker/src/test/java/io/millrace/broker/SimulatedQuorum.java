@@ -78,6 +78,16 @@ final class SimulatedQuorum {
     world.tasks().start("elections", this::changeLeaders);
   }
 
+  /// A quorum that has only the first `count` committed entries of this one, as after all voters
+  /// were copied at that moment.
+  SimulatedQuorum copy(int count, List<Quorum.Voter> newVoters) {
+    SimulatedQuorum copy = new SimulatedQuorum(simulation, newVoters);
+    copy.committed.addAll(committed.subList(0, count));
+    copy.images.addAll(images.subList(0, count));
+    copy.epoch = imageAfter(count).epoch();
+    return copy;
+  }
+
   /// Creates a node's new log; its previous one belonged to a process that has ended. A non-voter
   /// follows and never leads.
   MetadataLog logFor(SimulatedHost host, int nodeId) {

@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Runs seeds, and makes those that fail easy to run again.
-final class SimulatedSeeds {
+public final class SimulatedSeeds {
   /// Enough for a nightly run; for a shorter one, run fewer seeds.
-  static final int LIMIT_SECONDS = 12 * 3600;
+  public static final int LIMIT_SECONDS = 12 * 3600;
 
   /// More seeds than this are run by several JVMs in parallel.
   private static final int MAX_HERE = 100;
@@ -33,7 +33,7 @@ final class SimulatedSeeds {
   private SimulatedSeeds() {}
 
   /// The outcome of a seed.
-  record Result(long traceHash, String summary) {}
+  public record Result(long traceHash, String summary) {}
 
   /// Consecutive seeds; `last` is inclusive.
   private record Range(long first, long last) {
@@ -68,7 +68,7 @@ final class SimulatedSeeds {
   /// Runs the seeds in the property `seeds`, or else the first `count`, and fails if any seed does.
   /// A few run in this JVM and show their log lines. Many run in separate JVMs, some of them in
   /// two, which must behave identically.
-  static void check(Class<?> program, int count, LongFunction<Result> run)
+  public static void check(Class<?> program, int count, LongFunction<Result> run)
       throws InterruptedException {
     Range seeds = Range.of(System.getProperty("seeds", "0-" + (count - 1)));
     if (seeds.count() > MAX_HERE) {
@@ -116,7 +116,7 @@ final class SimulatedSeeds {
 
   /// Each argument is a seed, or a range of seeds such as `100-200`. Prints a line for each that
   /// passes, and what is wrong with the others.
-  static void run(String[] seeds, LongFunction<Result> run) {
+  public static void run(String[] seeds, LongFunction<Result> run) {
     boolean isClean = true;
     for (String argument : seeds) {
       Range range = Range.of(argument);
@@ -149,7 +149,7 @@ final class SimulatedSeeds {
   }
 
   /// Adds to a failure how to reproduce it.
-  static <T> T replayable(Class<?> test, long seed, Supplier<T> run) {
+  public static <T> T replayable(Class<?> test, long seed, Supplier<T> run) {
     try {
       return run.get();
     } catch (AssertionError | RuntimeException e) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -36,14 +37,16 @@ final class StorageNemesis {
       SimulatedCluster cluster,
       SplittableRandom random,
       BiConsumer<ClusterNemesis.Fault, SimulatedCluster.Node> note,
-      Consumer<SimulatedCluster.Node> restart) {
+      Consumer<SimulatedCluster.Node> restart,
+      Set<ClusterNemesis.Fault> excluded) {
     this.cluster = cluster;
     this.random = random;
     this.note = note;
     this.restart = restart;
     for (ClusterNemesis.Fault fault :
         EnumSet.range(ClusterNemesis.Fault.DISK_GOES_BACK, ClusterNemesis.Fault.NO_DESCRIPTORS)) {
-      if (random.nextInt(fault == ClusterNemesis.Fault.DISK_GOES_BACK ? 2 : 4) == 0) {
+      if (random.nextInt(fault == ClusterNemesis.Fault.DISK_GOES_BACK ? 2 : 4) == 0
+          && !excluded.contains(fault)) {
         faults.add(fault);
       }
     }
