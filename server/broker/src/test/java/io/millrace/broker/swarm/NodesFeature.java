@@ -21,7 +21,6 @@ final class NodesFeature implements Feature {
   private @Nullable Copy copy;
   private @Nullable Site beside;
   private boolean mayDrain;
-  private int audits;
 
   /// @param audits how many audits had passed when it was taken
   private record Copy(SimulatedCluster.Copy disks, long nanos, int audits) {}
@@ -34,6 +33,7 @@ final class NodesFeature implements Feature {
   @Override
   public List<Deed> deeds() {
     return List.of(
+        new Deed.Command("move", this::move),
         new Deed.Command("move", this::move),
         new Deed.Command("drain", this::drain),
         new Deed.Handwork("stop in order", this::stopOne),
@@ -102,13 +102,17 @@ final class NodesFeature implements Feature {
     node.stop();
   }
 
+  private int audits() {
+    return world.counts().getOrDefault("audit", 0);
+  }
+
   private void takeCopy() {
     // Damage and a failed disk would be in the copy, without the story that explains them.
     if (copy == null
         && world.site().cluster().isWhole()
         && !world.counts().containsKey("damaged file")) {
       world.note("copy the disks");
-      copy = new Copy(world.site().cluster().copy(), world.nanos(), audits);
+      copy = new Copy(world.site().cluster().copy(), world.nanos(), audits());
     }
   }
 
@@ -132,7 +136,7 @@ final class NodesFeature implements Feature {
   /// The original has run since the copy was taken. Otherwise nothing tells the two apart.
   private void startCopy() {
     Copy old = copy;
-    if (old == null || old.audits + 1 > audits || beside != null) {
+    if (old == null || old.audits >= audits() || beside != null) {
       return;
     }
     Site other = world.build(world.site().shape(), world.site().settings());
@@ -167,11 +171,9 @@ final class NodesFeature implements Feature {
 
   @Override
   public void audit() {
-    audits++;
+
     endCopy();
-    if (dice.percent(50)) {
-      takeCopy();
-    }
+    takeCopy();
   }
 
   private void endCopy() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Plain, compacted and transactional records, and the audit of every topic in the [Ledger].
 final class RecordsFeature implements Feature {
-  private static final long OLD_MS = Duration.ofDays(5).toMillis();
+  private static final long OLD_MS = Duration.ofDays(6).toMillis();
   private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(3);
   private static final int KEYS = 8;
 
@@ -34,6 +34,9 @@ final class RecordsFeature implements Feature {
   private final Dice dice;
   private final List<String> names = new ArrayList<>(List.of("plain0"));
   private final boolean hasTransactions;
+
+  /// The age of the records of this shift, if the run fills its topics with old data.
+  private Duration age;
 
   /// A transaction that is aborted on purpose.
   private static final class GivenUp extends Exception {
@@ -44,6 +47,7 @@ final class RecordsFeature implements Feature {
     this.world = world;
     this.dice = world.dice();
     this.hasTransactions = dice.percent(50);
+    this.age = Duration.ofDays(dice.percent(50) ? 6 : 0);
     Stream.of("plain1", "keyed0", "keyed1").filter(_ -> dice.percent(45)).forEach(names::add);
   }
 
@@ -63,11 +67,9 @@ final class RecordsFeature implements Feature {
     return programs;
   }
 
-  /// A topic's first records are old, so that a retention of days removes only those.
+  /// Old records let a retention of days remove some records, and no others.
   private Entry newEntry(String topic, List<Entry> together) {
-    boolean isYoung =
-        world.ledger().named(topic).stream().allMatch(each -> each.entries.size() < 25);
-    long timestampMs = world.wallMs() - (isYoung || dice.percent(2) ? OLD_MS : 0);
+    long timestampMs = world.wallMs() - (dice.percent(2) ? OLD_MS : age.toMillis());
     boolean isKeyed = TopicKind.of(topic).orElseThrow() == TopicKind.KEYED;
     // Keys change over time, so that the last word on some is a tombstone.
     String key = "k" + (dice.between(0, KEYS) + world.nanos() / 1_000_000_000);
@@ -157,6 +159,7 @@ final class RecordsFeature implements Feature {
 
   @Override
   public void audit() {
+    age = age.isZero() ? age : age.minusDays(2);
     List<TopicAudit> audits = new ArrayList<>();
     for (String name : world.topics("")) {
       audits.add(new TopicAudit(world.ledger(), TopicAudit.Contents.of(world, world.site(), name)));

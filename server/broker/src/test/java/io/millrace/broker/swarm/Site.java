@@ -48,7 +48,7 @@ final class Site {
   /// The machines of a cluster.
   record Shape(int nodes, boolean hasTwoDisks) {
     static Shape of(Dice dice) {
-      return new Shape(dice.pick(List.of(1, 1, 1, 3, 3, 4)), dice.percent(20));
+      return new Shape(dice.pick(List.of(1, 1, 1, 1, 3, 3, 4)), dice.percent(20));
     }
 
     int replicas() {

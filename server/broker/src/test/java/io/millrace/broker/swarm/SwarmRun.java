@@ -105,7 +105,7 @@ final class SwarmRun {
     Site first = world.build(Site.Shape.of(dice));
     world.start(first);
     world.moveTo(first);
-    for (int shift = dice.between(2, 3); shift > 0; shift--) {
+    for (int shift = dice.between(2, 4); shift > 0; shift--) {
       world.features().forEach(Feature::setUp);
       work(dice.percent(65));
       audit();
@@ -116,6 +116,10 @@ final class SwarmRun {
     world.features().forEach(Feature::setUp);
     recover();
     audit();
+    if (anyDeed(Deed.Upheaval.class).filter(this::cause).isPresent()) {
+      recover();
+      audit();
+    }
     Simulation simulation = world.simulation();
     return new SimulatedSeeds.Result(
         simulation.traceHash(),
@@ -149,20 +153,28 @@ final class SwarmRun {
       }
     }
     world.pass(dice.millis(0, 1_000));
-    anyDeed(Deed.Upheaval.class).filter(_ -> dice.percent(60)).ifPresent(this::cause);
+    anyDeed(Deed.Upheaval.class)
+        .filter(_ -> dice.percent(60))
+        .ifPresent(
+            upheaval -> {
+              var _ = cause(upheaval);
+            });
     recover();
   }
 
-  private void cause(Deed.Upheaval upheaval) {
+  /// Returns whether it has happened.
+  private boolean cause(Deed.Upheaval upheaval) {
     // A disaster finds the clients at work, and the nodes in whatever state.
     programs.forEach(SimulatedProgram::kill);
     world.simulation().network().healAll();
     Site before = world.site();
     Objects.requireNonNull(nemesis).calm();
-    if (upheaval.action().getAsBoolean()) {
+    boolean hasHappened = upheaval.action().getAsBoolean();
+    if (hasHappened) {
       world.count(upheaval.name());
       nemesis = world.site() == before ? nemesis : newNemesis();
     }
+    return hasHappened;
   }
 
   private ClusterNemesis newNemesis() {
@@ -226,6 +238,7 @@ final class SwarmRun {
 
   private void audit() {
     world.note("audit");
+    world.count("audit");
     world.features().forEach(Feature::audit);
   }
 

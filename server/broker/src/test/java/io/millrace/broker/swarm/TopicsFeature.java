@@ -15,8 +15,6 @@ import java.util.function.BiConsumer;
 
 /// An operator's work with topics and their settings.
 final class TopicsFeature implements Feature {
-  private static final String FOUR_DAYS = Long.toString(Duration.ofDays(4).toMillis());
-  private static final String WEEK = Long.toString(Duration.ofDays(7).toMillis());
 
   private final World world;
   private final Dice dice;
@@ -73,7 +71,9 @@ final class TopicsFeature implements Feature {
   }
 
   private String retentionMs() {
-    return dice.any("-1", WEEK, FOUR_DAYS, FOUR_DAYS, FOUR_DAYS, "3000");
+    return dice.percent(25)
+        ? dice.any("-1", "3000")
+        : Long.toString(Duration.ofDays(dice.pick(List.of(7, 5, 3, 3, 1))).toMillis());
   }
 
   /// Changes settings of a topic, given as names and values.
@@ -164,9 +164,15 @@ final class TopicsFeature implements Feature {
     }
   }
 
-  /// Brings most deleted topics back, so that their records are checked.
+  /// Also brings most deleted topics back, so that their records are checked.
   @Override
   public void setUp() {
+    if (world.counts().containsKey("audit") && dice.percent(25)) {
+      // As if some days had passed.
+      world.run(
+          "set the default retention",
+          client -> setDefault(client, "log.retention.ms", retentionMs()));
+    }
     if (!world.image().topics().trash().topics().isEmpty() && dice.percent(70)) {
       world.run(
           "undelete",
