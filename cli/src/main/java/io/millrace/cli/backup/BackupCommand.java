@@ -18,7 +18,10 @@ public final class BackupCommand implements Callable<Integer> {
 
   /// Adds the subcommands. In the annotation they would slow down `millrace --help`.
   public static void addSubcommands(CommandLine backup) {
-    backup.addSubcommand(new BackupStatus()).addSubcommand(new BackupVerify());
+    backup
+        .addSubcommand(new BackupStatus())
+        .addSubcommand(new BackupVerify())
+        .addSubcommand(new BackupSkipLost());
   }
 
   @Override

@@ -98,11 +98,12 @@ final class BackupOptions {
   }
 
   /// Describes the time up to which a backup restores everything.
-  static String upTo(long restoredMs) {
+  static String upTo(long restoredMs, boolean isPartial) {
     return restoredMs < 0
         ? "incomplete"
-        : "complete up to %s (%d s ago)"
+        : "%s up to %s (%d s ago)"
             .formatted(
+                isPartial ? "incomplete, with the gaps below," : "complete",
                 Instant.ofEpochMilli(restoredMs),
                 Math.max(0, System.currentTimeMillis() - restoredMs) / 1000);
   }

@@ -4,20 +4,17 @@ import io.millrace.cli.cluster.AdminCommand;
 import io.millrace.cli.stored.VerifyTable;
 import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.jdk.JdkHost;
-import io.millrace.metadata.SharedSettings;
-import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
 import io.millrace.schema.text.Printable;
 import io.millrace.tiering.restore.Backup;
+import io.millrace.tiering.restore.Findings;
 import io.millrace.tiering.restore.RestorePlan;
 import io.millrace.tiering.restore.Verification;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,10 +43,12 @@ final class BackupVerify extends AdminCommand {
     Backup.Choice choice = options.hasAddress() ? options.choice() : ofCluster(client);
     try (Backup backup =
         Backup.open(new JdkHost((_, failure) -> failure.printStackTrace()), choice, Uuid.ZERO)) {
-      RestorePlan plan =
-          RestorePlan.of(
-              backup, SharedSettings.ofAllBrokers(BrokerConfigs.read(Map.of()), backup.image()));
-      out.printf("archive %s: %s%n", backup.id(), BackupOptions.upTo(backup.restoredMs()));
+      RestorePlan plan = RestorePlan.of(backup, backup.oldDefaults());
+      Verification.run(backup, plan, readsAll);
+      Findings findings = backup.findings();
+      out.printf(
+          "archive %s: %s%n",
+          backup.id(), BackupOptions.upTo(backup.restoredMs(), findings.isPartial()));
       out.printf(
           "%s, %s, %s, offsets of %s%n",
           BackupOptions.count(plan.topics().size(), "topic"),
@@ -57,11 +56,8 @@ final class BackupVerify extends AdminCommand {
           VerifyTable.size(plan.bytes()),
           BackupOptions.count(
               plan.offsets().stream().map(RestoredOffset::groupId).distinct().count(), "group"));
-      backup.notes().forEach(each -> out.println(Printable.message(each)));
-      out.flush();
-      List<String> problems = Verification.problems(backup, plan, readsAll);
-      problems.forEach(each -> out.println("PROBLEM: " + Printable.message(each)));
-      works = problems.isEmpty() && backup.restoredMs() >= 0;
+      findings.lines().forEach(each -> out.println(Printable.message(each)));
+      works = !findings.hasLosses() && backup.restoredMs() >= 0;
       out.println(
           !works
               ? "a restore would lack records"

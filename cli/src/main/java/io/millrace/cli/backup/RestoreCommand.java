@@ -40,7 +40,9 @@ public final class RestoreCommand extends AdminCommand {
                     .topics(List.copyOf(choice.topics()))
                     .untilMs(choice.untilMs())
                     .build());
-    out.printf("archive %s: %s%n", restored.archiveId(), BackupOptions.upTo(restored.restoredMs()));
+    out.printf(
+        "archive %s: %s%n",
+        restored.archiveId(), BackupOptions.upTo(restored.restoredMs(), restored.isPartial()));
     out.printf(
         "restored %s with %s and %s%n",
         BackupOptions.count(restored.topics(), "topic"),
@@ -54,9 +56,13 @@ public final class RestoreCommand extends AdminCommand {
         "restored the offsets of %s%n",
         BackupOptions.count(groups.size() - failures.size(), "group"));
     failures.forEach(each -> out.println("PROBLEM: " + Printable.message(each)));
-    hasFailed = !failures.isEmpty();
+    hasFailed = !failures.isEmpty() || restored.hasLosses();
+    if (restored.hasLosses()) {
+      out.println(
+          "Everything else is restored. If the objects turn up, restore again into an empty cluster.");
+    }
     out.println(
-        hasFailed
+        !failures.isEmpty()
             ? "Stop the members of these groups, or use a user who may read them, and run this command again."
             : "Clients may connect. Keep the backup until 'millrace backup status' no longer asks for that.");
   }

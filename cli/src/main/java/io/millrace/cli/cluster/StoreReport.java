@@ -23,7 +23,7 @@ public final class StoreReport {
     }
     if (store.borrowedBytes() > 0) {
       out.printf(
-          "%s are still being copied from the backup that was restored: keep that%n",
+          "%s are still being copied from the archive that this cluster continues: keep that%n",
           VerifyTable.size(store.borrowedBytes()));
     }
     store.problems().forEach(each -> out.println("PROBLEM: " + Printable.message(each)));
@@ -33,9 +33,16 @@ public final class StoreReport {
     if (!store.isBackupEnabled()) {
       return "off";
     }
-    return store.restorableAgeMs() < 0
-        ? "not complete yet"
-        : "restores everything up to %d s ago"
-            .formatted(Math.ceilDiv(store.restorableAgeMs(), 1000));
+    if (store.restorableAgeMs() < 0) {
+      return "not complete yet";
+    }
+    return "restores %s up to %d s ago%s"
+        .formatted(
+            store.lostExtents() > 0 ? "what the store has not lost" : "everything",
+            Math.ceilDiv(store.restorableAgeMs(), 1000),
+            store.partialTopics() == 0
+                ? ""
+                : ", except the new records of %d topic%s whose uploads are turned off"
+                    .formatted(store.partialTopics(), store.partialTopics() == 1 ? "" : "s"));
   }
 }

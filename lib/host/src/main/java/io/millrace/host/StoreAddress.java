@@ -13,14 +13,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The address of a [Store]: `s3://bucket/prefix?endpoint=…&region=…` or `file:/directory`.
-/// Different spellings of one address are parsed to equal values.
+/// The address of a [Store]: `s3://bucket/prefix?endpoint=…&region=…&sse=…&kms=…` or
+/// `file:/directory`. Different spellings of one address are parsed to equal values.
 ///
 /// @param bucket empty for a directory
 /// @param path the prefix of the keys without slashes around it, or the directory
 /// @param endpoint the server of a store other than AWS, which gets the bucket in the path
+/// @param encryption the server-side encryption that uploads ask for
+/// @param kms the key for that, if it is not the account's default
 public record StoreAddress(
-    String bucket, String path, Optional<URI> endpoint, Optional<String> region) {
+    String bucket,
+    String path,
+    Optional<URI> endpoint,
+    Optional<String> region,
+    Optional<String> encryption,
+    Optional<String> kms) {
   private static final String S3 = "s3://";
   private static final String FILE = "file:";
   private static final String FORMS =
@@ -31,6 +38,13 @@ public record StoreAddress(
 
   /// S3 allows 1,024 bytes for the prefix and the key together.
   private static final int MAX_PREFIX_LENGTH = 512;
+
+  private static final List<String> ENCRYPTIONS = List.of("AES256", "aws:kms", "aws:kms:dsse");
+
+  /// An address without encryption.
+  public StoreAddress(String bucket, String path, Optional<URI> endpoint, Optional<String> region) {
+    this(bucket, path, endpoint, region, Optional.empty(), Optional.empty());
+  }
 
   /// Throws `IllegalArgumentException` with the reason if the text is no address. The reason does
   /// not repeat the text, which may contain a secret, and neither should the caller.
@@ -85,11 +99,24 @@ public record StoreAddress(
                 .formatted(MAX_PREFIX_LENGTH)
             + " without an empty, '.' or '..' part");
     Map<String, String> parameters = parameters(query.length == 1 ? "" : query[1]);
+    Optional<String> kms = Optional.ofNullable(parameters.get("kms"));
+    Optional<String> encryption =
+        Optional.ofNullable(parameters.get("sse")).or(() -> kms.map(key -> "aws:kms"));
+    require(
+        encryption.stream().allMatch(ENCRYPTIONS::contains),
+        "sse in a store address must be one of " + String.join(", ", ENCRYPTIONS));
+    require(
+        kms.isEmpty()
+            || (kms.get().matches("[A-Za-z0-9:/_-]{1,2048}")
+                && !encryption.equals(Optional.of("AES256"))),
+        "kms in a store address must be the id, alias or ARN of a key, and needs sse=aws:kms");
     return new StoreAddress(
         location[0],
         prefix,
         Optional.ofNullable(parameters.get("endpoint")).map(StoreAddress::server),
-        Optional.ofNullable(parameters.get("region")).map(StoreAddress::regionName));
+        Optional.ofNullable(parameters.get("region")).map(StoreAddress::regionName),
+        encryption,
+        kms);
   }
 
   private static Map<String, String> parameters(String query) {
@@ -102,8 +129,8 @@ public record StoreAddress(
       String name = pair[0];
       require(!name.matches("(?i).*(key|secret|token|password|credential).*"), NO_CREDENTIALS);
       require(
-          name.equals("endpoint") || name.equals("region"),
-          "unknown parameter '" + name + "' in a store address: use endpoint and region");
+          List.of("endpoint", "region", "sse", "kms").contains(name),
+          "unknown parameter '" + name + "' in a store address: use endpoint, region, sse and kms");
       require(
           parameters.put(name, decode(pair[1])) == null,
           "a store address has the parameter '" + name + "' twice: remove one");
@@ -176,6 +203,8 @@ public record StoreAddress(
     List<String> parameters = new ArrayList<>();
     endpoint.ifPresent(server -> parameters.add("endpoint=" + server));
     region.ifPresent(name -> parameters.add("region=" + name));
+    encryption.ifPresent(name -> parameters.add("sse=" + name));
+    kms.ifPresent(key -> parameters.add("kms=" + key));
     return S3
         + bucket
         + (path.isEmpty() ? "" : "/" + path)

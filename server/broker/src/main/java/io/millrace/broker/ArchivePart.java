@@ -7,6 +7,7 @@ import io.millrace.broker.archive.ArchiveMetrics;
 import io.millrace.broker.archive.ControllerCatalog;
 import io.millrace.broker.archive.DescribeArchiveHandler;
 import io.millrace.broker.archive.RestoreClusterHandler;
+import io.millrace.broker.archive.SkipLostRecordsHandler;
 import io.millrace.broker.config.StoreSetting;
 import io.millrace.broker.membership.BrokerLifecycle;
 import io.millrace.broker.metadata.ClusterMetadata;
@@ -94,7 +95,7 @@ final class ArchivePart implements Part {
               }
             });
     archiver = new Archiver(site, transactions::settledMs);
-    custodian = new Custodian(host.clock(), node.id(), catalog, settings, buckets);
+    custodian = new Custodian(site.ownership(), settings);
     Restore restore =
         new Restore(
             host,
@@ -109,7 +110,9 @@ final class ArchivePart implements Part {
                     node.id(), metadata, settings, this::problems, host.clock()),
                 Guard.cluster(Operation.DESCRIBE)),
             // Those who may alter the cluster can give themselves every other right anyway.
-            new Route<>(new RestoreClusterHandler(restore), Guard.cluster(Operation.ALTER)));
+            new Route<>(new RestoreClusterHandler(restore), Guard.cluster(Operation.ALTER)),
+            new Route<>(
+                new SkipLostRecordsHandler(archiver.losses()), Guard.cluster(Operation.ALTER)));
   }
 
   Partitions partitions() {
@@ -117,7 +120,7 @@ final class ArchivePart implements Part {
   }
 
   RemoteLogs remoteLogs() {
-    return new RemoteLogs(site.catalog(), site.downloads(), site.settings());
+    return new RemoteLogs(site.catalog(), site.downloads(), site.settings(), site.topics());
   }
 
   Seeding seeding() {

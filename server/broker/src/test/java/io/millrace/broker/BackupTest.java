@@ -10,7 +10,6 @@ import io.millrace.client.record.StoredRecord;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
-import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.simulator.StoreFaults.Fault;
@@ -285,9 +284,8 @@ final class BackupTest {
                   site.host,
                   new Backup.Choice(StoreCluster.ADDRESS, Uuid.ZERO, Set.of(), -1),
                   Uuid.ZERO)) {
-            problems.addAll(
-                Verification.problems(
-                    backup, RestorePlan.of(backup, BrokerConfigs.read(Map.of())), readsAll));
+            Verification.run(backup, RestorePlan.of(backup, backup.oldDefaults()), readsAll);
+            problems.addAll(backup.findings().lines());
           }
         });
     return problems;

@@ -211,7 +211,9 @@ final class SimulatedMetadataLog implements MetadataLog, Quorum {
     if (random.nextInt(3) == 0) {
       return offset;
     }
-    while (leadingEpoch == epoch) {
+    // A real leader steps down by itself when it reaches no majority.
+    for (Deadline end = host.clock().deadlineIn(Duration.ofSeconds(30));
+        leadingEpoch == epoch && !host.clock().isPast(end); ) {
       pause(10_000);
     }
     throw notLeader(epoch);

@@ -104,7 +104,7 @@ final class StoreInvariants {
     for (Manifest each :
         manifests.isEmpty() ? manifests : List.of(manifests.getFirst(), manifests.getLast())) {
       requirePresent(
-          each.entry().key(),
+          each.name().toString(),
           manifestKeys.computeIfAbsent(each, _ -> StoreContents.keysOf(contents.catalogOf(each))));
     }
   }

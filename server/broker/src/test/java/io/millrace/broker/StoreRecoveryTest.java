@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.TopicPartition;
+import io.millrace.tiering.backup.Manifest;
 import io.millrace.tiering.bucket.Keys;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,10 @@ final class StoreRecoveryTest {
     }
   }
 
+  private static String keyOf(Manifest manifest) {
+    return manifest.changes().orElse(manifest.whole().getFirst()).key();
+  }
+
   private static List<Long> producers(StoreCluster site, SimulatedCluster.Node node) {
     return site.log(node, "cold").activeProducers().stream()
         .map(each -> each.producerId())
@@ -45,7 +50,7 @@ final class StoreRecoveryTest {
       site.create("plain", 1, 1, Map.of());
       site.write("plain", 0, 1);
       site.awaitBackup();
-      String key = contents.manifests(site.cluster.image().archive()).getLast().entry().key();
+      String key = keyOf(contents.manifests(site.cluster.image().archive()).getLast());
       byte[] late = site.store.read(key);
       site.await(() -> !site.store.keys().contains(key));
 
@@ -53,7 +58,7 @@ final class StoreRecoveryTest {
 
       assertThat(contents.manifests(site.cluster.image().archive()))
           .isNotEmpty()
-          .noneMatch(each -> each.entry().key().equals(key));
+          .noneMatch(each -> keyOf(each).equals(key));
       site.await(() -> !site.store.keys().contains(key));
     }
   }

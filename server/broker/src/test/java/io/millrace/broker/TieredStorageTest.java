@@ -452,7 +452,7 @@ final class TieredStorageTest {
           .isEqualTo(site.log(site.leader("cold"), "cold").view().segments().active().baseOffset())
           .isPositive();
       assertThat(site.archive("hot").extents()).isEmpty();
-      assertThat(site.store.keys()).noneMatch(key -> key.startsWith("manifests/"));
+      assertThat(site.store.keys()).noneMatch(key -> key.matches("manifests/.*/\\d.*"));
     }
   }
 

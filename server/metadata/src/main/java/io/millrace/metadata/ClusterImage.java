@@ -67,6 +67,12 @@ public record ClusterImage(
     return records;
   }
 
+  /// This image with another catalog of the store.
+  public ClusterImage withArchive(Archive other) {
+    return new ClusterImage(
+        position, topics, nodes, settings, features, producerIds, clients, other);
+  }
+
   /// The image after `record`, which the leader of `epoch` wrote at `offset`.
   public ClusterImage apply(long offset, int epoch, MetadataRecord record) {
     return ImageDelta.of(this, offset, epoch, List.of(record)).after();

@@ -247,7 +247,7 @@ public final class FollowedPartition implements HostedPartition {
       return truncate(diverging.epoch(), diverging.endOffset());
     }
     leaderHighWatermark = answer.highWatermark();
-    RemoteLog remote = log.remote();
+    RemoteLog remote = skippable(answer.logStartOffset());
     boolean keepsOlderRecords = remote != null && !mayDivergeBelow(answer.logStartOffset());
     if (remote != null && (!keepsOlderRecords || skipsLocalRecords(remote))) {
       Optional<Progress> resumed = resume(answer.logStartOffset());
@@ -277,6 +277,11 @@ public final class FollowedPartition implements HostedPartition {
         && (replica.highWatermark() < log.logEndOffset() || log.latestEpoch() < uncleanEpoch);
   }
 
+  private @Nullable RemoteLog skippable(long leaderStart) {
+    RemoteLog remote = log.remote();
+    return remote == null ? null : remote.forFollower(leaderStart);
+  }
+
   private boolean skipsLocalRecords(RemoteLog remote) {
     return log.logStartOffset() == log.logEndOffset()
         && log.logEndOffset() < remote.endOffset()
@@ -288,7 +293,7 @@ public final class FollowedPartition implements HostedPartition {
   @GuardedBy("lock")
   private Optional<Progress> resume(long leaderStart) throws IOException {
     RemoteLog remote =
-        awaited != null && awaited.endOffset() >= leaderStart ? awaited : log.remote();
+        awaited != null && awaited.endOffset() >= leaderStart ? awaited : skippable(leaderStart);
     awaited = null;
     // This broker's metadata may be older than the leader's.
     if (remote == null || remote.endOffset() < leaderStart || !log.admitsCopies(false)) {

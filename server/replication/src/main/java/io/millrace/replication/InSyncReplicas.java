@@ -149,6 +149,16 @@ final class InSyncReplicas {
     return least;
   }
 
+  /// The highest log start offset of the followers; `Long.MAX_VALUE` until all have fetched.
+  long highestStart() {
+    return followers.values().stream()
+        .mapToLong(
+            each ->
+                each.endOffset() == FollowerProgress.UNKNOWN ? Long.MAX_VALUE : each.startOffset())
+        .max()
+        .orElse(0);
+  }
+
   /// Whether the high watermark waits for this replica.
   boolean isAwaited(int brokerId, long leaderEnd) {
     FollowerProgress follower = followers.get(brokerId);

@@ -428,6 +428,19 @@ public final class LedPartition implements HostedPartition {
     }
   }
 
+  /// Whether every replica is in sync, and is known to have the records from `offset` on on its
+  /// disk.
+  public boolean isOnAllDisks(long offset) {
+    lock.lock();
+    try {
+      return log.logStartOffset() <= offset
+          && inSync.isComplete()
+          && inSync.highestStart() <= offset;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Waits until no replica that is alive has records below `offset`.
   ///
   /// Returns `NONE` on success, `REQUEST_TIMED_OUT` when `deadline` has passed, or

@@ -2,6 +2,7 @@ package io.millrace.s3;
 
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.function.IntConsumer;
 
 /// Reads the remaining bytes of a buffer without moving its position.
 ///
@@ -11,9 +12,11 @@ final class BufferStream extends InputStream {
   private static final int YIELD_BYTES = 128 * 1024;
 
   private final ByteBuffer bytes;
+  private final IntConsumer progress;
   private int sinceYield;
 
-  BufferStream(ByteBuffer bytes) {
+  BufferStream(ByteBuffer bytes, IntConsumer progress) {
+    this.progress = progress;
     this.bytes = bytes.duplicate();
   }
 
@@ -30,6 +33,7 @@ final class BufferStream extends InputStream {
     }
     int count = Math.min(length, bytes.remaining());
     bytes.get(target, offset, count);
+    progress.accept(count);
     sinceYield += count;
     if (sinceYield >= YIELD_BYTES) {
       sinceYield = 0;

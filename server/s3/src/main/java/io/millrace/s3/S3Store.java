@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -19,6 +21,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
@@ -33,6 +36,7 @@ final class S3Store implements Store {
   private static final Pattern CONTENT_RANGE =
       Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
   private static final int RANGE_NOT_SATISFIABLE = 416;
+  private static final Set<String> ARCHIVE_CLASSES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
   private final StoreAddress address;
   private final String bucket;
@@ -50,15 +54,30 @@ final class S3Store implements Store {
 
   @Override
   public void put(String key, ByteBuffer content) throws IOException {
+    put(key, content, _ -> {});
+  }
+
+  @Override
+  public void put(String key, ByteBuffer content, IntConsumer progress) throws IOException {
     RequestBody body =
         RequestBody.fromContentProvider(
-            () -> new BufferStream(content), content.remaining(), "application/octet-stream");
+            () -> new BufferStream(content, progress),
+            content.remaining(),
+            "application/octet-stream");
     request(
         "write " + key,
-        "s3:PutObject",
+        address.encryption().isPresent()
+            ? "s3:PutObject, and the use of the key"
+            : "s3:PutObject. If the bucket demands encryption, add sse=AES256 or kms=KEY to the address",
         () -> {
           PutObjectResponse response =
-              client.putObject(put -> put.bucket(bucket).key(root + key), body);
+              client.putObject(
+                  put ->
+                      put.bucket(bucket)
+                          .key(root + key)
+                          .serverSideEncryption(address.encryption().orElse(null))
+                          .ssekmsKeyId(address.kms().orElse(null)),
+                  body);
           // A server that answers everything with 200 must not pass for a store.
           expect(response.eTag() != null, "it has no ETag");
           return response;
@@ -67,6 +86,12 @@ final class S3Store implements Store {
 
   @Override
   public ByteBuffer get(String key, long position, int length) throws IOException {
+    return get(key, position, length, _ -> {});
+  }
+
+  @Override
+  public ByteBuffer get(String key, long position, int length, IntConsumer progress)
+      throws IOException {
     // A range cannot be empty.
     String range = "bytes=" + position + "-" + (position + Math.max(length, 1) - 1);
     return request(
@@ -76,7 +101,7 @@ final class S3Store implements Store {
         () -> {
           try (ResponseInputStream<GetObjectResponse> body =
               client.getObject(get -> get.bucket(bucket).key(root + key).range(range))) {
-            return read(body, position, length);
+            return read(body, position, length, progress);
           } catch (NoSuchKeyException e) {
             throw new NoSuchFileException(key, null, "no such object in " + address);
           } catch (S3Exception e) {
@@ -91,7 +116,8 @@ final class S3Store implements Store {
   /// Reads the wanted bytes from a response, which may hold more: HTTP lets a server ignore the
   /// range.
   private static ByteBuffer read(
-      ResponseInputStream<GetObjectResponse> body, long position, int length) throws IOException {
+      ResponseInputStream<GetObjectResponse> body, long position, int length, IntConsumer progress)
+      throws IOException {
     GetObjectResponse response = body.response();
     long first = 0;
     long size;
@@ -110,10 +136,13 @@ final class S3Store implements Store {
     byte[] bytes = new byte[Math.clamp(size - position, 0, length)];
     if (bytes.length > 0) {
       body.skipNBytes(position - first);
-      int count = body.readNBytes(bytes, 0, bytes.length);
-      if (count < bytes.length) {
-        throw new EOFException(
-            "the response ended after " + count + " of " + bytes.length + " bytes");
+      for (int done = 0, count; done < bytes.length; done += count) {
+        count = body.read(bytes, done, bytes.length - done);
+        if (count < 0) {
+          throw new EOFException(
+              "the response ended after " + done + " of " + bytes.length + " bytes");
+        }
+        progress.accept(count);
       }
     }
     return ByteBuffer.wrap(bytes);
@@ -148,7 +177,11 @@ final class S3Store implements Store {
       String key = object.key().substring(root.length());
       // Other programs leave folder markers and files that no call could name.
       if (StoreKeys.isKey(key)) {
-        entries.add(new Entry(key, object.size()));
+        entries.add(
+            new Entry(
+                key,
+                object.size(),
+                ARCHIVE_CLASSES.contains(String.valueOf(object.storageClassAsString()))));
       }
     }
     return new Page(entries, next);
@@ -206,7 +239,10 @@ final class S3Store implements Store {
       throw e;
     } catch (IOException | RuntimeException e) {
       // The SDK throws various unchecked exceptions for malformed responses.
-      throw new IOException(failure + Failures.ofRequest(e, permission), e);
+      String message = failure + Failures.ofRequest(e, permission);
+      throw e instanceof InvalidObjectStateException
+          ? new Archived(message, e)
+          : new IOException(message, e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.millrace.tiering;
 import io.millrace.host.StoreAddress;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.TopicKeys;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,6 +22,14 @@ public record TieringSettings(
     return config.isGiven(BrokerKeys.REMOTE_STORAGE_URL) && config.get(BrokerKeys.BACKUP_ENABLE);
   }
 
+  /// Whether a topic with these settings is backed up. A restore aborts the open transactions, so
+  /// it needs nothing from their coordinators.
+  public boolean backsUp(String topic, Config config) {
+    return hasBackup()
+        && config.get(TopicKeys.BACKUP_ENABLE)
+        && !topic.equals("__transaction_state");
+  }
+
   /// The time from one round of uploads to the next.
   public Duration interval() {
     Duration tiering = broker.get().get(BrokerKeys.REMOTE_LOG_MANAGER_TASK_INTERVAL_MS);
@@ -32,7 +41,7 @@ public record TieringSettings(
     return broker.get().get(BrokerKeys.BACKUP_HISTORY_MS).toMillis();
   }
 
-  /// The size of the parts of an object. Five of them are in memory during an upload.
+  /// The largest size of the parts of an object. Five of them are in memory during an upload.
   public int partBytes() {
     return Math.clamp(cacheBytes / 8, 1, 16 << 20);
   }

@@ -15,15 +15,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Ends every call of another store after a timeout or an interrupt, wherever it is blocked: in a
-/// socket, a name lookup or a hung mount. Each call runs as a task, which is cancelled and left
-/// behind then.
+/// Ends every call of another store after a timeout without progress, or an interrupt, wherever it
+/// is blocked: in a socket, a name lookup or a hung mount. Each call runs as a task, which is
+/// cancelled and left behind then.
 public final class TimedStore implements Store {
   /// The maximum number of tasks that were left behind and have not ended. Beyond it calls fail at
   /// once, so that retries on a hung mount do not use up threads and memory.
   private static final int MAX_ABANDONED = 16;
+
+  /// A call that moves this much begins its timeout again. A server that drips still times out.
+  private static final int PROGRESS_BYTES = 64 << 10;
 
   private final Store store;
   private final StoreAddress address;
@@ -53,8 +57,8 @@ public final class TimedStore implements Store {
     ByteBuffer view = content.duplicate();
     call(
         "write " + key,
-        () -> {
-          store.put(key, view);
+        progress -> {
+          store.put(key, view, progress);
           return true;
         });
   }
@@ -63,13 +67,13 @@ public final class TimedStore implements Store {
   public ByteBuffer get(String key, long position, int length)
       throws IOException, InterruptedException {
     StoreKeys.checkRange(key, position, length);
-    return call("read " + key, () -> store.get(key, position, length));
+    return call("read " + key, progress -> store.get(key, position, length, progress));
   }
 
   @Override
   public Page list(String prefix, String token) throws IOException, InterruptedException {
     StoreKeys.checkPrefix(prefix);
-    return call("list objects", () -> store.list(prefix, token));
+    return call("list objects", progress -> store.list(prefix, token));
   }
 
   @Override
@@ -78,10 +82,15 @@ public final class TimedStore implements Store {
     List<String> copy = List.copyOf(keys);
     call(
         "delete objects",
-        () -> {
+        progress -> {
           store.delete(copy);
           return true;
         });
+  }
+
+  @Override
+  public Duration timeout() {
+    return timeout;
   }
 
   @Override
@@ -90,8 +99,7 @@ public final class TimedStore implements Store {
     store.close();
   }
 
-  private <T> T call(String action, Operation<T> operation)
-      throws IOException, InterruptedException {
+  private <T> T call(String action, Request<T> request) throws IOException, InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -101,10 +109,10 @@ public final class TimedStore implements Store {
     if (abandoned.get() >= MAX_ABANDONED) {
       throw failure(action, MAX_ABANDONED + " earlier requests still hang; " + remedy());
     }
-    Call<T> call = new Call<>(operation);
+    Call<T> call = new Call<>(request);
     Tasks.Task task = starter.apply("store request", call::run);
     try {
-      T result = call.await(clock.deadlineIn(timeout));
+      T result = call.await();
       if (result == null) {
         throw failure(action, "timed out after " + timeout.toMillis() + " ms; " + remedy());
       }
@@ -131,11 +139,20 @@ public final class TimedStore implements Store {
     T run() throws IOException, InterruptedException;
   }
 
-  /// Hands the outcome of an operation from its task to the caller.
+  @FunctionalInterface
+  private interface Request<T> {
+    T send(IntConsumer progress) throws IOException, InterruptedException;
+  }
+
+  /// Hands the outcome of a request from its task to the caller.
   private final class Call<T> {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();
-    private final Operation<T> operation;
+    private final Request<T> request;
+    private volatile Deadline deadline = clock.deadlineIn(timeout);
+
+    /// The bytes since the deadline was set. Used by the request's task.
+    private int moved;
 
     @GuardedBy("lock")
     private @Nullable Operation<T> outcome;
@@ -143,13 +160,21 @@ public final class TimedStore implements Store {
     @GuardedBy("lock")
     private boolean isAbandoned;
 
-    Call(Operation<T> operation) {
-      this.operation = operation;
+    Call(Request<T> request) {
+      this.request = request;
+    }
+
+    private void noteProgress(int bytes) {
+      moved += bytes;
+      if (moved >= PROGRESS_BYTES) {
+        moved = 0;
+        deadline = clock.deadlineIn(timeout);
+      }
     }
 
     void run() {
       try {
-        T result = operation.run();
+        T result = request.send(this::noteProgress);
         end(() -> result);
       } catch (IOException | InterruptedException | RuntimeException | Error e) {
         end(
@@ -173,11 +198,11 @@ public final class TimedStore implements Store {
     }
 
     /// Returns or throws what the operation did. Returns null if the deadline passes first.
-    @Nullable T await(Deadline deadline) throws IOException, InterruptedException {
+    @Nullable T await() throws IOException, InterruptedException {
       lock.lock();
       try {
         while (outcome == null) {
-          if (!clock.await(lock, ended, deadline)) {
+          if (!clock.await(lock, ended, deadline) && clock.isPast(deadline)) {
             break;
           }
         }

@@ -8,6 +8,8 @@ import io.millrace.host.StoreAddress;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.controller.archive.Coverage;
@@ -75,8 +77,24 @@ public record DescribeArchiveHandler(
                     .filter(each -> isActive(image, each.brokerId()))
                     .mapToLong(ArchiveWriterRecord::pendingBytes)
                     .sum())
+            .lostExtents(
+                archive.writers().values().stream()
+                    .filter(each -> isActive(image, each.brokerId()))
+                    .mapToInt(ArchiveWriterRecord::lostExtents)
+                    .sum())
+            .partialTopics(
+                (int)
+                    image.topics().all().stream()
+                        .filter(topic -> isPartial(topic, archive))
+                        .count())
             .problems(problems(image))
             .build());
+  }
+
+  private static boolean isPartial(Topic topic, Archive archive) {
+    return !TopicNames.isInternal(topic.name())
+        && archive.of(topic.id()).values().stream()
+            .anyMatch(each -> each.completeMs() != PartitionArchive.FOLLOWS_LOG);
   }
 
   private static boolean isActive(ClusterImage image, int broker) {

@@ -90,6 +90,7 @@ public final class SupportedFeatures {
     ranges.put(SchemaSettings.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Trash.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.FEATURE, new FeatureRange((short) 1, (short) 1));
+    ranges.put(Archive.TICKETS_FEATURE, new FeatureRange((short) 1, (short) 1));
     return ranges;
   }
 

@@ -22,6 +22,7 @@ import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.LogOpenings;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.tiering.read.RemoteLogs;
@@ -67,6 +68,7 @@ public final class LocalPartitions implements ImageListener {
   private final Set<TopicPartition> unopened = new TreeSet<>();
 
   private volatile boolean hasUnopened;
+  private volatile ClusterImage image = ClusterImage.EMPTY;
 
   /// The storage of replicas.
   ///
@@ -92,6 +94,7 @@ public final class LocalPartitions implements ImageListener {
   /// are strays. This task looks for them, because it also opens logs and swaps moved ones.
   @Override
   public void onImage(ImageDelta delta) {
+    image = delta.after();
     follow(delta);
     for (TopicPartition name : List.copyOf(unopened)) {
       delta.after().topic(name.topic()).ifPresent(topic -> placeAgain(name, topic, delta.after()));
@@ -431,7 +434,7 @@ public final class LocalPartitions implements ImageListener {
       roles.end(name);
       Optional<PartitionLog> moved = storage.moves().finish(name);
       if (moved.isPresent()) {
-        storage.remote().attach(moved.get());
+        attach(moved.get());
         Replica next = new Replica(moved.get());
         next.throttle(replica.throttled());
         hosted.put(name, next);
@@ -453,12 +456,27 @@ public final class LocalPartitions implements ImageListener {
 
   private Replica host(PartitionLog log, Config config) {
     TopicPartition name = log.partition();
-    storage.remote().attach(log);
+    attach(log);
     Replica replica = new Replica(log);
     replica.throttle(throttled(config, name.partition()));
     hosted.put(name, replica);
     storage.moves().noteHosted();
     return replica;
+  }
+
+  private void attach(PartitionLog log) {
+    storage.remote().attach(log);
+    // A replica that is away would keep the values of the keys that are deleted meanwhile.
+    log.reshaping()
+        .holds()
+        .put("replicas", () -> areAllInSync(log.partition()) ? CompactionHolds.NONE : 0);
+  }
+
+  private boolean areAllInSync(TopicPartition name) {
+    return image
+        .partition(name)
+        .filter(each -> each.isr().size() == each.replicas().size())
+        .isPresent();
   }
 
   /// The replicas that Kafka's reassignment tool throttles: the sources as leaders, the targets as

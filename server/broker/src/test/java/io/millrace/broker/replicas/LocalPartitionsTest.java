@@ -9,6 +9,7 @@ import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.TopicConfigs;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
@@ -100,7 +101,11 @@ class LocalPartitionsTest {
                 assignments,
                 new ReplicaMoves(
                     host, 1, ClusterImages.committed(() -> image), directories, assignments),
-                new RemoteLogs(catalog, downloads, settings),
+                new RemoteLogs(
+                    catalog,
+                    downloads,
+                    settings,
+                    _ -> TopicConfigs.effective(BrokerConfigs.read(Map.of()), Map.of())),
                 new Seeding(catalog, downloads, () -> {})),
             new BrokerSettings(1, BrokerConfigs.read(Map.of())));
   }

@@ -1,7 +1,6 @@
 package io.millrace.broker.swarm;
 
 import io.millrace.metadata.record.ArchiveRecord;
-import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
@@ -21,9 +20,11 @@ final class BackupFeature implements Feature {
   /// Times are in whole milliseconds, and a decision may be stamped with the next one.
   private static final long ROUNDING_MS = 2;
 
+  /// The time from the decision to delete a topic to its commit.
+  private static final long DELETION_NANOS = 1_000_000_000;
+
   private static final Pattern INCOMPLETE_TOPIC =
-      Pattern.compile("Topic '([^']+)' (?:has only|lacks|is not)");
-  private static final Pattern LOST = Pattern.compile("(\\S+)-(\\d+), offsets (\\d+) to (\\d+):");
+      Pattern.compile("Topic '([^']+)' (?:has only|is not)");
 
   private final World world;
   private final Dice dice;
@@ -101,13 +102,19 @@ final class BackupFeature implements Feature {
     long horizonNanos = nanosOf(response.restoredMs(), old);
     Set<String> incomplete = takeReports(response);
     if (topics.isEmpty()) {
-      requireTopics(fresh, horizonNanos, hasTime, incomplete);
+      requireTopics(
+          fresh,
+          horizonNanos,
+          hasTime ? world.nanosAt(untilMs + ROUNDING_MS) : Entry.NEVER,
+          incomplete);
     }
     if (hasTime) {
       world.ledger().excuseSuperseded(horizonNanos);
     }
     boolean hasGroups =
-        topics.isEmpty() && response.notes().stream().noneMatch(note -> note.contains("group"));
+        topics.isEmpty()
+            && response.notes().stream()
+                .noneMatch(note -> note.startsWith("Group") || note.contains("Some groups"));
     world.rewind(
         new Rewind(
             horizonNanos,
@@ -176,14 +183,9 @@ final class BackupFeature implements Feature {
   private Set<String> takeReports(RestoreClusterResponse response) {
     Set<String> incomplete = new TreeSet<>();
     for (String note : response.notes()) {
-      Matcher lost = LOST.matcher(note);
+
       Matcher topic = INCOMPLETE_TOPIC.matcher(note);
-      if (lost.find()) {
-        world.reportLoss(
-            new TopicPartition(lost.group(1), Integer.parseInt(lost.group(2))),
-            Long.parseLong(lost.group(3)),
-            Long.parseLong(lost.group(4)));
-      } else if (topic.find()) {
+      if (!StoreFeature.takeReport(world, note) && topic.find()) {
         incomplete.add(topic.group(1));
         world.ledger().named(topic.group(1)).forEach(TopicLedger::reportAll);
       }
@@ -193,12 +195,12 @@ final class BackupFeature implements Feature {
 
   /// A topic that was deleted later comes back only with a time, and not after a purge.
   private void requireTopics(
-      Site fresh, long horizonNanos, boolean hasTime, Set<String> incomplete) {
+      Site fresh, long horizonNanos, long untilNanos, Set<String> incomplete) {
     world.await("the restored topics are known", fresh.cluster()::isWhole);
     for (TopicLedger topic : liveAt(horizonNanos)) {
       boolean isDue =
           !topic.mayBeDeleted
-              || (hasTime
+              || (topic.deletedNanos - DELETION_NANOS > untilNanos
                   && !topic.mayBePurged
                   && world.site().behindMs() + world.site().aheadMs() == 0);
       World.require(
@@ -226,8 +228,7 @@ final class BackupFeature implements Feature {
     world.start(second);
     RestoreClusterResponse response =
         restore(second, site.image().archive().state().id(), List.of(name), -1);
-    if (response.notes().stream()
-        .noneMatch(note -> INCOMPLETE_TOPIC.matcher(note).find() || LOST.matcher(note).find())) {
+    if (!response.isPartial()) {
       var _ =
           new TopicAudit(world.ledger(), TopicAudit.Contents.of(world, second, name))
               .check(nanosOf(response.restoredMs(), site));

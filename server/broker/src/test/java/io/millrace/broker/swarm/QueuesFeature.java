@@ -57,6 +57,14 @@ final class QueuesFeature implements Feature {
   @Override
   public void setUp() {
     world.ensure(TOPIC, dice);
+    configureGroup();
+    world.run("subscribe", QueuesFeature::subscribe);
+    if (dice.percent(40)) {
+      createLetters();
+    }
+  }
+
+  private void configureGroup() {
     Map<String, Optional<String>> settings = new TreeMap<>();
     settings.put("share.auto.offset.reset", Optional.of("earliest"));
     settings.put("share.isolation.level", Optional.of("read_committed"));
@@ -67,10 +75,6 @@ final class QueuesFeature implements Feature {
     world.run(
         "configure the queue",
         client -> client.admin().settings().change(SettingsOf.GROUP, GROUP, settings));
-    world.run("subscribe", QueuesFeature::subscribe);
-    if (dice.percent(40)) {
-      createLetters();
-    }
   }
 
   private static void subscribe(Client client) {
@@ -151,6 +155,8 @@ final class QueuesFeature implements Feature {
       return;
     }
     TopicLedger topic = world.ledger().topic(world.image().topic(TOPIC).orElseThrow().id());
+    // A restore of one topic has no settings of a group that had not begun.
+    configureGroup();
     world.run("subscribe", QueuesFeature::subscribe);
     List<Entry> waiting = new ArrayList<>(topic.entries);
     try {

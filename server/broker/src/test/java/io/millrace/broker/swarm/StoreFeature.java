@@ -2,7 +2,6 @@ package io.millrace.broker.swarm;
 
 import io.millrace.broker.SimulatedCluster;
 import io.millrace.client.Client;
-import io.millrace.client.error.ClientException;
 import io.millrace.host.StoreAddress;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeArchiveResponse;
@@ -18,8 +17,10 @@ import java.util.regex.Pattern;
 final class StoreFeature implements Feature {
   static final StoreAddress ADDRESS = StoreAddress.parse("s3://bucket/logs");
 
+  /// A range as the product names it.
   private static final Pattern LOST =
-      Pattern.compile("lost offsets (\\d+) to (\\d+) of (\\S+)-(\\d+):");
+      Pattern.compile(
+          "(\\S+)-(\\d+), offsets (\\d+) to (\\d+)(?: \\(and transactions from offset (\\d+)\\))?:");
 
   private final World world;
   private final Dice dice;
@@ -136,32 +137,42 @@ final class StoreFeature implements Feature {
   @Override
   public void attend() {
     if (world.site().cluster().nodes().stream().allMatch(SimulatedCluster.Node::isServing)) {
-      status(world, world.site()).problems().forEach(this::attend);
+      List<String> problems = status(world, world.site()).problems();
+      if (problems.stream().anyMatch(each -> each.contains("skip-lost"))) {
+        world.run("skip lost records", this::skipLost);
+      } else if (problems.stream().anyMatch(each -> each.contains("create that object"))) {
+        store.write("archives/" + world.image().archive().state().id(), new byte[1]);
+      }
     }
   }
 
-  private void attend(String problem) {
-    Matcher lost = LOST.matcher(problem);
-    if (lost.find()) {
-      World.require(
-          world.counts().containsKey("damaged object")
-              || world.counts().containsKey("put the disks back"),
-          () -> "nothing has damaged the store, but " + problem);
-      TopicPartition partition = new TopicPartition(lost.group(3), Integer.parseInt(lost.group(4)));
-      long last = Long.parseLong(lost.group(2));
-      world.reportLoss(partition, Long.parseLong(lost.group(1)), last);
-      world.run(
-          "trim",
-          client -> {
-            try {
-              TopicsFeature.trim(world, client, partition, last + 1);
-            } catch (ClientException e) {
-              world.note("failed: " + e.getMessage());
-            }
-          });
-    } else if (problem.contains("create that object")) {
-      store.write("archives/" + world.image().archive().state().id(), new byte[1]);
+  private void skipLost(Client client) {
+    // The list is taken first, since the response to the deed may be lost.
+    for (boolean isDryRun : List.of(true, false)) {
+      for (String range :
+          World.call(client, operations -> operations.backup().skipLost(List.of(), isDryRun))) {
+        takeReport(world, range);
+        world.count("skipped");
+      }
     }
+  }
+
+  /// Excuses the records that a line calls lost. Returns whether it is such a line.
+  static boolean takeReport(World world, String line) {
+    Matcher lost = LOST.matcher(line);
+    if (!lost.find()) {
+      return false;
+    }
+    // The later history has swept objects that old disks still refer to.
+    World.require(
+        world.counts().containsKey("damaged object")
+            || world.counts().containsKey("put the disks back"),
+        () -> "nothing has damaged the store, but " + line);
+    world.reportLoss(
+        new TopicPartition(lost.group(1), Integer.parseInt(lost.group(2))),
+        Long.parseLong(lost.group(lost.group(5) == null ? 3 : 5)),
+        Long.parseLong(lost.group(4)));
+    return true;
   }
 
   /// A healthy cluster catches up, and has no problem left.

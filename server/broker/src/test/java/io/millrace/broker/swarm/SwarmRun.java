@@ -95,7 +95,9 @@ final class SwarmRun {
             try {
               return SimulatedLog.listen(world::onLogLine, new SwarmRun(world)::run);
             } catch (AssertionError | RuntimeException e) {
-              throw new AssertionError(e.getMessage() + "\n" + String.join("\n", world.diary()), e);
+              String tasks = Boolean.getBoolean("swarm.log") ? simulation.describeTasks() : "";
+              throw new AssertionError(
+                  String.join("\n", e.getMessage(), String.join("\n", world.diary()), tasks), e);
             }
           }
         });

@@ -3,6 +3,7 @@ package io.millrace.broker.swarm;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.fetch.Offsets;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -53,7 +54,7 @@ final class TopicAudit {
       TopicView view = client.describe(name);
       List<TopicPartition> partitions =
           IntStream.range(0, view.partitions().size()).mapToObj(view::named).toList();
-      Map<TopicPartition, Long> ends = client.offsets().end(partitions);
+      Map<TopicPartition, Long> ends = new Offsets(client.cluster(), false).end(partitions);
       if (!ends.equals(client.offsets().stable(partitions))) {
         throw new ClientException.TimedOut("a transaction is open in " + name, false, null);
       }
@@ -137,7 +138,9 @@ final class TopicAudit {
         entry.isExcused
             || mayHaveExpired(entry)
             || (topic.mayCompact() && mayBeCompacted(entry, last)),
-        () -> entry + " is lost, and nothing has reported that");
+        () ->
+            "%s is lost, and nothing has reported that. The partitions end at %s"
+                .formatted(entry, contents.ends));
   }
 
   private boolean mayHaveExpired(Entry entry) {

@@ -30,6 +30,12 @@ public record Archive(
   /// The feature that a node advertises in its registration.
   public static final String FEATURE = "millrace.archive";
 
+  /// The feature of nodes that know tickets, partial manifests and skipped extents.
+  public static final String TICKETS_FEATURE = "millrace.archive.tickets";
+
+  /// How many tickets the metadata keep.
+  public static final int TICKETS = 16;
+
   public static final Archive NONE =
       new Archive(ArchiveRecord.builder().build(), TreePMap.empty(), TreePMap.empty(), 0);
 
@@ -69,7 +75,16 @@ public record Archive(
     return live.keySet();
   }
 
-  /// Whether an object belongs to the source of a restore.
+  /// Whether a ticket was taken by another history of these metadata: by a copy of the cluster, or
+  /// before its disks were put back. An earlier one than those that are kept counts as an own one.
+  public boolean isForeign(long sequence, long ticket) {
+    long age = state.sequence() - sequence;
+    List<Long> tickets = state.tickets();
+    return age < 0
+        || (age < tickets.size() && tickets.get(tickets.size() - 1 - (int) age) != ticket);
+  }
+
+  /// Whether an object belongs to another archive, such as the source of a restore.
   public boolean isBorrowed(StoredObject object) {
     return !object.archive().equals(state.id());
   }
@@ -83,6 +98,15 @@ public record Archive(
     return hasLaterTransactions
         ? Math.min(state.transactionsMs(), state.completeMs())
         : state.completeMs();
+  }
+
+  /// The time up to which a partition stays complete if its uploads end now.
+  public long completeMsOf(PartitionArchive partition) {
+    long ms =
+        partition.openFrom() < 0
+            ? state.completeMs()
+            : Math.min(state.completeMs(), state.transactionsMs());
+    return Math.clamp(ms, 0, partition.completeMs());
   }
 
   /// The records that drop a topic, and have its bytes removed from the store without delay.

@@ -5,8 +5,11 @@ import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.Undone;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /// The part of a partition that is in the object store: consecutive ranges of committed batches,
 /// called extents.
@@ -16,19 +19,24 @@ import java.util.List;
 ///   replicas may lack what the extents have. Otherwise they are only a backup
 /// @param coveredEpoch the last leader epoch in which a round has left nothing to upload
 /// @param bytes the size of all batches
+/// @param completeMs the time after which its records are not backed up, because the topic was
+///   deleted or by its settings; [#FOLLOWS_LOG] if they are
 public record PartitionArchive(
     long start,
     boolean isTiered,
     int coveredEpoch,
     List<Extent> extents,
     long bytes,
-    Restored restored) {
+    Restored restored,
+    long completeMs) {
+  public static final long FOLLOWS_LOG = Long.MAX_VALUE;
+
   public static final byte BACKUP = 0;
   public static final byte TIERED = 1;
 
   /// A partition that nothing is known of. Its first leader has no predecessor's records to upload.
   public static final PartitionArchive NONE =
-      new PartitionArchive(0, false, 0, List.of(), 0, new Restored(-1, -1, List.of()));
+      new PartitionArchive(0, false, 0, List.of(), 0, new Restored(-1, -1, List.of()), FOLLOWS_LOG);
 
   private static final int EXTENTS_PER_RECORD = 1_000;
 
@@ -95,6 +103,14 @@ public record PartitionArchive(
       next.sort(Comparator.comparingLong(Extent::baseOffset));
     }
     next.removeIf(each -> each.endOffset() <= first);
+    if (!change.skipped().isEmpty()) {
+      Set<Long> skipped = new HashSet<>(change.skipped());
+      next.replaceAll(
+          each ->
+              skipped.contains(each.baseOffset())
+                  ? each.toBuilder().isSkipped(true).build()
+                  : each);
+    }
     Restored traces =
         change.restoredEnd() < 0
             ? restored
@@ -105,7 +121,30 @@ public record PartitionArchive(
         Math.max(coveredEpoch, change.coveredEpoch()),
         List.copyOf(next),
         next.stream().mapToLong(Extent::bytes).sum(),
-        traces);
+        traces,
+        change.completeMs() < 0 ? completeMs : change.completeMs());
+  }
+
+  /// Returns this archive with some extents skipped.
+  public PartitionArchive skipping(Collection<Extent> lost) {
+    return lost.isEmpty()
+        ? this
+        : after(
+            PartitionArchiveRecord.builder()
+                .skipped(lost.stream().map(Extent::baseOffset).toList())
+                .build());
+  }
+
+  /// Names the records that are lost with an extent, for an operator. Transactions that are open at
+  /// its beginning count as aborted if it may have their abort markers.
+  public String describe(Extent extent) {
+    int index = indexOf(extent.baseOffset());
+    long openFrom = index == 0 ? -1 : extents.get(index - 1).openFrom();
+    return "offsets %d to %d%s"
+        .formatted(
+            Math.max(start, extent.baseOffset()),
+            extent.endOffset() - 1,
+            openFrom < 0 ? "" : " (and transactions from offset %d)".formatted(openFrom));
   }
 
   /// The records that rebuild this archive from scratch.
@@ -122,6 +161,7 @@ public record PartitionArchive(
             .restoredEnd(restored.end)
             .nextOffset(restored.nextOffset)
             .undone(restored.undone)
+            .completeMs(completeMs == FOLLOWS_LOG ? -1 : completeMs)
             .build());
     for (int i = EXTENTS_PER_RECORD; i < extents.size(); i += EXTENTS_PER_RECORD) {
       records.add(

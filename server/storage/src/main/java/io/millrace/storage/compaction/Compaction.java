@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
 /// all segments up to there are rewritten without the superseded records. Small segments are
 /// merged.
 ///
-/// Compaction keeps the same data as Kafka's: the latest record of a key, even a tombstone until
-/// `delete.retention.ms` has passed; a transaction marker as long as the transaction has a batch,
-/// and for the same time after that; and the last batches of each producer, which its state is
-/// rebuilt from. A batch that is needed but has no records left keeps its header. So do the first
-/// batch of each leader epoch and the last batch of each segment, so that a log without a
-/// checkpoint can be recovered from its batches.
+/// Apart from its [io.millrace.storage.log.CompactionHolds], compaction keeps the same data as
+/// Kafka's: the latest record of a key, even a tombstone until `delete.retention.ms` has passed; a
+/// transaction marker as long as the transaction has a batch, and for the same time after that; and
+/// the last batches of each producer, which its state is rebuilt from. A batch that is needed but
+/// has no records left keeps its header. So do the first batch of each leader epoch and the last
+/// batch of each segment, so that a log without a checkpoint can be recovered from its batches.
 ///
 /// The last record of a log stays until another one follows, as it does in Kafka's active segment:
 /// many clients detect the end of a log only by a record there.
@@ -279,7 +279,9 @@ final class Compaction {
   }
 
   private boolean isBeyondHorizon(BatchCursor batch) {
-    return batch.hasDeleteHorizon() && nowMs >= batch.baseTimestamp();
+    return batch.hasDeleteHorizon()
+        && nowMs >= batch.baseTimestamp()
+        && batch.lastOffset() < log.reshaping().holds().tombstonesFrom();
   }
 
   /// Returns the retained part of a data batch; null if nothing is retained.

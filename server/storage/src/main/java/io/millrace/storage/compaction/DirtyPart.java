@@ -50,13 +50,14 @@ record DirtyPart(
     long minLagMs = view.config().compaction().minLagMs();
     // While the log is being reset, it may seem to start beyond its end.
     long from = Math.max(view.startOffset(), Math.min(compactedTo, view.endOffset()));
+    long held = log.reshaping().holds().recordsFrom();
     int count = 0;
     while (count < segments.count() - 1) {
       Segment segment = segments.get(count);
       long end = segments.get(count + 1).baseOffset();
       boolean isTooYoung =
           end > from && minLagMs > 0 && nowMs - segment.retentionTimestamp() < minLagMs;
-      if (end > bound || isTooYoung) {
+      if (end > bound || (end > held && end > from) || isTooYoung) {
         break;
       }
       count++;
@@ -121,9 +122,10 @@ record DirtyPart(
     List<Segment> clean = clean();
     int count = 0;
     boolean isFirst = hasRetention(config);
+    long held = log.reshaping().holds().tombstonesFrom();
     for (int i = 0; i < clean.size(); i++) {
       SegmentAges ages = AgeScan.known(clean.get(i), lastOffset);
-      if (ages != null && nowMs >= ages.horizonMs()) {
+      if (ages != null && nowMs >= ages.horizonMs() && endOf(i) <= held) {
         count = i + 1;
       }
       if (isFirst && (ages == null || ages.firstRecordMs() != SegmentAges.NEVER)) {

@@ -30,6 +30,7 @@ public final class LogReshaping {
   private final GuardedState guarded;
   private final LookUps lookUps;
   private final StartSnapshot startSnapshot;
+  private final CompactionHolds holds = new CompactionHolds();
 
   /// Taken before all other locks.
   private final ReentrantLock lock = new ReentrantLock();
@@ -140,6 +141,10 @@ public final class LogReshaping {
           LogRetention.roll(state, home, nowMs);
           return state;
         });
+  }
+
+  public CompactionHolds holds() {
+    return holds;
   }
 
   /// The offset up to which the log is compacted.

@@ -48,6 +48,10 @@ public interface RemoteLog {
   /// The producer snapshot as of the end; empty if there are no producers.
   Optional<ByteBuffer> producers() throws IOException;
 
+  /// The part that a follower may leave to the store. Of a topic that is not tiered, that is only
+  /// what a restore has brought, if the leader has all the rest on disk.
+  RemoteLog forFollower(long leaderStart);
+
   /// Whether an empty replica should begin at the end, although its leader has earlier records.
   boolean skipsLocalRecords();
 

@@ -3,15 +3,19 @@ package io.millrace.tiering.backup;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.controller.archive.StateChange;
 import io.millrace.metadata.record.ArchiveRecord;
 import io.millrace.metadata.record.ArchiveWriterRecord;
 import io.millrace.tiering.Catalog;
 import io.millrace.tiering.TieringSettings;
 import io.millrace.tiering.bucket.Buckets;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +30,15 @@ public final class Custodian {
   /// that a sweep pauses for each page that it has listed.
   private static final int ROUNDS = 3;
 
+  /// The tickets that a process takes before it deletes anything. Another history that is running
+  /// has seen them by then, and has asked for its objects to be kept.
+  private static final int TICKETS_BEFORE_SWEEP = 3;
+
+  private final Ownership ownership;
+  private final ManifestWriter writer = new ManifestWriter();
+  private final AtomicInteger tickets = new AtomicInteger();
+  private Deadline nextRenewal;
+  private Optional<Manifest.Name> sweptTo = Optional.empty();
   private final Clock clock;
   private final int brokerId;
   private final Catalog catalog;
@@ -38,13 +51,14 @@ public final class Custodian {
   private volatile String manifestProblem = "";
   private volatile String sweepProblem = "";
 
-  public Custodian(
-      Clock clock, int brokerId, Catalog catalog, TieringSettings settings, Buckets buckets) {
-    this.clock = clock;
-    this.brokerId = brokerId;
-    this.catalog = catalog;
+  public Custodian(Ownership ownership, TieringSettings settings) {
+    this.ownership = ownership;
+    this.clock = ownership.host().clock();
+    this.brokerId = ownership.brokerId();
+    this.catalog = ownership.catalog();
     this.settings = settings;
-    this.buckets = buckets;
+    this.buckets = ownership.buckets();
+    this.nextRenewal = clock.deadlineIn(Duration.ZERO);
     this.savedAtNanos = clock.nanos();
     this.nextSweep = clock.deadlineIn(Duration.ZERO);
   }
@@ -83,24 +97,52 @@ public final class Custodian {
                 ? interval.toNanos() / 2
                 : interval.toNanos() * ROUNDS);
 
-    if (!settings.hasBackup() || !isResponsible(image)) {
+    if (!isResponsible(image) || !(settings.hasBackup() || ownership.isInForce())) {
       manifestProblem = "";
     } else if (isDue) {
       savedAtNanos = clock.nanos();
       try {
-        long savedMs = Manifest.write(buckets.own(), image, clock.wallMs());
+        saveNow();
         savedCompleteMs = state.completeMs();
-        catalog.commit(
-            clock, List.of(ArchiveRecord.builder().id(state.id()).savedMs(savedMs).build()), false);
         manifestProblem = "";
       } catch (Catalog.Refused e) {
-        LOG.info("The age of the backup is reported with the next manifest: {}", e.getMessage());
+        LOG.info(
+            "The next manifest is stored later, because the controller has not committed it: {}",
+            e.getMessage());
       } catch (IOException e) {
         manifestProblem =
             report(manifestProblem, "the backup's manifest cannot be stored: " + e.getMessage());
       }
     }
     return clock.deadlineIn(Duration.ofMillis(Math.clamp(interval.toMillis() / 50, 20, 1_000)));
+  }
+
+  private void saveNow() throws IOException, InterruptedException {
+    // Read before the proof, so that the ticket is refused if another has come between.
+    ArchiveRecord state = catalog.committed().archive().state();
+    Optional<ManifestListing> listing =
+        ownership.prove().filter(each -> each.archive().equals(state.id()));
+    if (listing.isEmpty()) {
+      return;
+    }
+    Ticket ticket =
+        ownership.isInForce()
+            ? ownership.take(state, TopicDefaults.of(settings.broker().get()))
+            : Ticket.NONE;
+    ClusterImage image = catalog.committed();
+    if (!image.archive().state().id().equals(state.id())) {
+      return;
+    } else if (settings.hasBackup()) {
+      long savedMs = writer.write(buckets.own(), listing.get(), image, ticket, clock.wallMs());
+      catalog.commit(clock, List.of(StateChange.saved(state.id(), savedMs)), false);
+    } else {
+      buckets.own().put(ManifestListing.ticketKey(state.id(), ticket), ByteBuffer.allocate(1));
+    }
+    tickets.incrementAndGet();
+    if (clock.isPast(nextRenewal)) {
+      ownership.renewLeases();
+      nextRenewal = clock.deadlineIn(ManifestListing.READER_LEASE.dividedBy(6));
+    }
   }
 
   /// Runs a sweep if one is due. Returns when to look again.
@@ -110,20 +152,39 @@ public final class Custodian {
     long purged = image.archive().state().purgedOffset();
     if (!isResponsible(image)) {
       sweepProblem = "";
-    } else if (clock.isPast(nextSweep) || (purged != sweptPurge && Sweep.isPurged(image, purged))) {
-      Sweep sweep = new Sweep(image, settings, clock.wallMs());
+    } else if ((tickets.get() >= TICKETS_BEFORE_SWEEP || !ownership.isInForce())
+        && (clock.isPast(nextSweep) || (purged != sweptPurge && Sweep.isPurged(image, purged)))) {
+      int pages = 1;
       try {
-        sweptPurge = sweep.run(buckets.own()) ? purged : sweptPurge;
+        pages = sweepNow();
         sweepProblem = "";
+      } catch (Catalog.Refused e) {
+        LOG.info("The store is swept later: {}", e.getMessage());
       } catch (IOException e) {
         sweepProblem = report(sweepProblem, "deleted records stay in the store: " + e.getMessage());
       }
       nextSweep =
           clock
-              .deadlineIn(interval.multipliedBy((long) ROUNDS * Math.max(1, sweep.pages())))
+              .deadlineIn(interval.multipliedBy((long) ROUNDS * Math.max(1, pages)))
               .earlier(clock.deadlineIn(LONGEST_SWEEP_PAUSE));
     }
     return clock.deadlineIn(interval);
+  }
+
+  /// Returns the number of pages of objects that it has listed.
+  private int sweepNow() throws IOException, InterruptedException {
+    Optional<ManifestListing> listing = ownership.prove();
+    ClusterImage image = catalog.committed();
+    if (listing.isEmpty() || !listing.get().archive().equals(image.archive().state().id())) {
+      return 0;
+    }
+    long purged = image.archive().state().purgedOffset();
+    Sweep sweep = new Sweep(image, listing.get(), settings, clock.wallMs());
+    if (sweep.run(buckets.own(), purged == sweptPurge ? sweptTo : Optional.empty())) {
+      sweptPurge = purged;
+    }
+    sweptTo = sweep.sweptTo();
+    return sweep.pages();
   }
 
   private static String report(String before, String problem) {

@@ -2,47 +2,71 @@ package io.millrace.tiering.backup;
 
 import io.millrace.host.Store;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ConfigResource;
-import io.millrace.metadata.StoredSettings;
-import io.millrace.metadata.log.RecordFrame;
-import io.millrace.metadata.record.ConfigRecord;
-import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.Uuid;
+import io.millrace.tiering.backup.ManifestFormat.Content;
 import io.millrace.tiering.bucket.Bucket;
 import io.millrace.tiering.bucket.Damage;
 import io.millrace.tiering.bucket.Keys;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.millrace.tiering.bucket.StoreFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
+import java.util.stream.Stream;
 
-/// One state of a backup: the cluster's metadata, with the catalog. It is stored compressed with
-/// gzip, whose checksum covers all of it.
+/// One state of a backup: the cluster's metadata, with the catalog. A *whole* manifest has all of
+/// it, and is stored twice. A *partial* one has the changes since a whole one, its base.
 ///
 /// ```
-/// "MRBK", version (2 bytes, 0), offset (8), epoch (4), number of records (4)
-/// for each metadata record: its size (4), its frame
+/// OFFSET-WRITTEN-RESTORABLE_TICKET         a whole manifest
+/// OFFSET-WRITTEN-RESTORABLE_TICKET.copy    the same again
+/// OFFSET-WRITTEN-RESTORABLE_TICKET_BASE    a partial one, with the sequence of its base's ticket
 /// ```
 ///
-/// @param offset that of the metadata
-/// @param restorableMs the time up to which it restores everything; -1 if there is none
-public record Manifest(Store.Entry entry, long offset, long writtenMs, long restorableMs) {
-  private static final int MAGIC = 0x4d52424b;
-  private static final short VERSION = 0;
-  private static final Pattern KEY = Pattern.compile(".*/(\\d{18})-(\\d{1,18})-(\\d{1,18})");
+/// @param whole the keys of the whole manifest: this one, or its base
+/// @param changes the key of a partial manifest
+public record Manifest(Name name, List<Store.Entry> whole, Optional<Store.Entry> changes) {
+  static final String COPY = ".copy";
+
+  /// What the key of a manifest says.
+  ///
+  /// @param offset that of the metadata
+  /// @param restorableMs the time up to which it restores everything; -1 if there is none
+  /// @param base -1 for a whole manifest
+  public record Name(long offset, long writtenMs, long restorableMs, Ticket ticket, long base) {
+    private static final Pattern KEY =
+        Pattern.compile(
+            ".*/(\\d{18})-(\\d{1,18})-(\\d{1,18})(?:_"
+                + Ticket.PATTERN
+                + "(?:_(\\d{1,18})|\\.copy)?)?");
+
+    static Optional<Name> in(String key) {
+      Matcher name = KEY.matcher(key);
+      if (!name.matches()) {
+        return Optional.empty();
+      }
+      long restorableMs = Long.parseLong(name.group(3));
+      return Optional.of(
+          new Name(
+              Long.parseLong(name.group(1)),
+              Long.parseLong(name.group(2)),
+              restorableMs == 0 ? -1 : restorableMs,
+              Ticket.in(name, 4),
+              name.group(6) == null ? -1 : Long.parseLong(name.group(6))));
+    }
+
+    String key(Uuid archive) {
+      return Keys.manifests(archive)
+          + String.format(Locale.ROOT, "%018d-%d-%d", offset, writtenMs, Math.max(0, restorableMs))
+          + (ticket.equals(Ticket.NONE) ? "" : "_" + ticket)
+          + (base < 0 ? "" : "_" + base);
+    }
+  }
 
   /// The usable manifests of an archive, from the oldest to the newest.
   public static List<Manifest> list(Bucket bucket, Uuid archive)
@@ -50,96 +74,44 @@ public record Manifest(Store.Entry entry, long offset, long writtenMs, long rest
     return ManifestListing.of(bucket, archive).usable();
   }
 
-  static Optional<Manifest> parse(Store.Entry entry) {
-    Matcher key = KEY.matcher(entry.key());
-    if (!key.matches()) {
-      return Optional.empty();
-    }
-    long restorableMs = Long.parseLong(key.group(3));
-    return Optional.of(
-        new Manifest(
-            entry,
-            Long.parseLong(key.group(1)),
-            Long.parseLong(key.group(2)),
-            restorableMs == 0 ? -1 : restorableMs));
-  }
-
-  /// Stores an image, and returns the time up to which it restores everything.
-  static long write(Bucket bucket, ClusterImage image, long nowMs)
-      throws IOException, InterruptedException {
-    long restorableMs = image.archive().restorableMs();
-    String name =
-        String.format(Locale.ROOT, "%018d-%d-%d", image.offset(), nowMs, Math.max(0, restorableMs));
-    bucket.put(Keys.manifests(image.archive().state().id()) + name, encode(image));
-    return restorableMs;
-  }
-
-  static ByteBuffer encode(ClusterImage image) throws IOException {
-    List<MetadataRecord> records =
-        image.toRecords().stream().filter(each -> !isSecret(each)).toList();
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream out =
-        new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
-      out.writeInt(MAGIC);
-      out.writeShort(VERSION);
-      out.writeLong(image.offset());
-      out.writeInt(image.epoch());
-      out.writeInt(records.size());
-      for (MetadataRecord record : records) {
-        ByteBuffer frame = RecordFrame.frame(record);
-        byte[] copy = new byte[frame.remaining()];
-        frame.get(copy);
-        out.writeInt(copy.length);
-        out.write(copy);
-      }
-    }
-    return ByteBuffer.wrap(bytes.toByteArray());
-  }
-
-  /// Passwords of key stores belong to the machines, and tokens to running clients.
-  private static boolean isSecret(MetadataRecord record) {
-    return record instanceof DelegationTokenRecord
-        || (record instanceof ConfigRecord setting
-            && StoredSettings.mayBeSecret(
-                ConfigResource.Type.forId(setting.resourceType()), setting.name()));
+  /// The keys that it needs.
+  Stream<String> keys() {
+    return Stream.concat(whole.stream(), changes.stream()).map(Store.Entry::key);
   }
 
   /// Downloads the image.
   public ClusterImage read(Bucket bucket) throws IOException, InterruptedException {
-    return Damage.retried(() -> download(bucket));
+    List<MetadataRecord> base =
+        changes.isEmpty() ? List.of() : readAny(whole, bucket, List.of(), Content::records);
+    return readAny(changes.map(List::of).orElse(whole), bucket, base, Content::image);
   }
 
-  private ClusterImage download(Bucket bucket) throws IOException, InterruptedException {
+  /// Reads the first of some copies that is intact.
+  private static <T> T readAny(
+      List<Store.Entry> copies, Bucket bucket, List<MetadataRecord> base, Function<Content, T> use)
+      throws IOException, InterruptedException {
+    for (int i = 0; ; i++) {
+      Store.Entry entry = copies.get(i);
+      try {
+        return Damage.retried(() -> download(entry, bucket, base, use));
+      } catch (IOException e) {
+        if (e instanceof StoreFailure || i == copies.size() - 1) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static <T> T download(
+      Store.Entry entry, Bucket bucket, List<MetadataRecord> base, Function<Content, T> use)
+      throws IOException, InterruptedException {
     ByteBuffer content = bucket.get(entry.key(), 0, Math.toIntExact(entry.bytes()));
     try {
-      return decode(content);
+      return use.apply(ManifestFormat.decode(content, base));
     } catch (IOException | RuntimeException e) {
       throw new Damage(
           "%s in %s cannot be read: %s".formatted(entry.key(), bucket.address(), e.getMessage()),
           e);
-    }
-  }
-
-  static ClusterImage decode(ByteBuffer content) throws IOException {
-    byte[] bytes = new byte[content.remaining()];
-    content.get(bytes);
-    try (DataInputStream in =
-        new DataInputStream(
-            new BufferedInputStream(new GZIPInputStream(new ByteArrayInputStream(bytes))))) {
-      if (in.readInt() != MAGIC || in.readShort() != VERSION) {
-        throw new IOException("it is no manifest, or a later version of Millrace has written it");
-      }
-      long offset = in.readLong();
-      int epoch = in.readInt();
-      List<MetadataRecord> records = new ArrayList<>();
-      for (int i = in.readInt(); i > 0; i--) {
-        records.add(RecordFrame.unframe(ByteBuffer.wrap(in.readNBytes(in.readInt()))));
-      }
-      // The checksum is verified at the end of the stream.
-      if (in.read() >= 0) {
-        throw new IOException("it has bytes after its records");
-      }
-      return ClusterImage.of(offset, epoch, records);
     }
   }
 }

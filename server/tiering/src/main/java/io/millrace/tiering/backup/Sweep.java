@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// merged extents, of deleted topics, and of uploads that were never committed.
 ///
 /// An object that has left the catalog never returns. So the oldest manifest that stays decides
-/// alone, and nothing has to be remembered between sweeps. Each instance is used once.
+/// alone. Each instance is used once.
 final class Sweep {
   private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
 
@@ -34,9 +35,13 @@ final class Sweep {
   private final ClusterImage image;
   private final TieringSettings settings;
   private final long nowMs;
+  private final ManifestListing listing;
+  private Optional<Manifest.Name> sweptTo = Optional.empty();
   private int pages;
 
-  Sweep(ClusterImage image, TieringSettings settings, long nowMs) {
+  /// @param listing that of an archive whose [Ownership] is proven
+  Sweep(ClusterImage image, ManifestListing listing, TieringSettings settings, long nowMs) {
+    this.listing = listing;
     this.image = image;
     this.settings = settings;
     this.nowMs = nowMs;
@@ -47,11 +52,23 @@ final class Sweep {
     return pages;
   }
 
+  /// The manifest that has decided which objects are deleted.
+  Optional<Manifest.Name> sweptTo() {
+    return sweptTo;
+  }
+
   /// Returns whether nothing is left of purged topics.
-  boolean run(Bucket bucket) throws IOException, InterruptedException {
+  ///
+  /// @param done the result of the last sweep. The same manifest would delete nothing more
+  boolean run(Bucket bucket, Optional<Manifest.Name> done)
+      throws IOException, InterruptedException {
     long purged = image.archive().state().purgedOffset();
-    ManifestListing listing = ManifestListing.of(bucket, image.archive().state().id());
     List<Manifest> kept = kept(listing.usable());
+    if (!kept.isEmpty() && done.equals(Optional.of(kept.getFirst().name()))) {
+      listing.keepOnly(kept, kept.getFirst().name().offset(), bucket, nowMs);
+      sweptTo = done;
+      return true;
+    }
     ClusterImage oldest = image;
     while (!kept.isEmpty()) {
       Optional<ClusterImage> read = tryRead(kept, bucket);
@@ -69,10 +86,14 @@ final class Sweep {
         oldest = newest;
       }
     }
-    if (settings.hasBackup() || !listing.entries().isEmpty()) {
-      listing.keepOnly(kept, oldest.offset(), bucket);
+    listing.keepOnly(kept, oldest.offset(), bucket, nowMs);
+    if (listing.hasReader(nowMs)) {
+      LOG.info(
+          "Deleted records stay in the store while a copy of this cluster reads from its archive");
+      return false;
     }
     deleteObjects(bucket, oldest);
+    sweptTo = kept.stream().findFirst().map(Manifest::name);
 
     return isPurged(oldest, purged);
   }
@@ -81,10 +102,12 @@ final class Sweep {
     List<Manifest> kept = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       Manifest each = all.get(i);
-      long ageMs = nowMs - each.writtenMs();
+      long writtenMs = each.name().writtenMs();
+      long ageMs = nowMs - writtenMs;
       boolean isFirstOfPeriod =
-          i == 0 || all.get(i - 1).writtenMs() / THINNED_MS != each.writtenMs() / THINNED_MS;
-      if ((i == all.size() - 1 && settings.hasBackup())
+          i == 0 || all.get(i - 1).name().writtenMs() / THINNED_MS != writtenMs / THINNED_MS;
+      // The last but one is for the case that the last is lost.
+      if ((i >= all.size() - 2 && settings.hasBackup())
           || (ageMs <= settings.historyMs() && (ageMs <= THINNED_MS || isFirstOfPeriod))) {
         kept.add(each);
       }
@@ -95,7 +118,7 @@ final class Sweep {
   /// Returns the first image; empty if that manifest is damaged, and there is a later one.
   private Optional<ClusterImage> tryRead(List<Manifest> kept, Bucket bucket)
       throws IOException, InterruptedException {
-    if (kept.getFirst().offset() > image.offset()) {
+    if (kept.getFirst().name().offset() > image.offset()) {
       throw new IOException("the backup is ahead of this broker's metadata");
     }
     try {
@@ -124,7 +147,9 @@ final class Sweep {
       throws IOException, InterruptedException {
     Archive archive = oldest.archive();
     Set<Keys.Name> live = new HashSet<>();
-    archive.allExtents().forEach(each -> live.add(Keys.Name.of(each.stored())));
+    // The present catalog has nothing that the oldest has dropped, but a mistake here is for good.
+    Stream.concat(archive.allExtents(), image.archive().allExtents())
+        .forEach(each -> live.add(Keys.Name.of(each.stored())));
     // For each process that can still commit, the first number that it has not settled.
     Map<Long, Long> unsettled = new HashMap<>();
     oldest.brokers().values().forEach(each -> unsettled.put(each.epoch(), 0L));

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// A store whose requests are counted and tried a few times. Throws a [StoreFailure] after the last
-/// attempt, and `NoSuchFileException` for a missing key. The store is opened at its first use.
+/// attempt, `NoSuchFileException` for a missing key, and [Store.Archived]. The store is opened at
+/// its first use.
 public final class Bucket implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Bucket.class);
   private static final int ATTEMPTS = 4;
@@ -38,6 +39,7 @@ public final class Bucket implements Closeable {
   private @Nullable Store store;
 
   private volatile Deadline nextNotice;
+  private volatile Duration timeout = Duration.ofMinutes(1);
 
   private interface Call<T> {
     T on(Store store) throws IOException, InterruptedException;
@@ -57,6 +59,11 @@ public final class Bucket implements Closeable {
 
   public StoreAddress address() {
     return address;
+  }
+
+  /// The time after which a request without progress fails.
+  Duration timeout() {
+    return timeout;
   }
 
   public void put(String key, ByteBuffer content) throws IOException, InterruptedException {
@@ -121,7 +128,7 @@ public final class Bucket implements Closeable {
         T result = call.on(open());
         traffic.note(request, false);
         return result;
-      } catch (NoSuchFileException e) {
+      } catch (NoSuchFileException | Store.Archived e) {
         traffic.note(request, false);
         throw e;
       } catch (IOException e) {
@@ -144,6 +151,7 @@ public final class Bucket implements Closeable {
     try {
       if (store == null) {
         store = host.stores().open(address);
+        timeout = store.timeout();
       }
       return store;
     } finally {

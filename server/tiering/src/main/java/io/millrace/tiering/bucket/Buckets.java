@@ -46,7 +46,7 @@ public final class Buckets implements Closeable {
   public Bucket of(Uuid archive) throws StoreFailure {
     for (ArchiveRecord.Source source : catalog.get().state().sources().reversed()) {
       if (source.id().equals(archive)) {
-        return at(StoreAddress.parse(source.url()));
+        return source.isOrigin() ? own() : at(StoreAddress.parse(source.url()));
       }
     }
     return own();

@@ -1,7 +1,10 @@
 package io.millrace.tiering.bucket;
 
+import io.millrace.host.Entropy;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.protocol.Uuid;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +18,8 @@ import java.util.regex.Pattern;
 /// manifests/ARCHIVE/…               the cluster's metadata, with the catalog
 /// ```
 public final class Keys {
-  public static final String ARCHIVES = "archives/";
+  private static final String ARCHIVES = "archives/";
+  public static final String MANIFESTS = "manifests/";
 
   private static final Pattern PART = Pattern.compile(".*/(\\d{1,18})-(\\d{1,18})\\.\\d+");
 
@@ -42,6 +46,17 @@ public final class Keys {
     return ARCHIVES + archive;
   }
 
+  /// The content of a marker.
+  public static ByteBuffer markerText() {
+    return StandardCharsets.UTF_8.encode("An archive of Millrace. Do not delete this.\n");
+  }
+
+  /// A new id for an archive. A positive first half never begins with a dash, which would look like
+  /// an option.
+  public static Uuid newArchive(Entropy entropy) {
+    return new Uuid(entropy.nextLong() >>> 1 | 1, entropy.nextLong());
+  }
+
   public static String data(Uuid archive) {
     return "data/" + archive + "/";
   }
@@ -51,6 +66,6 @@ public final class Keys {
   }
 
   public static String manifests(Uuid archive) {
-    return "manifests/" + archive + "/";
+    return MANIFESTS + archive + "/";
   }
 }

@@ -1,26 +1,31 @@
 package io.millrace.tiering.bucket;
 
+import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Uploads a few parts at a time, for the one task that fills them.
 public final class Parts implements AutoCloseable {
-  private static final int IN_FLIGHT = 4;
 
-  private final Tasks tasks;
+  private final Host host;
+  private final Window window;
   private final Bucket bucket;
   private final Pace pace;
   private final ArrayDeque<Upload> uploads = new ArrayDeque<>();
+  private final AtomicLong underWay = new AtomicLong();
   private @Nullable ByteBuffer spare;
   private volatile @Nullable IOException failure;
 
   private record Upload(Tasks.Task task, ByteBuffer content) {}
 
-  public Parts(Tasks tasks, Bucket bucket, Pace pace) {
-    this.tasks = tasks;
+  public Parts(Host host, Bucket bucket, Pace pace, Window window) {
+    this.host = host;
+    this.window = window;
     this.bucket = bucket;
     this.pace = pace;
   }
@@ -34,18 +39,26 @@ public final class Parts implements AutoCloseable {
   }
 
   void upload(String key, ByteBuffer content) throws IOException, InterruptedException {
-    awaitAtMost(IN_FLIGHT - 1);
+    awaitAtMost(window.parts(content.remaining()) - 1);
     pace.await(content.remaining());
     // Signing and hashing would hold a carrier thread that connections need.
-    uploads.add(new Upload(tasks.startDedicated("upload", () -> put(key, content)), content));
+    underWay.addAndGet(content.remaining());
+    uploads.add(
+        new Upload(host.tasks().startDedicated("upload", () -> put(key, content)), content));
   }
 
   private void put(String key, ByteBuffer content) throws InterruptedException {
+    long began = host.clock().nanos();
+    long sharing = underWay.get();
     try {
       bucket.put(key, content);
     } catch (IOException e) {
       failure = e;
+    } finally {
+      sharing = Math.max(sharing, underWay.getAndAdd(-content.remaining()));
     }
+    window.note(
+        sharing, Duration.ofNanos(host.clock().nanos() - began), bucket.timeout(), failure != null);
   }
 
   /// Returns when all parts are stored.

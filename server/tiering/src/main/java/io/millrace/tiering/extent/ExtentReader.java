@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Downloads parts of extents, and verifies them. Its methods wait for the store.
 public final class ExtentReader {
@@ -24,9 +25,21 @@ public final class ExtentReader {
   private final Buckets buckets;
 
   /// The extents whose downloads were damaged or missing. Positions are relative to the extent.
-  private final Map<Extent, Fault> faults = new ConcurrentHashMap<>();
+  private final Map<Place, Fault> faults = new ConcurrentHashMap<>();
+
+  private volatile @Nullable Refusal refusal;
+
+  /// Identifies an extent, also after it was cut or skipped.
+  private record Place(StoredObject object, long position) {
+    static Place of(Extent extent) {
+      return new Place(extent.stored(), extent.position());
+    }
+  }
 
   private record Fault(long position, String message) {}
+
+  /// A download that the store has refused or missed.
+  public record Refusal(Extent extent, String message) {}
 
   /// Receives the batches of a block.
   public interface Visitor {
@@ -43,11 +56,33 @@ public final class ExtentReader {
 
   /// Why an extent could not be read, until the same part of it has been read.
   public Optional<String> faultOf(Extent extent) {
-    return Optional.ofNullable(faults.get(extent)).map(Fault::message);
+    return Optional.ofNullable(faults.get(Place.of(extent))).map(Fault::message);
   }
 
   public boolean hasFaults() {
     return !faults.isEmpty();
+  }
+
+  /// The last download, if the store has refused or missed it.
+  public Optional<Refusal> refusal() {
+    return Optional.ofNullable(refusal);
+  }
+
+  /// Reads the part of an extent that could not be read. Returns whether there is one.
+  public boolean readFaultAgain(Extent extent) throws IOException, InterruptedException {
+    Fault fault = faults.get(Place.of(extent));
+    if (fault == null) {
+      return false;
+    }
+    List<ExtentIndex.Block> rest =
+        index(extent).blocks().stream()
+            .filter(each -> each.position() >= fault.position)
+            .limit(2 * BLOCKS_PER_REQUEST)
+            .toList();
+    if (!rest.isEmpty()) {
+      blocks(extent, rest);
+    }
+    return true;
   }
 
   /// Runs the download of a range of an extent, and notes whether the store has it intact.
@@ -55,16 +90,20 @@ public final class ExtentReader {
       throws IOException, InterruptedException {
     try {
       T result = Damage.retried(download);
+      refusal = null;
       faults.computeIfPresent(
-          extent, (_, fault) -> fault.position >= from && fault.position < to ? null : fault);
+          Place.of(extent),
+          (_, fault) -> fault.position >= from && fault.position < to ? null : fault);
       return result;
     } catch (StoreFailure e) {
+      refusal = new Refusal(extent, String.valueOf(e.getMessage()));
       throw e;
     } catch (IOException e) {
+      refusal = null;
       if (faults.size() >= MAX_FAULTS) {
         faults.clear();
       }
-      faults.put(extent, new Fault(from, String.valueOf(e.getMessage())));
+      faults.put(Place.of(extent), new Fault(from, String.valueOf(e.getMessage())));
       throw e;
     }
   }

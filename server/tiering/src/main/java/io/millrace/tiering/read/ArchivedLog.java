@@ -5,7 +5,10 @@ import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.Undone;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.log.LogReader;
+import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.log.TimeLookup;
+import io.millrace.storage.producer.ProducerSnapshot;
+import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.TimestampAndOffset;
@@ -19,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the extents of one partition as a log. See [io.millrace.storage.log.RemoteLog] for the
-/// methods.
+/// methods. What is lost of a skipped extent reads as a batch without records.
 public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
   public LogSlice read(long offset, int maxBytes, long bound) throws IOException {
     List<Extent> extents = archive.extents();
@@ -27,13 +30,21 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
         i < extents.size() && Math.max(offset, extents.get(i).baseOffset()) < bound;
         i++) {
       Extent extent = extents.get(i);
-      ExtentIndex index = downloads.index(extent);
+      ExtentIndex index = index(extent);
       int number = index.blockOf(offset);
+      long from = Math.max(offset, extent.baseOffset());
+      long end = Math.min(bound, extent.endOffset());
+      if (extent.isSkipped() && index.blocks().isEmpty()) {
+        return hole(from, end);
+      }
       // Otherwise the offset lies in a gap at the end of the extent.
       if (number < index.blocks().size()) {
         ExtentIndex.Block block = index.blocks().get(number);
-        long end = Math.min(bound, extent.endOffset());
-        LogSlice slice = slice(downloads.block(extent, block), offset, maxBytes, end);
+        ByteBuffer batches = block(extent, block);
+        if (!batches.hasRemaining()) {
+          return hole(from, Math.min(end, block.lastOffset() + 1));
+        }
+        LogSlice slice = slice(batches, offset, maxBytes, end);
         if (slice.sizeInBytes() == 0
             || slice.endOffset() >= Math.min(end, block.lastOffset() + 1)) {
           downloads.release(extent, block);
@@ -44,7 +55,75 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
         }
       }
     }
-    return LogSlice.none();
+    long end = Math.min(bound, archive.end());
+    // Retention may have deleted the last records before their upload.
+    return offset < end ? hole(offset, end) : LogSlice.none();
+  }
+
+  /// Takes a consumer past offsets without records, even at the end of the log.
+  private static LogSlice hole(long from, long to) {
+    long end = Math.min(to, from + Integer.MAX_VALUE);
+    return LogSlice.inMemory(BatchHeader.empty(from, end - 1, -1), end, true);
+  }
+
+  /// The batches of a block; none if it is lost, and its extent skipped.
+  public ByteBuffer block(Extent extent, ExtentIndex.Block block) throws IOException {
+    try {
+      return downloads.block(extent, block);
+    } catch (IOException e) {
+      requireSkipped(extent, e);
+      return ByteBuffer.allocate(0);
+    }
+  }
+
+  /// The index of an extent, or a stand-in if it is lost and the extent skipped.
+  public ExtentIndex index(Extent extent) throws IOException {
+    try {
+      return downloads.index(extent);
+    } catch (IOException e) {
+      requireSkipped(extent, e);
+      return standIn(extent);
+    }
+  }
+
+  private static void requireSkipped(Extent extent, IOException failure) throws IOException {
+    if (failure instanceof RemoteReadPending || !extent.isSkipped()) {
+      throw failure;
+    }
+  }
+
+  /// An index without blocks, which ends the transactions that earlier extents have begun. One that
+  /// the lost extent may have aborted counts as aborted.
+  private ExtentIndex standIn(Extent lost) throws IOException {
+    int number = archive.indexOf(lost.baseOffset());
+    Extent before = number == 0 ? null : archive.extents().get(number - 1);
+    List<ExtentIndex.Transaction> ended = new ArrayList<>();
+    List<ProducerState> open = new ArrayList<>();
+    for (ProducerState each :
+        before == null || before.openFrom() < 0
+            ? List.<ProducerState>of()
+            : index(before).producerStates().all()) {
+      long first = each.currentTransactionFirstOffset();
+      if (first >= 0 && first != lost.openFrom()) {
+        boolean isCommitted = lost.abortedFrom() < 0 || first < lost.abortedFrom();
+        ended.add(
+            new ExtentIndex.Transaction(
+                each.producerId(), first, lost.baseOffset(), lost.maxCommitMs(), isCommitted));
+      }
+      if (lost.openFrom() >= 0 && first >= lost.openFrom()) {
+        open.add(each);
+      }
+    }
+    return new ExtentIndex(
+        List.of(), ended, open.isEmpty() ? ByteBuffer.allocate(0) : ProducerSnapshot.encode(open));
+  }
+
+  /// The producer snapshot as of the end; empty if there are no producers.
+  public Optional<ByteBuffer> producers() throws IOException {
+    List<Extent> extents = archive.extents();
+    return extents.isEmpty() || !extents.getLast().hasProducers()
+        ? Optional.empty()
+        : Optional.of(index(extents.getLast()).producers()).filter(ByteBuffer::hasRemaining);
   }
 
   private LogSlice slice(ByteBuffer block, long offset, int maxBytes, long bound) {
@@ -80,7 +159,7 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
     for (Extent extent :
         archive.extents().subList(archive.indexOf(from), archive.extents().size())) {
       if (extent.abortedFrom() >= 0 && extent.abortedFrom() < bound) {
-        for (ExtentIndex.Transaction each : downloads.index(extent).transactions()) {
+        for (ExtentIndex.Transaction each : index(extent).transactions()) {
           if (!each.isCommitted() && each.markerOffset() < extent.endOffset()) {
             addIfWithin(
                 each.producerId(), each.firstOffset(), each.markerOffset(), from, bound, found);
@@ -124,9 +203,9 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
   }
 
   private @Nullable TimestampAndOffset firstIn(Extent extent, long timestamp) throws IOException {
-    for (ExtentIndex.Block block : downloads.index(extent).blocks()) {
+    for (ExtentIndex.Block block : index(extent).blocks()) {
       if (block.maxTimestamp() >= timestamp && block.lastOffset() >= archive.start()) {
-        ByteBuffer batches = downloads.block(extent, block);
+        ByteBuffer batches = block(extent, block);
         downloads.release(extent, block);
         for (int at = 0, size; at < batches.limit(); at += size) {
           size = (int) BatchHeader.sizeInBytes(batches, at);

@@ -326,9 +326,9 @@ final class DownloadCache<V> implements Closeable {
       for (int i = 0; i < job.entries.size(); i++) {
         Entry<V> entry = job.entries.get(i);
         entry.value = failure == null ? values.get(i) : null;
-        entry.failure = failure;
-        entry.isLoading = false;
         // One damaged block fails those that were downloaded with it, but they may be intact.
+        entry.failure = job.entries.size() == 1 || failure instanceof StoreFailure ? failure : null;
+        entry.isLoading = false;
         Duration backoff = job.entries.size() == 1 ? BACKOFF : Duration.ZERO;
         entry.heldUntil = host.clock().deadlineIn(failure == null ? PROTECTION : backoff);
         listeners.addAll(entry.listeners);

@@ -4,9 +4,12 @@ import io.millrace.host.Deadline;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.TopicKeys;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.log.PartitionLog;
@@ -21,20 +24,30 @@ import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Gives each replica the view of its partition in the store, as the newest metadata have it.
-public record RemoteLogs(Catalog catalog, Downloads downloads, TieringSettings settings) {
-  /// Lets reads of a log go on in the store whenever its partition is tiered.
+///
+/// @param topics the effective settings of a topic, by name
+public record RemoteLogs(
+    Catalog catalog,
+    Downloads downloads,
+    TieringSettings settings,
+    Function<String, Config> topics) {
+  /// Lets reads of a log go on in the store whenever its partition is tiered, and keeps its
+  /// compaction behind the backup.
   public void attach(PartitionLog log) {
-    log.attach(new Source(this, log.topicId(), log.partition().partition()));
+    log.attach(new Source(this, log.topicId(), log.partition()));
+    log.reshaping().holds().put("backup", new BackupHold(this, log));
   }
 
   /// Looks the partition up again only when the catalog has changed: every append and fetch asks.
   private static final class Source implements Supplier<@Nullable RemoteLog> {
     private final RemoteLogs logs;
     private final Uuid topicId;
+    private final String topic;
     private final int partition;
 
     /// Weak, or an idle replica would keep an old catalog alive.
@@ -42,10 +55,11 @@ public record RemoteLogs(Catalog catalog, Downloads downloads, TieringSettings s
 
     private volatile @Nullable Seen seen;
 
-    Source(RemoteLogs logs, Uuid topicId, int partition) {
+    Source(RemoteLogs logs, Uuid topicId, TopicPartition name) {
       this.logs = logs;
       this.topicId = topicId;
-      this.partition = partition;
+      this.topic = name.topic();
+      this.partition = name.partition();
     }
 
     @Override
@@ -128,10 +142,21 @@ public record RemoteLogs(Catalog catalog, Downloads downloads, TieringSettings s
 
     @Override
     public Optional<ByteBuffer> producers() throws IOException {
-      List<Extent> extents = log.archive().extents();
-      return extents.isEmpty() || !extents.getLast().hasProducers()
-          ? Optional.empty()
-          : Optional.of(log.downloads().index(extents.getLast()).producers());
+      return log.producers();
+    }
+
+    @Override
+    public RemoteLog forFollower(long leaderStart) {
+      PartitionArchive archive = log.archive();
+      long restoredEnd = archive.restored().end();
+      if (leaderStart > restoredEnd
+          || source.logs.topics.apply(source.topic).get(TopicKeys.REMOTE_STORAGE_ENABLE)) {
+        return this;
+      }
+      // No producer goes on after a restore, so a follower needs no extent to begin there.
+      PartitionArchiveRecord atEnd =
+          PartitionArchiveRecord.builder().startOffset(restoredEnd).build();
+      return new View(source, new ArchivedLog(PartitionArchive.NONE.after(atEnd), log.downloads()));
     }
 
     @Override

@@ -55,11 +55,9 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
     if (log.logEndOffset() >= archive.end() && !diverges) {
       return true;
     }
-    Optional<ByteBuffer> producers = Optional.empty();
+    Optional<ByteBuffer> producers;
     try {
-      if (last != null && last.hasProducers()) {
-        producers = Optional.of(downloads.index(last).producers());
-      }
+      producers = new ArchivedLog(archive, downloads).producers();
     } catch (IOException e) {
       return await(log, e);
     }
@@ -90,10 +88,10 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
     if (log.logEndOffset() < Math.min(archive.start(), end)) {
       replica.resetTo(archive.start());
     }
-    while (log.logEndOffset() < end) {
+    for (long from = log.logEndOffset(); from < end; ) {
       ByteBuffer batches;
       try {
-        batches = new ArchivedLog(archive, downloads).readCommitted(log.logEndOffset(), end);
+        batches = new ArchivedLog(archive, downloads).readCommitted(from, end);
       } catch (IOException e) {
         return await(log, e);
       }
@@ -102,9 +100,18 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
       }
       for (int at = 0; at < batches.limit(); at += (int) BatchHeader.sizeInBytes(batches, at)) {
         BatchHeader.forgetProducer(batches, at);
+        from = BatchHeader.lastOffset(batches, at) + 1;
       }
-      log.home().reserve().admit(DiskReserve.Use.COPIED);
-      log.append(batches, 0, AppendOrigin.REPLICATION);
+      // The batch that stands for lost records has no leader epoch, and leaves a gap.
+      if (BatchHeader.leaderEpoch(batches, 0) >= 0 || BatchHeader.recordCount(batches, 0) > 0) {
+        log.home().reserve().admit(DiskReserve.Use.COPIED);
+        log.append(batches, 0, AppendOrigin.REPLICATION);
+      }
+    }
+    // The first batch may begin with records that were trimmed.
+    if (log.logStartOffset() < archive.start()
+        && archive.start() <= Math.min(end, log.logEndOffset())) {
+      log.followLogStartOffset(archive.start());
     }
     return true;
   }

@@ -4,7 +4,8 @@ import io.millrace.host.Clock;
 import io.millrace.host.Host;
 import io.millrace.host.StoreAddress;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.TopicNames;
+import io.millrace.metadata.SharedSettings;
+import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
 import io.millrace.protocol.Uuid;
@@ -12,7 +13,8 @@ import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.tiering.TieringSettings;
 import io.millrace.tiering.backup.Manifest;
 import io.millrace.tiering.bucket.Buckets;
-import io.millrace.tiering.bucket.Keys;
+import io.millrace.tiering.bucket.Damage;
+import io.millrace.tiering.bucket.Inventory;
 import io.millrace.tiering.bucket.StoreFailure;
 import io.millrace.tiering.read.Downloads;
 import java.io.Closeable;
@@ -24,8 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 
 /// An open backup: one manifest of one archive, and the objects that it names.
 public final class Backup implements Closeable {
@@ -38,10 +39,12 @@ public final class Backup implements Closeable {
   private final Buckets buckets;
   private final Downloads downloads;
   private final Choice choice;
-  private final List<String> notes = new ArrayList<>();
+  private final Findings findings = new Findings();
+  private final Inventory inventory;
   private ClusterImage image = ClusterImage.EMPTY;
   private ClusterImage newest = ClusterImage.EMPTY;
   private long writtenMs;
+  private long newestMs;
 
   /// What is wanted of a store.
   ///
@@ -55,6 +58,7 @@ public final class Backup implements Closeable {
     this.clock = host.clock();
     this.choice = choice;
     this.buckets = new Buckets(host, Optional.of(choice.address), () -> image.archive());
+    this.inventory = new Inventory(buckets);
     this.downloads =
         new Downloads(
             host, buckets, new TieringSettings(Optional.empty(), () -> defaults, CACHE_BYTES));
@@ -67,7 +71,10 @@ public final class Backup implements Closeable {
       throws IOException, InterruptedException {
     Backup backup = new Backup(host, choice);
     try {
-      backup.load(choice.archive.isZero() ? backup.findArchive(ignored) : choice.archive);
+      backup.load(
+          choice.archive.isZero()
+              ? ArchiveChoice.find(backup.buckets.own(), ignored, backup.findings)
+              : choice.archive);
       return backup;
     } catch (IOException | InterruptedException | RuntimeException e) {
       backup.close();
@@ -75,99 +82,61 @@ public final class Backup implements Closeable {
     }
   }
 
-  private record Candidate(Uuid id, long writtenMs, ClusterImage image) {
-    boolean supersedes(Candidate other) {
-      return writtenMs > other.writtenMs
-          && !image.archive().state().isRestoring()
-          && image.archive().state().sources().stream()
-              .anyMatch(each -> each.id().equals(other.id));
-    }
-
-    boolean isEmpty() {
-      return image.topics().names().stream().allMatch(TopicNames::isInternal);
-    }
-
-    String describe() {
-      return "%s (%d topics, written %s)"
-          .formatted(id, image.topics().names().size(), Instant.ofEpochMilli(writtenMs));
-    }
-  }
-
-  private Uuid findArchive(Uuid ignored) throws IOException, InterruptedException {
-    TreeSet<Uuid> ids = new TreeSet<>();
-    buckets
-        .own()
-        .list(Keys.ARCHIVES, page -> page.forEach(each -> idIn(each.key()).ifPresent(ids::add)));
-    ids.remove(ignored);
-    List<Candidate> all = new ArrayList<>();
-    for (Uuid id : ids) {
-      List<Manifest> manifests = Manifest.list(buckets.own(), id);
-      if (!manifests.isEmpty()) {
-        all.add(
-            new Candidate(
-                id, manifests.getLast().writtenMs(), readFirst(manifests.reversed()).image));
-      }
-    }
-    notes.clear();
-    boolean hasTopics = !all.stream().allMatch(Candidate::isEmpty);
-    List<Candidate> left =
-        all.stream()
-            .filter(
-                each ->
-                    !(hasTopics && each.isEmpty())
-                        && all.stream().noneMatch(other -> other.supersedes(each)))
-            .toList();
-    if (left.isEmpty()) {
-      throw new IOException(
-          "there is no backup%s at %s. Give the remote.storage.url of the cluster that was backed up"
-              .formatted(ignored.isZero() ? "" : " of another cluster", choice.address));
-    } else if (left.size() > 1) {
-      throw new IOException(
-          "%s has the backups of several clusters. Choose one with --archive: %s"
-              .formatted(
-                  choice.address,
-                  left.stream().map(Candidate::describe).collect(Collectors.joining(", "))));
-    }
-    return left.getFirst().id;
-  }
-
-  private static Optional<Uuid> idIn(String key) {
-    String name = key.substring(Keys.ARCHIVES.length());
-    return name.matches("[\\w-]{22}") ? Optional.of(Uuid.parse(name)) : Optional.empty();
-  }
-
   private void load(Uuid archive) throws IOException, InterruptedException {
     List<Manifest> all = Manifest.list(buckets.own(), archive);
     if (all.isEmpty()) {
       throw new IOException("%s has no backup in archive %s".formatted(choice.address, archive));
     }
-    Candidate chosen = readFirst(all.reversed());
-    newest = chosen.image;
+    State chosen = State.firstOf(all.reversed(), buckets.own(), findings);
+    newest = chosen.image();
+    newestMs = all.getLast().name().writtenMs();
     List<Manifest> later =
-        all.stream().filter(each -> each.restorableMs() >= choice.untilMs).toList();
+        all.subList(0, all.indexOf(chosen.manifest()) + 1).stream()
+            .filter(each -> each.name().restorableMs() >= choice.untilMs)
+            .toList();
     if (choice.untilMs >= 0 && !later.isEmpty()) {
-      chosen = readFirst(later);
-      if (chosen.writtenMs - choice.untilMs > Duration.ofMinutes(1).toMillis()) {
-        notes.add(
+      chosen = State.firstOf(later, buckets.own(), findings);
+      if (chosen.writtenMs() - choice.untilMs > Duration.ofMinutes(1).toMillis()) {
+        findings.note(
             "Topics, settings, users and compaction are as of %s, the first state of the backup after that time"
-                .formatted(Instant.ofEpochMilli(chosen.writtenMs)));
+                .formatted(Instant.ofEpochMilli(chosen.writtenMs())));
       }
     }
-    image = chosen.image;
-    writtenMs = chosen.writtenMs;
+    image = chosen.image();
+    writtenMs = chosen.writtenMs();
+    if (choice.untilMs >= 0) {
+      noteVanished(all.subList(0, all.indexOf(chosen.manifest())));
+    }
   }
 
-  /// Reads the first manifest that is intact.
-  private Candidate readFirst(List<Manifest> manifests) throws IOException, InterruptedException {
-    for (int i = 0; ; i++) {
-      try {
-        ClusterImage read = manifests.get(i).read(buckets.own());
-        return new Candidate(read.archive().state().id(), manifests.get(i).writtenMs(), read);
-      } catch (IOException e) {
-        if (e instanceof StoreFailure || i == manifests.size() - 1) {
-          throw e;
-        }
-        notes.add("Another state of the backup is used, because " + e.getMessage());
+  /// Names the topics that were deleted for good between the state before the wanted time and the
+  /// chosen one.
+  private void noteVanished(List<Manifest> earlier) throws IOException, InterruptedException {
+    List<Manifest> candidates =
+        new ArrayList<>(
+            earlier.stream()
+                .filter(each -> each.name().writtenMs() <= choice.untilMs)
+                .toList()
+                .reversed());
+    candidates.addAll(earlier);
+    if (candidates.isEmpty()) {
+      return;
+    }
+    State before;
+    try {
+      before = State.firstOf(candidates, buckets.own(), new Findings());
+    } catch (Damage e) {
+      findings.note(
+          "Topics that were deleted shortly after that time may be missing: " + e.getMessage());
+      return;
+    }
+    for (Topic topic : before.image().topics().all()) {
+      if (!image.topics().isKept(topic.id())
+          && (choice.topics.isEmpty() || choice.topics.contains(topic.name()))) {
+        findings.gap(
+            "Topic '%s' is not restored: it was deleted for good. The backup has it with --until %s"
+                .formatted(
+                    topic.name(), Instant.ofEpochMilli(before.manifest().name().restorableMs())));
       }
     }
   }
@@ -182,9 +151,30 @@ public final class Backup implements Closeable {
     return choice.untilMs < 0 ? restorableMs : Math.min(choice.untilMs, restorableMs);
   }
 
+  /// Broker settings with the topic defaults of the cluster that was backed up.
+  public Config oldDefaults() {
+    Map<String, String> started = new TreeMap<>();
+    image
+        .archive()
+        .state()
+        .defaults()
+        .forEach(each -> started.put("log." + each.name(), each.value()));
+    return SharedSettings.ofAllBrokers(BrokerConfigs.read(started), image);
+  }
+
   /// What the operator should know. Others add to it.
-  public List<String> notes() {
-    return notes;
+  public Findings findings() {
+    return findings;
+  }
+
+  Inventory inventory() {
+    return inventory;
+  }
+
+  /// When the newest manifest was written, if that is the chosen one and all of it is wanted; else
+  /// -1.
+  long wholeMs() {
+    return choice.topics.isEmpty() && choice.untilMs < 0 && writtenMs == newestMs ? newestMs : -1;
   }
 
   Choice choice() {

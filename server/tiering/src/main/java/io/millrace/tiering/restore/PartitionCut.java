@@ -6,6 +6,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord.Undone;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.tiering.extent.ExtentIndex;
+import io.millrace.tiering.read.ArchivedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class PartitionCut {
 
   private final Backup backup;
   private final PartitionArchive archive;
+  private final ArchivedLog log;
   private final long decidedMs;
 
   PartitionCut(Backup backup, PartitionArchive archive) {
@@ -32,6 +34,7 @@ final class PartitionCut {
     long untilMs = backup.choice().untilMs();
     this.backup = backup;
     this.archive = archive;
+    this.log = new ArchivedLog(archive, backup.downloads());
     this.decidedMs = untilMs < 0 ? transactionsMs : Math.min(untilMs, transactionsMs);
   }
 
@@ -71,6 +74,11 @@ final class PartitionCut {
   private long firstLateRecord() throws IOException, InterruptedException {
     long untilMs = backup.choice().untilMs();
     for (Extent extent : untilMs < 0 ? List.<Extent>of() : archive.extents()) {
+      if (extent.isSkipped()
+          && extent.maxTimestamp() > untilMs
+          && index(extent).blocks().isEmpty()) {
+        return extent.baseOffset();
+      }
       for (ExtentIndex.Block block :
           extent.maxTimestamp() > untilMs ? index(extent).blocks() : List.<ExtentIndex.Block>of()) {
         if (block.maxTimestamp() > untilMs && block.lastOffset() >= archive.start()) {
@@ -120,7 +128,8 @@ final class PartitionCut {
         0,
         kept,
         kept.stream().mapToLong(Extent::bytes).sum(),
-        new PartitionArchive.Restored(end, nextOffset, undone));
+        new PartitionArchive.Restored(end, nextOffset, undone),
+        PartitionArchive.FOLLOWS_LOG);
   }
 
   private void addUndone(Extent extent, long end, List<Undone> undone)
@@ -188,12 +197,12 @@ final class PartitionCut {
   }
 
   private ExtentIndex index(Extent extent) throws IOException, InterruptedException {
-    return backup.await(() -> backup.downloads().index(extent));
+    return backup.await(() -> log.index(extent));
   }
 
   private ByteBuffer block(Extent extent, ExtentIndex.Block block)
       throws IOException, InterruptedException {
-    ByteBuffer batches = backup.await(() -> backup.downloads().block(extent, block));
+    ByteBuffer batches = backup.await(() -> log.block(extent, block));
     backup.downloads().release(extent, block);
     return batches;
   }

@@ -64,18 +64,14 @@ public record Restore(
   public RestoreClusterResponse run(Backup.Choice choice) throws IOException, InterruptedException {
     Uuid own = checkStore(choice);
     try (Backup backup = Backup.open(host, choice, own)) {
-      RestorePlan plan = RestorePlan.of(backup, defaults.apply(backup.image()));
+      RestorePlan plan = RestorePlan.of(backup, defaultsAfter(backup));
       List<RestorePlan.RestoredTopic> missing = missing(plan, backup);
       LOG.info(
           "Restoring {} topics from archive {} at {}",
           missing.size(),
           backup.id(),
           choice.address());
-      List<ArchiveRecord.Source> sources =
-          new ArrayList<>(backup.image().archive().state().sources());
-      sources.removeIf(each -> each.id().equals(own));
-      sources.add(
-          ArchiveRecord.Source.builder().id(backup.id()).url(choice.address().toString()).build());
+      List<ArchiveRecord.Source> sources = sources(backup, own);
       checkSources(plan, sources);
       commit(
           List.of(
@@ -86,7 +82,7 @@ public record Restore(
                   .nextProducerId(backup.newest().producerIds().next() + SKIPPED_PRODUCER_IDS)
                   .build()));
       // Protection comes before the records that it is for.
-      commit(choice.topics().isEmpty() ? access(backup) : List.of());
+      commit(choice.topics().isEmpty() ? access(backup) : groupSettings(plan, backup));
       for (RestorePlan.RestoredTopic topic : missing) {
         create(topic, backup);
       }
@@ -99,9 +95,48 @@ public record Restore(
           .partitions((int) created.partitions().count())
           .bytes(created.bytes())
           .offsets(plan.offsets())
-          .notes(backup.notes())
+          .notes(backup.findings().lines())
+          .isPartial(backup.findings().isPartial())
+          .hasLosses(backup.findings().hasLosses())
           .build();
     }
+  }
+
+  /// The broker settings that the restored topics will get their defaults from.
+  private Config defaultsAfter(Backup backup) {
+    List<MetadataRecord> restored = new ArrayList<>();
+    if (backup.choice().topics().isEmpty()) {
+      backup
+          .image()
+          .config(ConfigResource.ALL_BROKERS)
+          .forEach((name, value) -> restored.add(ConfigResource.ALL_BROKERS.toRecord(name, value)));
+    }
+    ClusterImage present = catalog.committed();
+    return defaults.apply(present.applyAll(present.epoch(), restored));
+  }
+
+  /// The archives that may have objects of the restored topics, the restored one last.
+  private List<ArchiveRecord.Source> sources(Backup backup, Uuid own) {
+    String url = backup.choice().address().toString();
+    List<ArchiveRecord.Source> sources = new ArrayList<>();
+    for (ArchiveRecord.Source each : backup.image().archive().state().sources()) {
+      if (!each.id().equals(own)) {
+        sources.add(
+            each.toBuilder()
+                .isOrigin(false)
+                .url(each.isOrigin() ? url : each.url())
+                .supersededMs(backup.wholeMs() < 0 ? -1 : each.supersededMs())
+                .build());
+      }
+    }
+    sources.add(
+        ArchiveRecord.Source.builder()
+            .id(backup.id())
+            .url(url)
+            .supersededMs(backup.findings().hasLosses() ? -1 : backup.wholeMs())
+            .restoredMs(host.clock().wallMs())
+            .build());
+    return sources;
   }
 
   /// Returns the id of this cluster's archive.
@@ -177,8 +212,8 @@ public record Restore(
     }
     if (missing.size() < plan.topics().size()) {
       backup
-          .notes()
-          .add(
+          .findings()
+          .note(
               "Topics that are there already stay as they are: "
                   + (plan.topics().size() - missing.size()));
     }
@@ -212,13 +247,12 @@ public record Restore(
           && !present.passwords().of(user.name()).isEmpty()) {
         String note =
             "User '%s' keeps the password that it has in this cluster".formatted(user.name());
-        if (!backup.notes().contains(note)
-            && present
-                .passwords()
-                .find(user.name(), user.mechanism())
-                .filter(user::equals)
-                .isEmpty()) {
-          backup.notes().add(note);
+        if (present
+            .passwords()
+            .find(user.name(), user.mechanism())
+            .filter(user::equals)
+            .isEmpty()) {
+          backup.findings().note(note);
         }
       } else if (!(record instanceof AccessControlEntryRecord rule
           && rules.contains(backup.image().accessRules().byId().get(rule.id())))) {
@@ -241,8 +275,8 @@ public record Restore(
                         || (resource.type() == ConfigResource.Type.BROKER
                             && StoreKeys.contains(name))) {
                       backup
-                          .notes()
-                          .add(
+                          .findings()
+                          .note(
                               "Setting %s of %s is left out: it belongs to the old machines"
                                   .formatted(name, resource));
                     } else if (resource.type() != ConfigResource.Type.TOPIC) {
@@ -250,6 +284,22 @@ public record Restore(
                     }
                   });
             });
+    return records;
+  }
+
+  /// The settings of the groups whose offsets are restored, unless they have some here.
+  private List<MetadataRecord> groupSettings(RestorePlan plan, Backup backup) {
+    List<MetadataRecord> records = new ArrayList<>();
+    plan.offsets().stream()
+        .map(each -> new ConfigResource(ConfigResource.Type.GROUP, each.groupId()))
+        .distinct()
+        .filter(group -> catalog.committed().config(group).isEmpty())
+        .forEach(
+            group ->
+                backup
+                    .image()
+                    .config(group)
+                    .forEach((name, value) -> records.add(group.toRecord(name, value))));
     return records;
   }
 
@@ -264,8 +314,8 @@ public record Restore(
     int factor = Math.min(topic.replicationFactor(), brokers);
     if (factor < topic.replicationFactor()) {
       backup
-          .notes()
-          .add(
+          .findings()
+          .note(
               "Topic '%s' has replication factor %d instead of %d: this cluster has no more brokers"
                   .formatted(topic.name(), factor, topic.replicationFactor()));
     }

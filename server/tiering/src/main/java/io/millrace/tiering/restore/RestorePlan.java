@@ -10,7 +10,9 @@ import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.TopicConfigs;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
+import io.millrace.tiering.backup.TopicDefaults;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,50 +36,73 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
 
   /// Makes the plan.
   ///
-  /// @param broker the settings that provide the defaults of topics
+  /// @param broker the settings that provide the defaults of topics after the restore
   public static RestorePlan of(Backup backup, Config broker)
       throws IOException, InterruptedException {
     ClusterImage image = backup.image();
     List<RestoredTopic> chosen = choose(backup);
-    List<PartitionCut> cuts = new ArrayList<>();
+    List<Salvage> salvages = new ArrayList<>();
     for (RestoredTopic each : chosen) {
-      Topic topic = each.topic;
-      topic
-          .partitions()
-          .keySet()
-          .forEach(
-              index -> cuts.add(new PartitionCut(backup, image.archive().of(topic.id(), index))));
+      for (int index = 0; index < each.topic.partitionCount(); index++) {
+        salvages.add(new Salvage(backup, image.archive().of(each.topic.id(), index)));
+      }
     }
-    cuts.stream().limit(PARTITIONS_AHEAD).forEach(PartitionCut::prefetch);
+    salvages.stream()
+        .limit(PARTITIONS_AHEAD)
+        .forEach(each -> new PartitionCut(backup, each.archive()).prefetch());
     List<RestoredTopic> topics = new ArrayList<>();
     int next = 0;
     for (RestoredTopic each : chosen) {
       Topic topic = each.topic;
-      SortedMap<String, String> settings = each.settings;
+      SortedMap<String, String> settings = withOldDefaults(each, backup, broker);
       Config config = TopicConfigs.effective(broker, settings);
       List<PartitionArchive> partitions = new ArrayList<>();
       for (int index = 0; index < topic.partitionCount(); index++, next++) {
-        if (next + PARTITIONS_AHEAD < cuts.size()) {
-          cuts.get(next + PARTITIONS_AHEAD).prefetch();
+        if (next + PARTITIONS_AHEAD < salvages.size()) {
+          new PartitionCut(backup, salvages.get(next + PARTITIONS_AHEAD).archive()).prefetch();
         }
-        long assigned =
-            Math.max(assignedIn(image, topic, index), assignedIn(backup.newest(), topic, index));
-        PartitionCut cut = cuts.get(next);
-        partitions.add(
-            cut.endingAt(
-                cut.findEnd(),
-                assigned + SKIPPED_OFFSETS,
-                !config.get(TopicKeys.CLEANUP_POLICY).contains("compact")));
+        long nextOffset =
+            SKIPPED_OFFSETS
+                + Math.max(
+                    assignedIn(image, topic, index), assignedIn(backup.newest(), topic, index));
+        boolean isCompacted = config.get(TopicKeys.CLEANUP_POLICY).contains("compact");
+        Salvage salvage = salvages.get(next);
+        PartitionArchive restored =
+            salvage.read(
+                archive -> {
+                  PartitionCut cut = new PartitionCut(backup, archive);
+                  return cut.endingAt(cut.findEnd(), nextOffset, !isCompacted);
+                });
+        salvage.report(
+            topic.name() + "-" + index,
+            restored.end(),
+            isCompacted ? ". Their keys keep earlier values, even if they were deleted" : "");
+        partitions.add(restored);
       }
-      noteGaps(topic, config, backup.notes());
+      noteGaps(topic, config, backup);
       topics.add(new RestoredTopic(topic, settings, partitions));
     }
     if (backup.restoredMs() < 0) {
       backup
-          .notes()
-          .add("The backup has never been complete: partitions have what was uploaded of them");
+          .findings()
+          .gap("The backup has never been complete: partitions have what was uploaded of them");
     }
     return new RestorePlan(topics, new SavedOffsets(backup).in(topics));
+  }
+
+  private static SortedMap<String, String> withOldDefaults(
+      RestoredTopic topic, Backup backup, Config broker) {
+    SortedMap<String, String> settings =
+        TopicDefaults.toKeep(backup.image().archive().state().defaults(), topic.settings, broker);
+    settings.forEach(
+        (name, value) ->
+            backup
+                .findings()
+                .note(
+                    "Topics get %s=%s unless they have a value of their own. That was the default of the old cluster"
+                        .formatted(name, value)));
+    settings.putAll(topic.settings);
+    return settings;
   }
 
   /// The wanted topics, without their partitions yet.
@@ -115,15 +140,26 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
     return Math.max(archive.end(), archive.restored().nextOffset());
   }
 
-  private static void noteGaps(Topic topic, Config config, List<String> notes) {
+  private static void noteGaps(Topic topic, Config config, Backup backup) {
+    long completeMs =
+        backup.image().archive().of(topic.id()).values().stream()
+            .mapToLong(PartitionArchive::completeMs)
+            .min()
+            .orElse(PartitionArchive.FOLLOWS_LOG);
+    String name = "Topic '" + topic.name() + "' has only the records ";
     if (config.get(TopicKeys.REMOTE_LOG_COPY_DISABLE)) {
-      notes.add(
-          "Topic '%s' has only the records from before remote.log.copy.disable=true"
-              .formatted(topic.name()));
+      backup.findings().gap(name + "from before remote.log.copy.disable=true");
     } else if (!config.get(TopicKeys.BACKUP_ENABLE)) {
-      notes.add(
-          "Topic '%s' has only the records that were tiered, because of backup.enable=false"
-              .formatted(topic.name()));
+      backup.findings().gap(name + "that were tiered, because of backup.enable=false");
+    } else if (completeMs < backup.restoredMs()) {
+      backup
+          .findings()
+          .gap(
+              name
+                  + (completeMs > 0
+                      ? "up to " + Instant.ofEpochMilli(completeMs) + " for certain"
+                      : "that were uploaded")
+                  + ": it was deleted, or its uploads were turned off");
     }
   }
 

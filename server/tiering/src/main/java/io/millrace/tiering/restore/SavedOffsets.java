@@ -12,6 +12,7 @@ import io.millrace.coordinator.share.record.ShareSnapshotKey;
 import io.millrace.coordinator.share.record.ShareUpdateKey;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.Uuid;
@@ -20,14 +21,17 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.RecordCursor;
+import io.millrace.storage.segment.LogSlice;
 import io.millrace.tiering.read.ArchivedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the offsets of groups from the backup of the coordinators' topics. Members, and what a
@@ -43,6 +47,13 @@ final class SavedOffsets {
   private final long restoredMs;
   private final Map<Key, Value> values = new LinkedHashMap<>();
   private final Map<Key, ShareStartReplay> shareStates = new HashMap<>();
+
+  /// The keys with only later commits, whose earlier ones compaction may have removed.
+  private final Set<Key> uncertain = new HashSet<>();
+
+  /// When the last extent with gaps so far was written. Only records from before then can have
+  /// replaced others in it.
+  private long compactedMs;
 
   private record Key(String group, boolean isShareGroup, String topic, int partition) {}
 
@@ -69,6 +80,14 @@ final class SavedOffsets {
               && key.partition < topic.partitions().size()
               && value.offset >= 0
               && (value.topicId.isZero() || value.topicId.equals(topic.topic().id()))) {
+            PartitionArchive restored = topic.partitions().get(key.partition);
+            if (uncertain.contains(key)) {
+              backup
+                  .findings()
+                  .gap(
+                      "Group '%s' reads topic '%s' from its start: the backup no longer has the group's offsets of that time"
+                          .formatted(key.group, key.topic));
+            }
             offsets.add(
                 RestoredOffset.builder()
                     .groupId(key.group)
@@ -76,8 +95,9 @@ final class SavedOffsets {
                     .topic(key.topic)
                     .partition(key.partition)
                     .offset(
-                        Math.min(
-                            value.offset, topic.partitions().get(key.partition).restored().end()))
+                        uncertain.contains(key)
+                            ? restored.start()
+                            : Math.min(value.offset, restored.restored().end()))
                     .metadata(value.metadata)
                     .build());
           }
@@ -87,18 +107,52 @@ final class SavedOffsets {
 
   private void replay(String name, RecordSchemas schemas) throws IOException, InterruptedException {
     Uuid id = backup.image().topic(name).map(Topic::id).orElse(Uuid.ZERO);
-    for (PartitionArchive archive : backup.image().archive().of(id).values()) {
-      long end = archive.end();
-      ArchivedLog log =
-          new ArchivedLog(
-              new PartitionCut(backup, archive).endingAt(end, end, false), backup.downloads());
-      for (long offset = archive.start(); offset < end; ) {
-        long from = offset;
-        BatchCursor batch = RecordBatches.over(backup.await(() -> log.readCommitted(from, end)));
-        offset = end;
-        while (batch.next()) {
-          apply(batch, archive.start(), schemas);
-          offset = batch.nextOffset();
+    for (Map.Entry<Integer, PartitionArchive> each : backup.image().archive().of(id).entrySet()) {
+      Salvage salvage = new Salvage(backup, each.getValue());
+      // A second attempt repeats the records before the damage, and ends with the same values.
+      var _ = salvage.read(archive -> replay(archive, schemas));
+      salvage.report(
+          name + "-" + each.getKey(),
+          Long.MAX_VALUE,
+          ". Some groups may have earlier offsets, or none");
+    }
+  }
+
+  private boolean replay(PartitionArchive archive, RecordSchemas schemas)
+      throws IOException, InterruptedException {
+    long end = archive.end();
+    ArchivedLog log =
+        new ArchivedLog(
+            new PartitionCut(backup, archive).endingAt(end, end, false), backup.downloads());
+    compactedMs = -1;
+    for (long offset = archive.start(); offset < end; ) {
+      long from = offset;
+      BatchCursor batch = RecordBatches.over(backup.await(() -> log.readCommitted(from, end)));
+      noteGaps(log, from, end);
+      offset = end;
+      while (batch.next()) {
+        apply(batch, archive.start(), schemas);
+        offset = batch.nextOffset();
+      }
+    }
+    return true;
+  }
+
+  /// Looks for removed records among the next batches, as they are stored.
+  private void noteGaps(ArchivedLog log, long from, long end)
+      throws IOException, InterruptedException {
+    try (LogSlice slice = backup.await(() -> log.read(from, Integer.MAX_VALUE, end))) {
+      ByteBuffer batches = ByteBuffer.allocate(slice.sizeInBytes());
+      if (batches.hasRemaining()) {
+        slice.file().read(batches, 0);
+      }
+      long expected = from;
+      for (BatchCursor batch = RecordBatches.over(batches.flip());
+          batch.next();
+          expected = batch.nextOffset()) {
+        if (batch.baseOffset() > expected || batch.recordCount() <= batch.lastOffsetDelta()) {
+          Extent extent = log.archive().extents().get(log.archive().indexOf(expected));
+          compactedMs = Math.max(compactedMs, extent.stored().createdMs());
         }
       }
     }
@@ -111,7 +165,7 @@ final class SavedOffsets {
         // Only the transactions that are restored are left, whatever the clock said.
         boolean isLate = !batch.isTransactional() && record.timestamp() > restoredMs;
         if (key != null && record.offset() >= start) {
-          apply(key, record.value(), isLate, schemas);
+          apply(key, record.value(), isLate ? record.timestamp() : -1, schemas);
         }
       }
     } catch (RuntimeException e) {
@@ -121,14 +175,20 @@ final class SavedOffsets {
   }
 
   /// The keys of offsets and of share state are the types 0 and 1 of their topics.
+  ///
+  /// @param lateMs the time of a record from after the restored time; otherwise -1
   private void apply(
-      ByteBuffer rawKey, @Nullable ByteBuffer rawValue, boolean isLate, RecordSchemas schemas) {
+      ByteBuffer rawKey, @Nullable ByteBuffer rawValue, long lateMs, RecordSchemas schemas) {
     short type = rawKey.getShort();
     Key key = type > 1 ? null : keyOf(schemas.readKey(type, new MessageReader(rawKey.slice())));
-    // After compaction, a late value may be all that is left of a key.
-    if (key == null || (isLate && values.containsKey(key))) {
+    if (key == null || (lateMs >= 0 && (values.containsKey(key) || lateMs > compactedMs))) {
       return;
-    } else if (rawValue == null) {
+    } else if (lateMs >= 0) {
+      uncertain.add(key);
+    } else {
+      uncertain.remove(key);
+    }
+    if (rawValue == null) {
       values.remove(key);
       shareStates.remove(key);
       return;

@@ -1,86 +1,54 @@
 package io.millrace.tiering.restore;
 
+import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
-import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
-import io.millrace.protocol.Uuid;
-import io.millrace.tiering.bucket.Bucket;
-import io.millrace.tiering.bucket.Keys;
 import io.millrace.tiering.bucket.StoreFailure;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
-/// Checks that the store has everything that a restore would need.
+/// Checks that the store delivers what a restore would need. The plan has compared the keys and
+/// their sizes already.
 public final class Verification {
-  private static final int MAX_PROBLEMS = 100;
+  /// So many indexes are read even without the records. A listed object may be unreadable.
+  private static final int SAMPLES = 20;
 
   private Verification() {}
 
-  /// Returns what is missing or damaged, up to a hundred lines.
+  /// Adds what cannot be read to the backup's findings.
   ///
-  /// @param readsAll whether every byte is downloaded and verified. Otherwise, the keys and their
-  ///   sizes are compared with the catalog
-  public static List<String> problems(Backup backup, RestorePlan plan, boolean readsAll)
+  /// @param readsAll whether every byte is downloaded and verified
+  public static void run(Backup backup, RestorePlan plan, boolean readsAll)
       throws IOException, InterruptedException {
-    Map<Uuid, Map<String, Long>> listings = new HashMap<>();
-    List<String> problems = new ArrayList<>();
+    long step = 1 + plan.partitions().mapToLong(each -> each.extents().size()).sum() / SAMPLES;
+    long count = 0;
     for (RestorePlan.RestoredTopic topic : plan.topics()) {
       for (int index = 0; index < topic.partitions().size(); index++) {
-        for (Extent extent : topic.partitions().get(index).extents()) {
-          try {
-            checkKeys(extent, backup, listings);
-            if (readsAll) {
-              backup.downloads().reader().readAll(extent, _ -> {});
-            }
-          } catch (StoreFailure e) {
-            throw e;
-          } catch (IOException e) {
-            problems.add(
-                "%s-%d, offsets %d to %d: %s"
-                    .formatted(
-                        topic.topic().name(),
-                        index,
-                        extent.baseOffset(),
-                        extent.endOffset() - 1,
-                        e.getMessage()));
-          }
-          if (problems.size() == MAX_PROBLEMS) {
-            return problems;
+        PartitionArchive archive = topic.partitions().get(index);
+        for (Extent extent : archive.extents()) {
+          boolean isReported = extent.isSkipped() || backup.inventory().check(extent).isPresent();
+          if (!isReported && (readsAll || count++ % step == 0)) {
+            read(
+                backup,
+                topic.topic().name() + "-" + index + ", " + archive.describe(extent),
+                extent,
+                readsAll);
           }
         }
       }
     }
-    return problems;
   }
 
-  private static void checkKeys(Extent extent, Backup backup, Map<Uuid, Map<String, Long>> listings)
-      throws IOException, InterruptedException {
-    StoredObject object = extent.stored();
-    Bucket bucket = backup.downloads().reader().buckets().of(object.archive());
-    Map<String, Long> sizes = listings.get(object.archive());
-    if (sizes == null) {
-      Map<String, Long> listed = new HashMap<>();
-      bucket.list(
-          Keys.data(object.archive()),
-          page -> page.forEach(each -> listed.put(each.key(), each.bytes())));
-      listings.put(object.archive(), listed);
-      sizes = listed;
-    }
-    long end = extent.position() + extent.bytes() + extent.indexBytes();
-    for (long part = extent.position() / object.partBytes();
-        part * object.partBytes() < end;
-        part++) {
-      String key = Keys.part(object, part);
-      Long size = sizes.get(key);
-      long expected = Math.min(object.partBytes(), object.bytes() - part * object.partBytes());
-      if (size == null) {
-        throw new IOException("%s is missing in %s".formatted(key, bucket.address()));
-      } else if (size != expected) {
-        throw new IOException(
-            "%s in %s has %d bytes instead of %d".formatted(key, bucket.address(), size, expected));
+  private static void read(Backup backup, String range, Extent extent, boolean readsAll)
+      throws StoreFailure, InterruptedException {
+    try {
+      if (readsAll) {
+        backup.downloads().reader().readAll(extent, _ -> {});
+      } else {
+        var _ = backup.downloads().reader().index(extent);
       }
+    } catch (StoreFailure e) {
+      throw e;
+    } catch (IOException e) {
+      backup.findings().loss(range + ": " + e.getMessage());
     }
   }
 }

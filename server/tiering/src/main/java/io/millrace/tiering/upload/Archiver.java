@@ -7,11 +7,13 @@ import io.millrace.metadata.Topic;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.controller.archive.AlterArchive;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.replication.LedPartition;
 import io.millrace.tiering.Catalog;
 import io.millrace.tiering.bucket.Pace;
 import io.millrace.tiering.bucket.StoreFailure;
+import io.millrace.tiering.bucket.Window;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +49,7 @@ public final class Archiver {
   private final Upkeep upkeep;
   private final Losses losses;
   private final Pace pace;
+  private final Window window;
   private volatile String problem = "";
   private int failures;
 
@@ -64,6 +67,7 @@ public final class Archiver {
     this.check = new StoreCheck(site);
     this.losses = new Losses(site);
     this.upkeep = new Upkeep(site, losses);
+    this.window = new Window(site.settings().partBytes());
     this.pace =
         new Pace(
             site.clock(),
@@ -175,17 +179,17 @@ public final class Archiver {
         losses.checkSoon();
       }
       Deadline end = site.clock().deadlineIn(LONGEST_ROUND);
-      while (!site.clock().isPast(end)
-          && pass((claim, archive) -> claim.nextAppend(claim.in(archive)), Deadline.NEVER)) {
+      while (!site.clock().isPast(end) && append(end)) {
         // Each pass gives every partition one extent.
       }
       boolean isComplete = cover() && isWhole && settledMs.isPresent();
       long pending = isComplete ? 0 : pendingBytes();
-      String lost = losses.describe(claims);
+      String lost = losses.describe();
       reports.report(
           writer -> {
             writer
                 .problem(partitionProblem.isEmpty() ? lost : partitionProblem)
+                .lostExtents(losses.count())
                 .pendingBytes(pending);
             if (isComplete) {
               writer
@@ -202,11 +206,26 @@ public final class Archiver {
         hasWorked = pass(upkeep::nextMerge, idleEnd);
         hasWorked |= pass(upkeep::nextMove, idleEnd);
       } while (hasWorked && !site.clock().isPast(idleEnd));
-      try (Wave wave = new Wave(site, reports, pace)) {
+      try (Wave wave = new Wave(site, reports, pace, window)) {
         upkeep.moveDeleted(wave);
         reports.commit(wave.finish());
       }
       return isComplete || site.clock().isPast(end);
+    }
+
+    /// Uploads an extent for as many partitions as the catalog has room for. Returns whether there
+    /// was any.
+    private boolean append(Deadline end) throws IOException, InterruptedException {
+      int limit = site.settings().broker().get().get(BrokerKeys.REMOTE_LOG_MAX_EXTENTS);
+      List<Job> jobs = plan((claim, archive) -> claim.nextAppend(claim.in(archive)));
+      if (jobs.size() > limit - site.archive().extents() && pass(upkeep::nextTightMerge, end)) {
+        return true;
+      }
+      int room = limit - site.archive().extents();
+      if (room <= 0 && !jobs.isEmpty()) {
+        throw new Catalog.Refused(AlterArchive.full(limit));
+      }
+      return run(jobs.subList(0, Math.clamp(room, 0, jobs.size())), Deadline.NEVER);
     }
 
     private void claim() {
@@ -245,17 +264,14 @@ public final class Archiver {
       List<MetadataRecord> changes = new ArrayList<>();
       for (Claim claim : claims) {
         claim
-            .bookkeeping(
-                claim.in(archive),
-                site.settings().hasBackup(),
-                !upkeep.delaysTiering(claim, claim.in(archive)),
-                startMs)
+            .bookkeeping(site, archive, !upkeep.delaysTiering(claim, claim.in(archive)), startMs)
             .ifPresent(changes::add);
       }
       reports.commitAll(changes);
     }
 
-    /// Notes the partitions whose new leader has caught up. Returns whether all have.
+    /// Notes the partitions that have caught up under a new leader, or after a pause of their
+    /// uploads. Returns whether all have.
     private boolean cover() throws IOException, InterruptedException {
       Archive archive = site.archive();
       List<MetadataRecord> changes = new ArrayList<>();
@@ -264,10 +280,17 @@ public final class Archiver {
         int epoch = claim.led().leaderEpoch();
         if (claim.nextAppend(claim.in(archive)).isPresent()) {
           isAll = false;
-        } else if (claim.isCurrent()
-            && claim.in(archive).coveredEpoch() != epoch
-            && site.settings().hasBackup()) {
-          changes.add(Claim.changeOf(claim.led()).coveredEpoch(epoch).build());
+        } else if (claim.isCurrent() && site.settings().hasBackup()) {
+          PartitionArchive partition = claim.in(archive);
+          boolean resumes =
+              claim.policy().followsLog() && partition.completeMs() != PartitionArchive.FOLLOWS_LOG;
+          if (resumes || partition.coveredEpoch() != epoch) {
+            changes.add(
+                Claim.changeOf(claim.led())
+                    .coveredEpoch(epoch)
+                    .completeMs(resumes ? PartitionArchive.FOLLOWS_LOG : -1)
+                    .build());
+          }
         }
       }
       reports.commitAll(changes);
@@ -279,6 +302,10 @@ public final class Archiver {
     /// @param end after that, no further wave is begun
     private boolean pass(BiFunction<Claim, Archive, Optional<Job>> planner, Deadline end)
         throws IOException, InterruptedException {
+      return run(plan(planner), end);
+    }
+
+    private List<Job> plan(BiFunction<Claim, Archive, Optional<Job>> planner) {
       Archive archive = site.archive();
       List<Job> jobs = new ArrayList<>();
       for (Claim claim : claims) {
@@ -288,6 +315,11 @@ public final class Archiver {
       }
       // If the time runs out, other partitions come first in the next round.
       Collections.rotate(jobs, jobs.isEmpty() ? 0 : site.host().entropy().nextInt(jobs.size()));
+      return jobs;
+    }
+
+    private boolean run(List<Job> jobs, Deadline end) throws IOException, InterruptedException {
+      Archive archive = site.archive();
       for (int done = 0; done < jobs.size() && (done == 0 || !site.clock().isPast(end)); ) {
         done += runWave(jobs.subList(done, jobs.size()), archive, end);
       }
@@ -299,7 +331,7 @@ public final class Archiver {
         throws IOException, InterruptedException {
       List<Job> written = new ArrayList<>();
       int count = 0;
-      try (Wave wave = new Wave(site, reports, pace)) {
+      try (Wave wave = new Wave(site, reports, pace, window)) {
         for (int ahead = 0;
             count < jobs.size() && !wave.isFull() && (count == 0 || !site.clock().isPast(end));
             count++) {

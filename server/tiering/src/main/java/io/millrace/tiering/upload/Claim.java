@@ -26,7 +26,7 @@ record Claim(LedPartition led, TopicPolicy policy, long target, boolean isCurren
     boolean isCurrent = led.isHighWatermarkCurrent();
     long committed = led.highWatermark();
     long target = 0;
-    if (policy.isBackedUp() && !policy.isCopyDisabled()) {
+    if (policy.followsLog()) {
       target = committed;
     } else if ((policy.isTiered() || led.log().remote() != null) && !policy.isCopyDisabled()) {
       target = policy.endOfDueSegments(led.log().view(), committed, nowMs);
@@ -49,14 +49,17 @@ record Claim(LedPartition led, TopicPolicy policy, long target, boolean isCurren
   /// unclean election. Empty if there is none.
   ///
   /// @param mayTier whether the extents can stand for the local log
-  Optional<MetadataRecord> bookkeeping(
-      PartitionArchive archive, boolean hasBackup, boolean mayTier, long nowMs) {
+  Optional<MetadataRecord> bookkeeping(Site site, Archive catalog, boolean mayTier, long nowMs) {
     PartitionLog log = led.log();
+    PartitionArchive archive = in(catalog);
+    boolean hasBackup = site.settings().hasBackup();
     boolean isTiered =
-        (policy.isTiered() && mayTier)
-            || (archive.isTiered() && archive.start() < archive.restored().end());
+        (policy.isTiered() && mayTier) || (archive.isTiered() && needsStore(archive));
     PartitionArchiveRecord.Builder change =
         changeOf(led).mode(isTiered ? PartitionArchive.TIERED : PartitionArchive.BACKUP);
+    if (hasBackup && !policy.followsLog() && site.ownership().isInForce()) {
+      change.completeMs(policy.isBackedUp() ? catalog.completeMsOf(archive) : 0);
+    }
     if (isTiered && archive.isTiered()) {
       change.startOffset(retainedFrom(archive, nowMs));
     } else if (isTiered || policy.isBackedUp()) {
@@ -70,8 +73,16 @@ record Claim(LedPartition led, TopicPolicy policy, long target, boolean isCurren
     boolean isSame =
         after.start() == archive.start()
             && after.isTiered() == archive.isTiered()
+            && after.completeMs() == archive.completeMs()
             && after.extents().size() == archive.extents().size();
     return isSame ? Optional.empty() : Optional.of(record);
+  }
+
+  /// Whether a partition that is not tiered by its settings has records that a disk lacks. Only an
+  /// operator may give those up, and never the restored ones.
+  private boolean needsStore(PartitionArchive archive) {
+    return archive.start() < archive.restored().end()
+        || !(policy.deletesOnDisable() || led.isOnAllDisks(archive.start()));
   }
 
   /// The end of the extents whose records this log has too. A backup follows the log.
@@ -95,7 +106,8 @@ record Claim(LedPartition led, TopicPolicy policy, long target, boolean isCurren
     long start = archive.start();
     for (Extent each : archive.extents()) {
       long timestamp = each.maxTimestamp() >= 0 ? each.maxTimestamp() : each.stored().createdMs();
-      boolean isExpired = retention.ms() >= 0 && nowMs - timestamp > retention.ms();
+      boolean isExpired =
+          each.bytes() == 0 || (retention.ms() >= 0 && nowMs - timestamp > retention.ms());
       if (!retention.isDeleting() || !(isExpired || excess >= each.bytes())) {
         return start;
       }

@@ -19,6 +19,9 @@ record Job(LedPartition led, Source source, long from, long to, long bytes) {
     REPAIR,
 
     /// The extents that are replaced.
-    STORE
+    STORE,
+    /// One skipped extent, byte for byte. Without its lost markers, its batches would give a wrong
+    /// index.
+    VERBATIM
   }
 }

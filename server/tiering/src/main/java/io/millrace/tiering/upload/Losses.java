@@ -1,26 +1,31 @@
 package io.millrace.tiering.upload;
 
 import io.millrace.host.Deadline;
-import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.Topic;
 import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
-import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
-import io.millrace.replication.LedPartition;
-import io.millrace.tiering.bucket.Bucket;
-import io.millrace.tiering.bucket.Keys;
+import io.millrace.tiering.bucket.Damage;
+import io.millrace.tiering.bucket.Inventory;
 import io.millrace.tiering.bucket.StoreFailure;
 import io.millrace.tiering.extent.ExtentReader;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds the extents of a broker's partitions that the store has lost: by listing the store from
-/// time to time, and from the downloads that have failed. [Upkeep] writes them again if it can.
+/// time to time, by reading a few, and from the downloads that have failed. [Upkeep] writes them
+/// again if it can. An operator may have the rest skipped.
 public final class Losses {
   private static final Logger LOG = LoggerFactory.getLogger(Losses.class);
 
@@ -28,13 +33,20 @@ public final class Losses {
   private static final int ROUNDS = 30;
 
   private static final int READS_PER_CHECK = 10;
-
+  private static final int SKIPS_PER_COMMIT = 1_000;
   private static final Duration LONGEST_PAUSE = Duration.ofHours(6);
 
   private final Site site;
-  private volatile Map<StoredObject, String> missing = Map.of();
+  private volatile Map<Extent, String> missing = Map.of();
   private volatile Deadline next;
   private volatile int count;
+
+  /// A partition that this broker is to lead, even if it cannot yet.
+  private record Own(Topic topic, int index, int leaderEpoch, PartitionArchive archive) {
+    String name() {
+      return topic.name() + "-" + index;
+    }
+  }
 
   Losses(Site site) {
     this.site = site;
@@ -50,20 +62,42 @@ public final class Losses {
     next = site.clock().deadlineIn(Duration.ZERO);
   }
 
+  private List<Own> ownPartitions() {
+    ClusterImage image = site.catalog().committed();
+    List<Own> own = new ArrayList<>();
+    for (Topic topic : image.topics().all()) {
+      image
+          .archive()
+          .of(topic.id())
+          .forEach(
+              (index, archive) -> {
+                Partition partition = topic.partition(index);
+                if (partition != null && partition.leader() == site.brokerId()) {
+                  own.add(new Own(topic, index, partition.leaderEpoch(), archive));
+                }
+              });
+    }
+    return own;
+  }
+
+  private List<Extent> ownExtents() {
+    return ownPartitions().stream().flatMap(each -> each.archive.extents().stream()).toList();
+  }
+
   /// Lists the store if that is due, which may take minutes. Returns when to look again.
   public Deadline check() throws InterruptedException {
     Duration interval = site.settings().interval();
-    if (site.clock().isPast(next)) {
-      next = site.clock().deadlineIn(interval.multipliedBy(ROUNDS));
-      try {
+    try {
+      if (site.clock().isPast(next)) {
+        next = site.clock().deadlineIn(interval.multipliedBy(ROUNDS));
         int pages = findMissing();
         Duration pause = interval.multipliedBy((long) pages * (missing.isEmpty() ? ROUNDS : 1));
         next = site.clock().deadlineIn(pause).earlier(site.clock().deadlineIn(LONGEST_PAUSE));
-        readFaultsAgain();
-
-      } catch (IOException e) {
-        LOG.info("The store is checked for lost objects later: {}", e.getMessage());
+        readSome();
       }
+      readFailuresAgain();
+    } catch (IOException e) {
+      LOG.info("The store is checked for lost objects later: {}", e.getMessage());
     }
     return site.clock().deadlineIn(interval);
   }
@@ -71,60 +105,60 @@ public final class Losses {
   /// Returns the number of pages. The catalog is read first, so all its objects were stored before
   /// the listing. An object that was swept meanwhile has left the catalog, so no extent reports it.
   private int findMissing() throws IOException, InterruptedException {
-    Archive archive = site.archive();
-    Map<String, StoredObject> expected = new HashMap<>();
-    for (LedPartition led : site.partitions().led()) {
-      for (Extent each : archive.of(led.topicId(), led.name().partition()).extents()) {
-        StoredObject object = each.stored();
-        for (long at = 0;
-            at < object.bytes() && !archive.isBorrowed(object);
-            at += object.partBytes()) {
-          expected.put(Keys.part(object, at / object.partBytes()), object);
-        }
+    Inventory inventory = new Inventory(site.buckets());
+    Map<Extent, String> found = new HashMap<>();
+    for (Extent each : ownExtents()) {
+      if (!each.isSkipped()) {
+        inventory.check(each).ifPresent(problem -> found.put(each, problem.message()));
       }
     }
-    int[] pages = {0};
-    Bucket bucket = site.buckets().own();
-    if (!expected.isEmpty()) {
-      bucket.list(
-          Keys.data(archive.state().id()),
-          page -> {
-            pages[0]++;
-            page.forEach(each -> expected.remove(each.key()));
-          });
-    }
-    Map<StoredObject, String> found = new HashMap<>();
-    expected.forEach(
-        (key, object) -> found.put(object, key + " is missing in " + bucket.address()));
     missing = found;
-    return Math.max(1, pages[0]);
+    return Math.max(1, inventory.pages());
+  }
+
+  /// A listed object may still be unreadable, as when its key was disabled.
+  private void readSome() throws StoreFailure, InterruptedException {
+    List<Extent> extents = ownExtents();
+    if (!extents.isEmpty()) {
+      Extent extent = extents.get(site.host().entropy().nextInt(extents.size()));
+      var _ = problemOf(() -> site.downloads().reader().index(extent));
+    }
   }
 
   /// An operator may have put an object back that no client asks for.
-  private void readFaultsAgain() throws StoreFailure, InterruptedException {
+  private void readFailuresAgain() throws StoreFailure, InterruptedException {
     ExtentReader reader = site.downloads().reader();
-    if (!reader.hasFaults()) {
-      return;
-    }
-    for (Extent each :
-        site.archive()
-            .allExtents()
-            .filter(extent -> reader.faultOf(extent).isPresent())
-            .limit(READS_PER_CHECK)
-            .toList()) {
-      try {
-        reader.readAll(each, _ -> {});
-      } catch (StoreFailure e) {
-        throw e;
-      } catch (IOException e) {
-        LOG.debug("An extent is still lost", e);
+    if (reader.hasFaults()) {
+      for (Extent each :
+          site.archive()
+              .allExtents()
+              .filter(extent -> !extent.isSkipped() && reader.faultOf(extent).isPresent())
+              .limit(READS_PER_CHECK)
+              .toList()) {
+        var _ = problemOf(() -> reader.readFaultAgain(each));
       }
+    }
+    Optional<Extent> refused = reader.refusal().map(ExtentReader.Refusal::extent);
+    if (refused.isPresent()) {
+      var _ = problemOf(() -> reader.index(refused.get()));
+    }
+  }
+
+  private static Optional<String> problemOf(Damage.Download<?> download)
+      throws StoreFailure, InterruptedException {
+    try {
+      download.run();
+      return Optional.empty();
+    } catch (StoreFailure e) {
+      throw e;
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
   /// Why an extent cannot be read; empty if nothing of that is known.
   Optional<String> of(Extent extent) {
-    return Optional.ofNullable(missing.get(extent.stored()))
+    return Optional.ofNullable(missing.get(extent))
         .or(() -> site.downloads().reader().faultOf(extent));
   }
 
@@ -132,39 +166,92 @@ public final class Losses {
     return !missing.isEmpty() || site.downloads().reader().hasFaults();
   }
 
-  /// Returns a line for the operator about the lost extents; empty if there are none. Called by the
-  /// task of the rounds.
-  String describe(List<Claim> claims) {
-    Archive archive = site.archive();
+  /// Lets readers skip what is lost of this broker's partitions. Each extent is read once more
+  /// first. Returns a line for each.
+  ///
+  /// @param topics empty for all
+  public List<String> skip(Set<String> topics, boolean isDryRun)
+      throws IOException, InterruptedException {
+    if (!site.ownership().isInForce()) {
+      throw new IOException("lost records can be skipped once all nodes are upgraded");
+    }
+    var _ = findMissing();
+    List<String> lines = new ArrayList<>();
+    for (Own own : ownPartitions()) {
+      List<Long> lost = new ArrayList<>();
+      for (Extent each :
+          topics.isEmpty() || topics.contains(own.topic.name())
+              ? own.archive.extents()
+              : List.<Extent>of()) {
+        Optional<String> problem =
+            each.isSkipped() || of(each).isEmpty()
+                ? Optional.empty()
+                : problemOf(() -> readAll(each));
+        if (problem.isPresent()) {
+          lost.add(each.baseOffset());
+          lines.add("%s, %s: %s".formatted(own.name(), own.archive.describe(each), problem.get()));
+        }
+      }
+      for (int i = 0; i < lost.size() && !isDryRun; i += SKIPS_PER_COMMIT) {
+        commitSkip(own, lost.subList(i, Math.min(lost.size(), i + SKIPS_PER_COMMIT)));
+      }
+    }
+    if (!isDryRun) {
+      lines.forEach(
+          line ->
+              LOG.warn("An operator has given up lost records, which readers now skip: {}", line));
+    }
+    return lines;
+  }
+
+  private boolean readAll(Extent extent) throws IOException, InterruptedException {
+    site.downloads().reader().readAll(extent, _ -> {});
+    return true;
+  }
+
+  private void commitSkip(Own own, List<Long> baseOffsets)
+      throws IOException, InterruptedException {
+    MetadataRecord change =
+        PartitionArchiveRecord.builder()
+            .topicId(own.topic.id())
+            .partitionId(own.index)
+            .leaderEpoch(own.leaderEpoch)
+            .skipped(baseOffsets)
+            .build();
+    site.catalog().commit(site.clock(), List.of(change), false);
+  }
+
+  /// Returns a line for the operator about the extents that cannot be read; empty if there are
+  /// none. Called by the task of the rounds.
+  String describe() {
     String first = "";
     int all = 0;
-    for (Claim claim : areKnown() ? claims : List.<Claim>of()) {
-      PartitionArchive partition = claim.in(archive);
-      for (Extent each : partition.extents()) {
-        Optional<String> reason = of(each);
+    for (Own own : areKnown() ? ownPartitions() : List.<Own>of()) {
+      for (Extent each : own.archive.extents()) {
+        Optional<String> reason = of(each).filter(_ -> !each.isSkipped());
         if (reason.isPresent() && all++ == 0) {
           first =
-              "the store has lost offsets %d to %d of %s: %s"
-                  .formatted(
-                      Math.max(partition.start(), each.baseOffset()),
-                      each.endOffset() - 1,
-                      claim.led().name(),
-                      reason.get());
+              "the store has lost %s of %s: %s"
+                  .formatted(own.archive.describe(each), own.name(), reason.get());
         }
       }
     }
     String line =
-        all == 0
-            ? ""
-            : first
-                + (all > 1
-                    ? ". 'millrace backup verify --data' names %d more ranges".formatted(all - 1)
-                    : "")
-                + ". What is still on disk is uploaded again. Put the other objects back, or skip their records with 'millrace topic trim'";
+        first
+            + (all > 1
+                ? ". 'millrace backup verify --data' names %d more ranges".formatted(all - 1)
+                : "")
+            + ". What is still on disk is uploaded again. Put the other objects back, or give their records up with 'millrace backup skip-lost'";
     if (all > 0 && count == 0) {
       LOG.error("Records are missing: {}", line);
     }
     count = all;
-    return line;
+    return all > 0
+        ? line
+        : site.downloads()
+            .reader()
+            .refusal()
+            .map(each -> "records in the store cannot be read: " + each.message())
+            .orElse("");
   }
 }

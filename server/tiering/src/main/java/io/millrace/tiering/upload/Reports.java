@@ -38,14 +38,14 @@ final class Reports {
   }
 
   /// The next object, without its size.
-  StoredObject newObject() {
+  StoredObject newObject(int partBytes) {
     ClusterImage image = site.catalog().committed();
     return StoredObject.builder()
         .archive(image.archive().state().id())
         .writer(site.catalog().brokerEpoch())
         .number(nextNumber++)
         .seenOffset(image.offset())
-        .partBytes(site.settings().partBytes())
+        .partBytes(partBytes)
         .createdMs(site.clock().wallMs())
         .build();
   }

@@ -9,6 +9,7 @@ import io.millrace.metadata.config.Config;
 import io.millrace.replication.Partitions;
 import io.millrace.tiering.Catalog;
 import io.millrace.tiering.TieringSettings;
+import io.millrace.tiering.backup.Ownership;
 import io.millrace.tiering.bucket.Buckets;
 import io.millrace.tiering.read.Downloads;
 import java.util.function.Function;
@@ -30,6 +31,10 @@ public record Site(
 
   Archive archive() {
     return catalog.committed().archive();
+  }
+
+  public Ownership ownership() {
+    return new Ownership(host, brokerId, catalog, buckets());
   }
 
   Buckets buckets() {

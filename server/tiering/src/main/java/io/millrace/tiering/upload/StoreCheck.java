@@ -1,17 +1,21 @@
 package io.millrace.tiering.upload;
 
 import io.millrace.host.Deadline;
+import io.millrace.host.Store;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.archive.Archive;
-import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.metadata.controller.archive.StateChange;
+import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.protocol.Uuid;
 import io.millrace.tiering.bucket.Bucket;
 import io.millrace.tiering.bucket.Keys;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,31 +49,62 @@ final class StoreCheck {
   boolean ensure() throws IOException, InterruptedException {
     Bucket bucket = site.buckets().own();
     if (proposedId.isZero()) {
-      // A positive first half never begins with a dash, which would look like an option.
-      proposedId =
-          new Uuid(site.host().entropy().nextLong() >>> 1 | 1, site.host().entropy().nextLong());
+      proposedId = Keys.newArchive(site.host().entropy());
     }
     if (!isProbed) {
       bucket.probe("probes/" + proposedId);
     }
     Uuid id = isPassed ? site.archive().state().id() : ensureBegun(bucket);
-    try {
-      bucket.get(Keys.marker(id), 0, 1);
-    } catch (NoSuchFileException e) {
+    if (!hasMarker(bucket, id)) {
       wasMissing = true;
       throw new IOException(
           "%s lacks %s, so it is not the store of this cluster. Give all nodes the same remote.storage.url, and copy the objects along when it changes. If they are lost for good, create that object with any text"
-              .formatted(bucket.address(), Keys.marker(id)),
-          e);
+              .formatted(bucket.address(), Keys.marker(id)));
     }
     if (!isProbed) {
-      LOG.info("The store at {} works, and holds archive {}", bucket.address(), id);
+      site.ownership().ensure();
+      LOG.info(
+          "The store at {} works, and holds archive {}",
+          bucket.address(),
+          site.archive().state().id());
     }
     isProbed = true;
     isPassed = true;
     boolean isBack = wasMissing;
     wasMissing = false;
     return isBack;
+  }
+
+  /// Writes a lost marker again if the archive's oldest records are there, which proves as much.
+  private boolean hasMarker(Bucket bucket, Uuid id) throws IOException, InterruptedException {
+    if (exists(bucket, Keys.marker(id))) {
+      return true;
+    }
+    Archive archive = site.archive();
+    Optional<StoredObject> oldest =
+        archive
+            .allExtents()
+            .map(Extent::stored)
+            .filter(each -> each.archive().equals(id))
+            .min(Comparator.comparingLong(StoredObject::createdMs));
+    if (oldest.isEmpty() || !exists(bucket, Keys.part(oldest.get(), 0))) {
+      return false;
+    }
+    LOG.warn("{} was missing in {}, and is written again", Keys.marker(id), bucket.address());
+    bucket.put(Keys.marker(id), Keys.markerText());
+    return true;
+  }
+
+  private static boolean exists(Bucket bucket, String key)
+      throws IOException, InterruptedException {
+    try {
+      bucket.get(key, 0, 1);
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (Store.Archived e) {
+      return true;
+    }
   }
 
   /// One broker creates the marker, and only while the store has nothing that could be missed.
@@ -80,13 +115,11 @@ final class StoreCheck {
       Archive archive = image.archive();
       int first = Site.firstBroker(image);
       Uuid id = archive.hasBegun() ? archive.state().id() : proposedId;
-      if (first == site.brokerId() && archive.extents() == 0) {
-        bucket.put(
-            Keys.marker(id),
-            StandardCharsets.UTF_8.encode("An archive of Millrace. Do not delete this.\n"));
+      if (first == site.brokerId()
+          && archive.allExtents().allMatch(each -> archive.isBorrowed(each.stored()))) {
+        bucket.put(Keys.marker(id), Keys.markerText());
         if (!archive.hasBegun()) {
-          site.catalog()
-              .commit(site.clock(), List.of(ArchiveRecord.builder().id(id).build()), false);
+          site.catalog().commit(site.clock(), List.of(StateChange.begin(id)), false);
         }
         return site.archive().state().id();
       } else if (archive.hasBegun()) {

@@ -12,7 +12,7 @@ import io.millrace.storage.segment.LogSegments;
 ///
 /// @param isBackedUp whether records are uploaded as soon as they are committed
 record TopicPolicy(Config config, boolean isBackedUp, boolean isTiered) {
-  private static final String TRANSACTION_STATE = "__transaction_state";
+
   private static final long AS_TOTAL = -2;
 
   /// Larger extents would make retention coarse, and the repetition of an upload costly.
@@ -23,21 +23,26 @@ record TopicPolicy(Config config, boolean isBackedUp, boolean isTiered) {
   /// The number of extents at which those of a partition begin to grow.
   private static final int MANY_EXTENTS = 1_000;
 
-  /// A restore aborts the open transactions, so it needs nothing from their coordinators.
   static TopicPolicy of(Site site, String topic) {
     Config config = site.topics().apply(topic);
     return new TopicPolicy(
         config,
-        site.settings().hasBackup()
-            && config.get(TopicKeys.BACKUP_ENABLE)
-            && !topic.equals(TRANSACTION_STATE),
-        config.get(TopicKeys.REMOTE_STORAGE_ENABLE)
-            && !config.get(TopicKeys.CLEANUP_POLICY).contains("compact")
-            && !TopicNames.isInternal(topic));
+        site.settings().backsUp(topic, config),
+        config.get(TopicKeys.REMOTE_STORAGE_ENABLE) && !TopicNames.isInternal(topic));
   }
 
   boolean isCopyDisabled() {
     return config.get(TopicKeys.REMOTE_LOG_COPY_DISABLE);
+  }
+
+  /// Whether the operator has agreed to lose the records that are only in the store.
+  boolean deletesOnDisable() {
+    return config.get(TopicKeys.REMOTE_LOG_DELETE_ON_DISABLE);
+  }
+
+  /// Whether the backup gets the new records.
+  boolean followsLog() {
+    return isBackedUp && !isCopyDisabled();
   }
 
   /// The limits of the local log of a tiered partition.

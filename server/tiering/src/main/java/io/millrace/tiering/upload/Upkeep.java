@@ -5,10 +5,12 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.replication.LedPartition;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.tiering.bucket.StoreFailure;
 import java.io.IOException;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// - Small extents are merged, so the catalog grows with the bytes and not with the rounds.
 /// - A compacted log replaces its extents, so old values leave the backup too.
 /// - Extents that the store has lost are written again.
-/// - Extents leave shared objects that also hold deleted records.
+/// - Extents leave objects that also hold deleted records.
 /// - Extents that a restore has borrowed are copied, so that its source can be deleted.
 ///
 /// Used by one task. What it remembers only saves work.
@@ -55,8 +57,9 @@ final class Upkeep {
   private long surveyedPurge = -1;
 
   private static final class Memory {
-    /// Where the replacement of a compacted log goes on; -1 if none is under way.
-    long replacedTo = -1;
+    /// Where the replacement of a compacted log goes on; -1 if none is under way. Compaction reads
+    /// it.
+    volatile long replacedTo = -1;
 
     /// How far the log was compacted when the last replacement began, and when the last one that
     /// has ended began.
@@ -83,7 +86,7 @@ final class Upkeep {
     long purged = archive.state().purgedOffset();
     // After a purge, uploads that were under way may add more such objects.
     if (site.clock().isPast(nextSurvey) || purged != surveyedPurge || !toEmpty.isEmpty()) {
-      long ageMs = Math.clamp(site.settings().historyMs(), MIN_REPACK_AGE_MS, DAY_MS);
+      long ageMs = repackAgeMs();
       long nowMs = site.clock().wallMs();
       toEmpty = archive.partlyDeadObjects();
       toEmpty.removeIf(each -> each.seenOffset() >= purged && nowMs - each.createdMs() < ageMs);
@@ -102,18 +105,59 @@ final class Upkeep {
             .or(() -> merge(claim, archive));
   }
 
+  /// The next merge of any extents that fit into one, for a catalog that is full.
+  Optional<Job> nextTightMerge(Claim claim, Archive catalog) {
+    PartitionArchive archive = claim.in(catalog);
+    List<Extent> extents = isIdle(claim, archive) ? List.of() : archive.extents();
+    for (int first = 0; first < extents.size(); first++) {
+      List<Extent> run =
+          isIntact(extents.get(first))
+              ? longestRun(claim, archive, first, this::isIntact)
+              : List.of();
+      if (run.size() > 1) {
+        return Optional.of(rewrite(claim, archive, run));
+      }
+    }
+    return Optional.empty();
+  }
+
   /// The next rewrite that frees an object. These go into objects of their own: quiet partitions
   /// would otherwise move on whenever a busy neighbour is merged.
   Optional<Job> nextMove(Claim claim, Archive catalog) {
     PartitionArchive archive = claim.in(catalog);
     List<Extent> extents = isIdle(claim, archive) ? List.of() : archive.extents();
-    Predicate<Extent> moves = each -> mustMove(each, catalog) && losses.of(each).isEmpty();
+    Predicate<Extent> moves = each -> mustMove(each, archive, catalog) && isIntact(each);
     for (int first = 0; first < extents.size(); first++) {
-      if (moves.test(extents.get(first))) {
+      Extent extent = extents.get(first);
+      if (extent.isSkipped()
+          && (catalog.isBorrowed(extent.stored()) || toEmpty.contains(extent.stored()))) {
+        return Optional.of(
+            new Job(
+                claim.led(),
+                Job.Source.VERBATIM,
+                extent.baseOffset(),
+                extent.endOffset(),
+                extent.bytes()));
+      } else if (moves.test(extent)) {
         return Optional.of(rewrite(claim, archive, longestRun(claim, archive, first, moves)));
       }
     }
     return Optional.empty();
+  }
+
+  private boolean isIntact(Extent extent) {
+    return !extent.isSkipped() && losses.of(extent).isEmpty();
+  }
+
+  /// A trim may end inside an extent, which without retention would stay for good.
+  private boolean mustMove(Extent extent, PartitionArchive archive, Archive catalog) {
+    return mustMove(extent, catalog)
+        || (extent.baseOffset() < archive.start()
+            && site.clock().wallMs() - extent.stored().createdMs() > repackAgeMs());
+  }
+
+  private long repackAgeMs() {
+    return Math.clamp(site.settings().historyMs(), MIN_REPACK_AGE_MS, DAY_MS);
   }
 
   private boolean mustMove(Extent extent, Archive catalog) {
@@ -133,7 +177,11 @@ final class Upkeep {
         for (Extent each : partition.getValue().extents()) {
           try {
             if (!wave.isFull() && mustMove(each, image.archive())) {
-              wave.addCopy(topic.id(), partition.getKey(), each);
+              wave.addCopy(
+                  PartitionArchiveRecord.builder()
+                      .topicId(topic.id())
+                      .partitionId(partition.getKey()),
+                  each);
             }
           } catch (StoreFailure e) {
             throw e;
@@ -190,9 +238,9 @@ final class Upkeep {
       later += extents.get(i).bytes();
     }
     List<Extent> run =
-        first < 0 || losses.of(extents.get(first)).isPresent()
+        first < 0 || !isIntact(extents.get(first))
             ? List.of()
-            : longestRun(claim, archive, first, each -> losses.of(each).isEmpty());
+            : longestRun(claim, archive, first, this::isIntact);
     return run.size() < 2 ? Optional.empty() : Optional.of(rewrite(claim, archive, run));
   }
 
@@ -239,7 +287,8 @@ final class Upkeep {
   private Optional<Job> replacement(Claim claim, PartitionArchive archive, Archive catalog) {
     PartitionLog log = claim.led().log();
     // Newer values have to be in the store before older ones leave it.
-    if (!followsCompaction(log, archive) || archive.end() < log.reshaping().compactedTo()) {
+    if (!followsCompaction(log, archive)
+        || restorableEnd(archive, catalog) < log.reshaping().compactedTo()) {
       return Optional.empty();
     }
     Memory memory = memories.computeIfAbsent(claim.led(), _ -> new Memory());
@@ -249,6 +298,16 @@ final class Upkeep {
           delaysTiering(claim, archive) || isOutdated(archive, log.sizeInBytes(), catalog);
       memory.replacedTo = isDue ? archive.start() : -1;
       memory.replacing = log.reshaping().compactedTo();
+      // Compaction must not remove a tombstone after its value was uploaded again.
+      LedPartition led = claim.led();
+      log.reshaping()
+          .holds()
+          .put(
+              "replacement",
+              () ->
+                  led.isClosed() || memory.replacedTo < 0
+                      ? CompactionHolds.NONE
+                      : memory.replacedTo);
     }
     if (memory.replacedTo < 0) {
       return Optional.empty();
@@ -268,6 +327,15 @@ final class Upkeep {
     }
     return Optional.of(
         new Job(claim.led(), Job.Source.COMPACTED, from, to, claim.bytesBetween(from, to)));
+  }
+
+  /// The end of the extents whose transactions a restore keeps.
+  private static long restorableEnd(PartitionArchive archive, Archive catalog) {
+    return archive.extents().stream()
+        .filter(each -> each.maxCommitMs() > catalog.state().transactionsMs())
+        .mapToLong(Extent::baseOffset)
+        .findFirst()
+        .orElse(archive.end());
   }
 
   /// Whether the extents may have records that compaction has removed from the log.

@@ -5,7 +5,6 @@ import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
-import io.millrace.protocol.Uuid;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
@@ -16,6 +15,7 @@ import io.millrace.tiering.bucket.ObjectWriter;
 import io.millrace.tiering.bucket.Pace;
 import io.millrace.tiering.bucket.Parts;
 import io.millrace.tiering.bucket.StoreFailure;
+import io.millrace.tiering.bucket.Window;
 import io.millrace.tiering.extent.ExtentIndex;
 import io.millrace.tiering.extent.ExtentWriter;
 import java.io.IOException;
@@ -49,6 +49,8 @@ final class Wave implements AutoCloseable {
   private final Site site;
   private final Reports reports;
   private final Parts parts;
+  private final Window window;
+  private final long commitBytes;
   private final List<Done> done = new ArrayList<>();
   private final IdentityHashMap<ObjectWriter, StoredObject> finished = new IdentityHashMap<>();
   private @Nullable ObjectWriter shared;
@@ -62,18 +64,24 @@ final class Wave implements AutoCloseable {
       @Nullable ExtentIndex index,
       ObjectWriter object) {}
 
-  Wave(Site site, Reports reports, Pace pace) throws StoreFailure {
+  Wave(Site site, Reports reports, Pace pace, Window window) throws StoreFailure {
     this.site = site;
     this.reports = reports;
-    this.parts = new Parts(site.host().tasks(), site.buckets().own(), pace);
+    this.parts = new Parts(site.host(), site.buckets().own(), pace, window);
+    this.window = window;
+    this.commitBytes = Math.min(FULL_BYTES, window.commitBytes());
   }
 
   boolean isFull() {
-    return bytes >= FULL_BYTES || done.size() >= FULL_EXTENTS;
+    return bytes >= commitBytes || done.size() >= FULL_EXTENTS;
   }
 
   /// Writes an extent. After any exception but a [StoreFailure], the wave can go on without it.
   void add(Job job, PartitionArchive archive) throws IOException, InterruptedException {
+    if (job.source() == Job.Source.VERBATIM) {
+      addCopy(Claim.changeOf(job.led()), archive.extents().get(archive.indexOf(job.from())));
+      return;
+    }
     PartitionLog log = job.led().log();
     long fullBytes = TopicPolicy.extentBytes(log.config(), archive);
     boolean isAlone = job.bytes() >= Math.min(ALONE_BYTES, fullBytes / 2);
@@ -84,7 +92,13 @@ final class Wave implements AutoCloseable {
     if (job.source() == Job.Source.STORE) {
       copyExtents(job, archive, writer);
     } else {
-      end = copyLog(job, job.source() == Job.Source.APPEND ? fullBytes : MAX_EXTENT_BYTES, writer);
+      end =
+          copyLog(
+              job,
+              job.source() == Job.Source.APPEND
+                  ? Math.min(fullBytes, window.commitBytes())
+                  : MAX_EXTENT_BYTES,
+              writer);
     }
     if (job.source() != Job.Source.APPEND
         && (end < job.to() || (job.source() == Job.Source.COPY && writer.bytes() != job.bytes()))) {
@@ -116,28 +130,37 @@ final class Wave implements AutoCloseable {
     }
   }
 
-  /// Copies an extent of a deleted topic as it is, with its checksums.
-  void addCopy(Uuid topicId, int partition, Extent extent)
+  /// Copies an extent as it is, with its checksums.
+  void addCopy(PartitionArchiveRecord.Builder change, Extent extent)
       throws IOException, InterruptedException {
     boolean isAlone = extent.bytes() >= ALONE_BYTES;
     ObjectWriter object = isAlone ? newObject() : sharedObject();
     Extent copy = extent.toBuilder().position(object.position()).build();
     long size = (long) extent.bytes() + extent.indexBytes();
-    for (long at = 0; at < size; at += ALONE_BYTES) {
-      object.write(
-          site.buckets()
-              .read(
-                  extent.stored(), extent.position() + at, (int) Math.min(ALONE_BYTES, size - at)));
+    StoredObject source = extent.stored();
+    for (long at = extent.position(), end = at + size, next; at < end; at = next) {
+      next =
+          Math.min(
+              end, Math.min(at + ALONE_BYTES, at + source.partBytes() - at % source.partBytes()));
+      object.write(read(extent, at, (int) (next - at)));
     }
-    done.add(
-        new Done(
-            PartitionArchiveRecord.builder().topicId(topicId).partitionId(partition),
-            copy,
-            null,
-            object));
+    done.add(new Done(change, copy, null, object));
     bytes += size;
     if (isAlone) {
       finished.put(object, object.finish());
+    }
+  }
+
+  /// Zeros stand for what is lost of a skipped extent, and fail its checksums too.
+  private ByteBuffer read(Extent extent, long position, int length)
+      throws IOException, InterruptedException {
+    try {
+      return site.buckets().read(extent.stored(), position, length);
+    } catch (IOException e) {
+      if (e instanceof StoreFailure || !extent.isSkipped()) {
+        throw e;
+      }
+      return ByteBuffer.allocate(length);
     }
   }
 
@@ -251,7 +274,7 @@ final class Wave implements AutoCloseable {
   }
 
   private ObjectWriter newObject() {
-    return new ObjectWriter(parts, reports.newObject());
+    return new ObjectWriter(parts, reports.newObject(window.partBytes()));
   }
 
   private ObjectWriter sharedObject() {

@@ -8,6 +8,8 @@ import io.millrace.host.StoreAddress;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.ArchiveRecord;
 import io.millrace.metadata.record.ArchiveWriterRecord;
 import io.millrace.metadata.record.ConfigRecord;
@@ -18,6 +20,8 @@ import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.metadata.record.PartitionArchiveRecord.Undone;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.protocol.Uuid;
+import io.millrace.tiering.backup.ManifestFormat.Content;
+import io.millrace.tiering.backup.ManifestFormat.Step;
 import io.millrace.tiering.bucket.Bucket;
 import io.millrace.tiering.bucket.Traffic;
 import java.io.ByteArrayInputStream;
@@ -73,6 +77,7 @@ final class ManifestTest {
 
   private final Path directory;
   private final Bucket bucket;
+  private final ManifestWriter writer = new ManifestWriter();
 
   ManifestTest(@TempDir Path directory) {
     this.directory = directory;
@@ -170,8 +175,7 @@ final class ManifestTest {
     return bytes.toByteArray();
   }
 
-  private static byte[] plain(ClusterImage image) throws IOException {
-    ByteBuffer encoded = Manifest.encode(image);
+  private static byte[] plain(ByteBuffer encoded) throws IOException {
     byte[] bytes = new byte[encoded.remaining()];
     encoded.get(bytes);
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
@@ -181,7 +185,11 @@ final class ManifestTest {
 
   private ClusterImage read(byte[] content) throws IOException, InterruptedException {
     Files.write(directory.resolve("manifest"), content);
-    return new Manifest(new Store.Entry("manifest", content.length), 42, 0, -1).read(bucket);
+    return new Manifest(
+            new Manifest.Name(42, 0, -1, Ticket.NONE, -1),
+            List.of(new Store.Entry("manifest", content.length)),
+            Optional.empty())
+        .read(bucket);
   }
 
   /// Empty if the manifest is refused with an `IOException` that names it.
@@ -211,19 +219,122 @@ final class ManifestTest {
 
   @Test
   void aManifestHasItsGoldenBytes() throws Exception {
-    assertThat(HexFormat.of().formatHex(plain(IMAGE))).isEqualTo(HexFormat.of().formatHex(GOLDEN));
+    assertThat(HexFormat.of().formatHex(plain(ManifestFormat.encodeWhole(Content.of(IMAGE)))))
+        .isEqualTo(HexFormat.of().formatHex(GOLDEN));
     assertThat(read(compressed(GOLDEN))).isEqualTo(IMAGE);
   }
 
   @Test
   void theKeyHasTheOffsetAndTheTimes() throws Exception {
-    assertThat(Manifest.write(bucket, IMAGE, 3_000)).isEqualTo(1_000);
+    assertThat(write(IMAGE, Ticket.NONE)).isEqualTo(1_000);
 
     Manifest listed = Manifest.list(bucket, ARCHIVE).getFirst();
-    assertThat(listed.entry().key())
-        .isEqualTo("manifests/" + ARCHIVE + "/000000000000000042-3000-1000");
-    assertThat(listed).isEqualTo(new Manifest(listed.entry(), 42, 3_000, 1_000));
+    assertThat(listed.keys())
+        .containsExactly("manifests/" + ARCHIVE + "/000000000000000042-3000-1000");
+    assertThat(listed.name()).isEqualTo(new Manifest.Name(42, 3_000, 1_000, Ticket.NONE, -1));
     assertThat(listed.read(bucket)).isEqualTo(IMAGE);
+  }
+
+  private long write(ClusterImage image, Ticket ticket) throws Exception {
+    return writer.write(bucket, ManifestListing.of(bucket, ARCHIVE), image, ticket, 3_000);
+  }
+
+  @Test
+  void aPartialManifestNeedsOneCopyOfItsBase() throws Exception {
+    ClusterImage later =
+        IMAGE.apply(43, 3, TopicRecord.builder().name("u").topicId(new Uuid(1, 1)).build());
+    write(IMAGE, new Ticket(7, -1));
+    write(later, new Ticket(8, 0xab));
+
+    String folder = "manifests/" + ARCHIVE + "/0000000000000000";
+    assertThat(Manifest.list(bucket, ARCHIVE).getLast().keys())
+        .containsExactly(
+            folder + "42-3000-1000_7_ffffffffffffffff",
+            folder + "42-3000-1000_7_ffffffffffffffff.copy",
+            folder + "43-3000-1000_8_00000000000000ab_7");
+    bucket.put(folder + "42-3000-1000_7_ffffffffffffffff", ByteBuffer.allocate(9));
+    assertThat(Manifest.list(bucket, ARCHIVE).getLast().read(bucket)).isEqualTo(later);
+
+    bucket.delete(List.of(folder + "42-3000-1000_7_ffffffffffffffff"));
+    write(later, new Ticket(9, 0));
+    assertThat(Manifest.list(bucket, ARCHIVE).getLast().changes())
+        .as("after the loss of a copy")
+        .isEmpty();
+  }
+
+  @Test
+  void aPartialManifestHasItsGoldenBytes() throws Exception {
+    Content base = Content.of(IMAGE);
+    MetadataRecord topic = base.records().getFirst();
+    String golden =
+        "4d52424b 0001 000000000000002a 00000003 00000002  00000016 010200027400000000000000b100000000000000b200  fffffffc 00000001"
+            .replace(" ", "");
+
+    ByteBuffer encoded =
+        ManifestFormat.encodePartial(IMAGE, List.of(new Step.Own(topic), new Step.OfBase(1, 4)));
+
+    assertThat(HexFormat.of().formatHex(plain(encoded))).isEqualTo(golden);
+    assertThat(
+            ManifestFormat.decode(
+                ByteBuffer.wrap(compressed(HexFormat.of().parseHex(golden))), base.records()))
+        .isEqualTo(base);
+  }
+
+  @Test
+  void theChangesSinceABaseBuildTheSameImageAsAWholeManifest() throws Exception {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      ClusterImage first = changed(IMAGE, random);
+      ClusterImage second = changed(first, random);
+      List<MetadataRecord> base = Content.of(first).records();
+
+      ByteBuffer changes =
+          ManifestFormat.encodePartial(second, new Base(first.archive(), base).stepsTo(second));
+
+      assertThat(ManifestFormat.decode(changes, base).image())
+          .as("seed %d", seed)
+          .isEqualTo(second);
+    }
+  }
+
+  /// Appends, merges, trims, truncates, skips and drops at random.
+  private static ClusterImage changed(ClusterImage from, SplittableRandom random) {
+    ClusterImage image = from;
+    for (int i = random.nextInt(30); i > 0; i--) {
+      Uuid topic = new Uuid(1, random.nextInt(2));
+      int index = random.nextInt(2);
+      PartitionArchive archive = image.archive().of(topic, index);
+      PartitionArchiveRecord.Builder change =
+          PartitionArchiveRecord.builder().topicId(topic).partitionId(index);
+      long base =
+          archive.extents().isEmpty()
+              ? archive.end()
+              : archive.extents().get(random.nextInt(archive.extents().size())).baseOffset();
+      Extent.Builder extent =
+          Extent.builder().stored(StoredObject.builder().number(random.nextLong()).build());
+      MetadataRecord record =
+          switch (random.nextInt(14)) {
+            case 0 -> Archive.recordToDrop(topic);
+            case 1 -> change.keepBelow(base).startOffset(random.nextInt(5)).build();
+            case 2 -> change.startOffset(base + 1).build();
+            case 3 -> change.skipped(List.of(base)).build();
+            case 4 ->
+                change.completeMs(random.nextBoolean() ? 5 : PartitionArchive.FOLLOWS_LOG).build();
+            case 5 ->
+                change
+                    .extents(List.of(extent.baseOffset(base).endOffset(archive.end() + 1).build()))
+                    .build();
+            case 6 -> ConfigResource.topic("t").toRecord("retention.ms", Integer.toString(i));
+            default ->
+                change
+                    .extents(
+                        List.of(
+                            extent.baseOffset(archive.end()).endOffset(archive.end() + 5).build()))
+                    .build();
+          };
+      image = image.applyAll(3, List.of(record));
+    }
+    return image;
   }
 
   @Test
@@ -241,13 +352,13 @@ final class ManifestTest {
     ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
 
     assertThat(withPassword.config(broker)).hasSize(1);
-    assertThat(Manifest.decode(Manifest.encode(withPassword)).config(broker)).isEmpty();
+    assertThat(Content.of(withPassword).image().config(broker)).isEmpty();
   }
 
   @Test
   void aLaterFormatIsRefused() {
     byte[] later = GOLDEN.clone();
-    later[5] = 1;
+    later[5] = 2;
 
     assertThatThrownBy(() -> read(compressed(later)))
         .isInstanceOf(IOException.class)

@@ -7,17 +7,21 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.error.ClientException;
 import io.millrace.connection.VersionedRequest;
+import io.millrace.host.Net;
 import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeArchiveRequest;
 import io.millrace.protocol.message.DescribeArchiveResponse;
+import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitResponse;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
+import io.millrace.protocol.message.SkipLostRecordsRequest;
+import io.millrace.protocol.message.SkipLostRecordsResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,6 +76,35 @@ public final class BackupOperations {
       throw new IOException(response.errorMessage());
     }
     return response;
+  }
+
+  /// Has every broker skip what the store has lost of the partitions that it leads. Returns a line
+  /// for each range.
+  ///
+  /// @param topics empty for all
+  public List<String> skipLost(List<String> topics, boolean isDryRun) throws IOException {
+    if (!cluster.versions().has(ApiKey.SKIP_LOST_RECORDS)) {
+      throw new IOException(
+          "this cluster cannot skip lost records: it runs Kafka, or an earlier version of Millrace");
+    }
+    SkipLostRecordsRequest request =
+        SkipLostRecordsRequest.builder().topics(topics).isDryRun(isDryRun).build();
+    List<String> ranges = new ArrayList<>();
+    for (DescribeClusterResponse.DescribeClusterBroker broker : operations.cluster().brokers()) {
+      if (!broker.isFenced()) {
+        var response =
+            (SkipLostRecordsResponse)
+                operations.send(
+                    new Net.Endpoint(broker.host(), broker.port()),
+                    ApiKey.SKIP_LOST_RECORDS,
+                    0,
+                    request,
+                    RESTORE_LIMIT);
+        ClusterOperations.check(response.errorCode(), response.errorMessage());
+        ranges.addAll(response.ranges());
+      }
+    }
+    return ranges;
   }
 
   /// Commits restored offsets. A group keeps those that it has already, so a restore that is run

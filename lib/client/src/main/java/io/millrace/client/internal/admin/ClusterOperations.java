@@ -538,7 +538,7 @@ public final class ClusterOperations {
     return send(anyBroker(), api, version, request, cluster.settings().requestTimeout());
   }
 
-  private ApiMessage send(
+  ApiMessage send(
       Net.Endpoint broker, ApiKey api, int version, ApiMessage request, Duration timeout)
       throws IOException {
     try {

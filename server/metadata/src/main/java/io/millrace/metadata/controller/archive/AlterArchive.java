@@ -18,6 +18,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Commits what a broker has uploaded or expired. Changes of partitions that it no longer leads are
@@ -78,16 +79,24 @@ public record AlterArchive(int brokerId, long brokerEpoch, List<MetadataRecord> 
   private Outcome add(MetadataRecord change, ClusterImage image, List<MetadataRecord> records) {
     Archive archive = image.archive();
     if (change instanceof ArchiveRecord state) {
-      if (!archive.hasBegun() || archive.state().id().equals(state.id())) {
-        records.add(archive.state().toBuilder().id(state.id()).savedMs(state.savedMs()).build());
+      Optional<ArchiveRecord> next = StateChange.apply(archive, state);
+      if (next.isEmpty()) {
+        return Outcome.failed(
+            ErrorCode.INVALID_UPDATE_VERSION, "another broker has changed the archive first");
       }
+      records.add(next.get());
     } else if (change instanceof ArchiveWriterRecord writer && writer.brokerId() == brokerId) {
       // Objects below that number may have been swept as orphans. This also refuses a request that
       // arrives twice, or late.
       long next = nextNumber(archive);
       if (writer.nextNumber() <= next
           || writer.brokerEpoch() != brokerEpoch
-          || ownObjects().anyMatch(each -> each.number() < next || each.writer() != brokerEpoch)) {
+          || ownObjects()
+              .anyMatch(
+                  each ->
+                      each.number() < next
+                          || each.writer() != brokerEpoch
+                          || archive.isBorrowed(each))) {
         return Outcome.failed(
             ErrorCode.INVALID_UPDATE_VERSION, "a later upload was committed first");
       }
@@ -158,17 +167,25 @@ public record AlterArchive(int brokerId, long brokerEpoch, List<MetadataRecord> 
     }
     int limit = situation.brokerSettings().get(BrokerKeys.REMOTE_LOG_MAX_EXTENTS);
     return after.archive().extents() > Math.max(limit, situation.image().archive().extents())
-        ? Outcome.failed(
-            ErrorCode.POLICY_VIOLATION,
-            "the store has reached %d extents. Raise remote.log.max.extents, or lower the retention"
-                .formatted(limit))
+        ? full(limit)
         : Outcome.DONE;
+  }
+
+  /// The refusal of further extents.
+  public static Outcome full(int limit) {
+    return Outcome.failed(
+        ErrorCode.POLICY_VIOLATION,
+        "the store has reached %d extents. Raise remote.log.max.extents, or lower the retention"
+            .formatted(limit));
   }
 
   /// Advances the restorable time, and drops the topics that are gone for good.
   private static void endRound(
       ClusterImage image, ArchiveWriterRecord writer, List<MetadataRecord> records) {
     ArchiveRecord state = image.archive().state();
+    if (image.nodes().firstWithout(Archive.TICKETS_FEATURE, writer.brokerId()).isEmpty()) {
+      Coverage.markDeleted(image, records);
+    }
     ArchiveRecord next = Coverage.of(image).advance(state, writer, image.offset());
     if (!next.equals(state)) {
       records.add(next);

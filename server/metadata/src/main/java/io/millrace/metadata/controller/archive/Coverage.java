@@ -1,12 +1,15 @@
 package io.millrace.metadata.controller.archive;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.ArchiveRecord;
 import io.millrace.metadata.record.ArchiveWriterRecord;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +43,24 @@ public record Coverage(List<ArchiveWriterRecord> leaders, Optional<String> gap) 
       }
     }
     return new Coverage(List.copyOf(leaders.values()), Optional.empty());
+  }
+
+  /// Adds the records that say how far the archives of deleted topics go. No leader uploads the
+  /// rest, so this has to come before the time of the whole archive advances.
+  static void markDeleted(ClusterImage image, List<MetadataRecord> records) {
+    for (DeletedTopic topic : image.topics().trash().topics().values()) {
+      for (int index : topic.topic().partitions().keySet()) {
+        PartitionArchive partition = image.archive().of(topic.id(), index);
+        if (partition.completeMs() == PartitionArchive.FOLLOWS_LOG) {
+          records.add(
+              PartitionArchiveRecord.builder()
+                  .topicId(topic.id())
+                  .partitionId(index)
+                  .completeMs(image.archive().completeMsOf(partition))
+                  .build());
+        }
+      }
+    }
   }
 
   /// Returns the state of the archive after `last` has completed a round.

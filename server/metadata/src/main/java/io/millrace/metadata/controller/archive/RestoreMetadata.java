@@ -19,11 +19,12 @@ import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.ProducerIdsRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// Writes metadata from a backup. A topic arrives as one command, with a `PartitionRecord` for each
@@ -48,12 +49,13 @@ public record RestoreMetadata(int brokerId, long brokerEpoch, List<MetadataRecor
     if (change instanceof TopicRecord topic) {
       return addTopic(topic, situation, records);
     } else if (change instanceof ArchiveRecord restore) {
-      Set<ArchiveRecord.Source> sources = new LinkedHashSet<>(image.archive().state().sources());
-      sources.addAll(restore.sources());
+      Map<Uuid, ArchiveRecord.Source> sources = new LinkedHashMap<>();
+      image.archive().state().sources().forEach(each -> sources.put(each.id(), each));
+      restore.sources().forEach(each -> sources.put(each.id(), each));
       records.add(
           image.archive().state().toBuilder()
               .isRestoring(restore.isRestoring())
-              .sources(List.copyOf(sources))
+              .sources(List.copyOf(sources.values()))
               .build());
     } else if (change instanceof ProducerIdsRecord ids) {
       long next = Math.max(ids.nextProducerId(), image.producerIds().next());

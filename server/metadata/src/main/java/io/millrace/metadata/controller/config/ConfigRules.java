@@ -89,14 +89,10 @@ final class ConfigRules {
         case TOPIC -> {
           TopicConfigs.check(relevant, brokers);
           TieringRules.check(
+              image,
               resource.name(),
               TopicConfigs.effective(brokers, before),
-              TopicConfigs.effective(brokers, relevant),
-              image.archive(),
-              image
-                  .topic(resource.name())
-                  .map(topic -> image.archive().of(topic.id()).values())
-                  .orElse(List.of()));
+              TopicConfigs.effective(brokers, relevant));
         }
         case GROUP -> GroupConfigs.check(relevant, brokers);
         case CLIENT_METRICS -> Config.of(table(resource), relevant);
@@ -133,7 +129,15 @@ final class ConfigRules {
         return invalidConfig(each.getValue());
       }
     }
+    TieringRules.checkDefaults(image, effective(resource, before), effective(resource, after));
     return Outcome.DONE;
+  }
+
+  /// The settings of a broker, or of all, if the resource had these.
+  private Config effective(ConfigResource resource, SortedMap<String, String> settings) {
+    return resource.equals(ConfigResource.ALL_BROKERS)
+        ? BrokerConfigs.effective(started, settings, new TreeMap<>())
+        : BrokerConfigs.effective(started, image.config(ConfigResource.ALL_BROKERS), settings);
   }
 
   private Outcome checkBrokerSetting(ConfigResource resource, String name, String value) {

@@ -1,0 +1,82 @@
+package io.millrace.metadata.controller.archive;
+
+import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The changes that a broker may make to the state of the archive. It sends each as an
+/// `ArchiveRecord` with only the fields that the change needs.
+public final class StateChange {
+  private StateChange() {}
+
+  /// Begins the archive.
+  public static ArchiveRecord begin(Uuid id) {
+    return ArchiveRecord.builder().id(id).build();
+  }
+
+  /// Notes the time up to which a stored manifest restores everything.
+  public static ArchiveRecord saved(Uuid id, long savedMs) {
+    return ArchiveRecord.builder().id(id).savedMs(savedMs).build();
+  }
+
+  /// Takes the ticket after those of `state`.
+  public static ArchiveRecord ticket(
+      ArchiveRecord state, long ticket, List<ArchiveRecord.TopicDefault> defaults) {
+    return ArchiveRecord.builder()
+        .id(state.id())
+        .sequence(state.sequence() + 1)
+        .tickets(List.of(ticket))
+        .defaults(defaults)
+        .build();
+  }
+
+  /// Leaves the archive at `url` to another history, and continues in a new one. The objects so far
+  /// are borrowed from then on.
+  public static ArchiveRecord branch(Uuid left, String url, Uuid id) {
+    return ArchiveRecord.builder()
+        .id(id)
+        .sources(List.of(ArchiveRecord.Source.builder().id(left).url(url).isOrigin(true).build()))
+        .build();
+  }
+
+  /// Returns the state after a change; empty if another change has come first.
+  static Optional<ArchiveRecord> apply(Archive archive, ArchiveRecord change) {
+    ArchiveRecord state = archive.state();
+    if (!change.sources().isEmpty()) {
+      return Optional.of(state)
+          .filter(_ -> change.sources().getFirst().id().equals(state.id()))
+          .map(_ -> branched(state, change));
+    } else if (archive.hasBegun() && !state.id().equals(change.id())) {
+      return Optional.empty();
+    } else if (change.tickets().isEmpty()) {
+      return Optional.of(state.toBuilder().id(change.id()).savedMs(change.savedMs()).build());
+    } else if (change.sequence() != state.sequence() + 1) {
+      return Optional.empty();
+    }
+    List<Long> tickets = new ArrayList<>(state.tickets());
+    tickets.add(change.tickets().getFirst());
+    return Optional.of(
+        state.toBuilder()
+            .sequence(change.sequence())
+            .tickets(
+                List.copyOf(
+                    tickets.subList(Math.max(0, tickets.size() - Archive.TICKETS), tickets.size())))
+            .defaults(change.defaults())
+            .build());
+  }
+
+  private static ArchiveRecord branched(ArchiveRecord state, ArchiveRecord change) {
+    List<ArchiveRecord.Source> sources = new ArrayList<>(state.sources());
+    sources.add(change.sources().getFirst());
+    return state.toBuilder()
+        .id(change.id())
+        .sources(sources)
+        .savedMs(-1)
+        .sequence(0)
+        .tickets(List.of())
+        .build();
+  }
+}

@@ -1,0 +1,38 @@
+package io.millrace.storage.log;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// What other copies of a partition ask of the compaction of its log. A copy that has a value, and
+/// misses its tombstone, keeps the value for good.
+public final class CompactionHolds {
+  /// The offset of a hold that holds nothing.
+  public static final long NONE = Long.MAX_VALUE;
+
+  private final Map<String, Hold> holds = new ConcurrentSkipListMap<>();
+
+  /// Asked by the task that compacts. Must not block.
+  @FunctionalInterface
+  public interface Hold {
+    /// The offset from which tombstones and transaction markers stay, however old they are.
+    long tombstonesFrom();
+
+    /// The offset from which records do not replace earlier ones yet.
+    default long recordsFrom() {
+      return NONE;
+    }
+  }
+
+  /// Adds a hold, or replaces the one with that name.
+  public void put(String name, Hold hold) {
+    holds.put(name, hold);
+  }
+
+  public long tombstonesFrom() {
+    return holds.values().stream().mapToLong(Hold::tombstonesFrom).min().orElse(NONE);
+  }
+
+  public long recordsFrom() {
+    return holds.values().stream().mapToLong(Hold::recordsFrom).min().orElse(NONE);
+  }
+}
