@@ -17,12 +17,14 @@ final class LossTable {
       List.of("partition", "node", "missing offsets", "damaged file");
 
   private final List<List<String>> rows = new ArrayList<>();
+  private final List<String> journals = new ArrayList<>();
   private final List<Integer> unknown = new ArrayList<>();
   private int partitions;
 
   /// Adds the response of a broker.
   void add(int node, DescribeLogDirsResponse response) {
     for (DescribeLogDirsResponse.DescribeLogDirsResult directory : response.results()) {
+      journals.addAll(journals(node, OwnField.LOSSES.textIn(directory.unknownTaggedFields())));
       for (DescribeLogDirsResponse.DescribeLogDirsTopic topic : directory.topics()) {
         topic
             .partitions()
@@ -34,6 +36,11 @@ final class LossTable {
                         OwnField.LOSSES.textIn(partition.unknownTaggedFields())));
       }
     }
+  }
+
+  /// The damaged journals of a directory. Its field has no offsets in the first line.
+  private static List<String> journals(int node, String losses) {
+    return losses.lines().skip(1).map(file -> "  node %d: %s".formatted(node, file)).toList();
   }
 
   /// Notes a broker that does not answer.
@@ -66,6 +73,10 @@ final class LossTable {
       if (partitions > MAX_NAMED) {
         out.printf("and %d more%n", partitions - MAX_NAMED);
       }
+    }
+    if (!journals.isEmpty()) {
+      out.printf("%ndamaged journal files: %d%n", journals.size());
+      journals.forEach(out::println);
     }
     for (int node : unknown) {
       out.printf("%nnode %d does not say whether it has damaged data%n", node);

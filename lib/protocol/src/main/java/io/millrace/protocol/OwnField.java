@@ -20,7 +20,7 @@ public enum OwnField {
 
   /// A string in the description of a partition's log: the data that the log has lost. The first
   /// line lists the missing offsets, as in `7, 12-15`. Each further line is the path of a damaged
-  /// file that was kept.
+  /// file that was kept. In the description of a log directory it lists damaged journal files.
   LOSSES(10_003),
   /// Bytes in a broker's registration and heartbeat, and in the resulting metadata records: the
   /// stamp and the impairment of each log directory.

@@ -10,6 +10,10 @@ import io.millrace.replication.HostedPartition;
 import io.millrace.simulator.DiskFaults.Operation;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.recovery.RecoveryCase;
+import io.millrace.storage.repair.LossReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -53,6 +57,17 @@ class DamagedReplicaTest {
   void writeSome() {
     cluster.start(LIMIT);
     simulation.run(client, "create topics", () -> admin.create(List.of(NAME.topic()), 1));
+    AtomicBoolean isOver = produce();
+    simulation.runFor(Duration.ofSeconds(5));
+    isOver.set(true);
+    // So that the checkpoints cover all records.
+    simulation.runFor(Duration.ofSeconds(10));
+    end = hosted(leader()).highWatermark();
+    assertThat(end).isGreaterThan(20);
+  }
+
+  /// Produces until the result is set.
+  private AtomicBoolean produce() {
     AtomicBoolean isOver = new AtomicBoolean();
     client
         .tasks()
@@ -62,12 +77,7 @@ class DamagedReplicaTest {
                 new ProductProducer(
                         new ProductClients(cluster.addresses()).connect(client), client, history)
                     .run(isOver::get));
-    simulation.runFor(Duration.ofSeconds(5));
-    isOver.set(true);
-    // So that the checkpoints cover all records.
-    simulation.runFor(Duration.ofSeconds(10));
-    end = hosted(leader()).highWatermark();
-    assertThat(end).isGreaterThan(20);
+    return isOver;
   }
 
   @AfterEach
@@ -123,6 +133,43 @@ class DamagedReplicaTest {
     cluster.nodes().forEach(Node::crash);
     damaged.host().restart();
     simulation.run(damaged.host(), "damage", () -> damage(damaged.host().disk(), damage));
+    startWithOneOtherFirst(damaged);
+    assertAllHaveEverything();
+  }
+
+  /// The same when the last records are only in the leader's journal, and most of it is zeroed.
+  @Test
+  void oneWhoseJournalIsDamagedDoesNotLeadBeforeItHasTheRecords() throws IOException {
+    AtomicBoolean isOver = produce();
+    Node damaged = leader();
+    simulation.runUntil(() -> hosted(damaged).highWatermark() > end + 30, LIMIT);
+    isOver.set(true);
+    end = hosted(damaged).highWatermark();
+    client.kill();
+    cluster.nodes().forEach(Node::kill);
+    damaged.host().restart();
+    simulation.run(damaged.host(), "damage", () -> zeroJournal(damaged.host().disk()));
+    startWithOneOtherFirst(damaged);
+    assertAllHaveEverything();
+    assertThat(hosted(damaged).log().damage().cases()).anyMatch(RecoveryCase::isDamage);
+    for (int id : partition().replicas()) {
+      PartitionLog log = hosted(cluster.node(id)).log();
+      simulation.run(
+          cluster.node(id).host(),
+          "look",
+          () ->
+              assertThat(LossReport.of(log).map(LossReport::missing).orElse(List.of())).isEmpty());
+      assertThat(log.logEndOffset()).as("no offset is skipped").isLessThan(end + 1_000);
+    }
+  }
+
+  private static void zeroJournal(Disk disk) throws IOException {
+    try (Disk.File file = disk.open(DATA.resolve(Journal.FILE + 0), Disk.OpenMode.EXISTING)) {
+      file.write(ByteBuffer.allocate((int) file.size() - 8_192), 8_192);
+    }
+  }
+
+  private void startWithOneOtherFirst(Node damaged) {
     damaged.start();
     Node other =
         partition().replicas().stream()
@@ -133,7 +180,6 @@ class DamagedReplicaTest {
     other.restart();
     simulation.runFor(Duration.ofSeconds(20));
     cluster.nodes().stream().filter(node -> !node.host().isUp()).forEach(Node::restart);
-    assertAllHaveEverything();
   }
 
   private static void damage(Disk disk, Damage damage) throws IOException {

@@ -111,6 +111,22 @@ final class EarlierVersionTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 11, 19, 30, 100, 700})
+  void aJournalOfFormat2WithAWrongByteOpensWhole(int position) throws Exception {
+    Path data = unpack("format-2", "killed");
+    Path journal = data.resolve("millrace-journal-0");
+    byte[] bytes = Files.readAllBytes(journal);
+    bytes[position] ^= 0x24;
+    Files.write(journal, bytes);
+    try (InProcessBroker broker = start(data, FORMAT_2, "killed", "PLAINTEXT://127.0.0.1:0");
+        BrokerClient client = broker.connect()) {
+      assertHasRecords(client);
+      assertHasJournaledRecords(client);
+      assertThat(data.resolve("millrace-journal-0.quarantined")).hasBinaryContent(bytes);
+    }
+  }
+
   private static InProcessBroker start(
       Path data, Instant then, String name, String listeners, String... more) throws Exception {
     List<String> settings = new ArrayList<>(List.of(more));

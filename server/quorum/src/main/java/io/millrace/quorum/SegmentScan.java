@@ -1,6 +1,6 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.log.TornWrite;
+import io.millrace.protocol.record.TornWrite;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
@@ -112,7 +112,33 @@ record SegmentScan(long entries, int end, Ending ending) {
             && frame.end <= bytes.limit()
             && bytes.get((int) frame.end - 1) != 0
             && !TornWrite.lacksSector(bytes, from, (int) frame.end);
-    return isWhole ? Ending.DAMAGED : Ending.TORN;
+    return isWhole || hasWrongLength(bytes, from) ? Ending.DAMAGED : Ending.TORN;
+  }
+
+  /// Whether the rest of the data is an entry that is intact except for its length.
+  private static boolean hasWrongLength(ByteBuffer bytes, int from) {
+    int dataEnd = bytes.limit();
+    while (bytes.get(dataEnd - 1) == 0) {
+      dataEnd--;
+    }
+    if (TornWrite.lacksSector(bytes, from, dataEnd)) {
+      return false;
+    }
+    // The checksum may end with zeros.
+    for (int end = dataEnd; end <= Math.min(bytes.limit(), dataEnd + CHECKSUM_SIZE); end++) {
+      for (int size = 1; size < MAX_LENGTH_SIZE && from + size + CHECKSUM_SIZE < end; size++) {
+        int length = end - CHECKSUM_SIZE - from - size;
+        CRC32C crc = new CRC32C();
+        for (int i = 0; i < size; i++) {
+          crc.update((length >>> (7 * i) & 0x7f) | (i < size - 1 ? 0x80 : 0));
+        }
+        crc.update(bytes.slice(from + size, length));
+        if (bytes.getInt(end - CHECKSUM_SIZE) == (int) crc.getValue()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// The position of the next intact entry; -1 if there is none.

@@ -118,14 +118,13 @@ final class EngineLogTest {
     }
   }
 
-  /// In the last entry, only the length and a checksum that ends with 0 may look like a torn write.
+  /// In the last entry, only a checksum that ends with 0 may look like a torn write.
   @Test
   void aChangedByteIsDamage() {
     SplittableRandom random = new SplittableRandom(1);
     int lastEntry = ends.get(ends.size() - 2);
     for (int at = 0; at < log.length - 1; at++) {
-      boolean isLength = at >= lastEntry && at < lastEntry + lengthSize(lastEntry);
-      if (isLength || (at > lastEntry && log[log.length - 1] == 0)) {
+      if (at > lastEntry && log[log.length - 1] == 0) {
         continue;
       }
       byte[] left = Arrays.copyOf(log, log.length + ADDED);
@@ -134,14 +133,6 @@ final class EngineLogTest {
           .as("byte %d of %s, seed 1", at, ends)
           .isEqualTo(Ending.DAMAGED);
     }
-  }
-
-  private int lengthSize(int entry) {
-    int size = 1;
-    while (log[entry + size - 1] < 0) {
-      size++;
-    }
-    return size;
   }
 
   /// With the engine itself, at the ends of entries and in the middle of them.

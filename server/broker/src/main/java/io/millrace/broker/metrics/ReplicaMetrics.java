@@ -197,6 +197,9 @@ public final class ReplicaMetrics implements DetailedSource, ImageListener {
     page.sample(
         directories.opened().stream().filter(LogDirectory::isFailed).count()
             + directories.unopened().size());
+    page.counter(
+        "millrace_damage_found_total", "Times that a damaged log or journal was found on a disk.");
+    page.sample(directories.opened().stream().mapToLong(LogDirectory::damageCount).sum());
     writeWork(page);
   }
 

@@ -10,6 +10,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.BatchStatus;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.protocol.record.TornWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// - B: The last log file ends with a partial batch, from an interrupted append that was never
 ///   acknowledged. It is truncated.
 /// - C: The log is damaged: a complete batch is corrupt, an invalid batch is followed by an intact
-///   one or is not in the last file, or offsets are not contiguous. The node does not start.
+///   one or is not in the last file, offsets are not contiguous, or the log ends before its
+///   [EndNote]. The node does not start.
 /// - D: The log begins after the end of the snapshot or, without a snapshot, after offset 0. A file
 ///   is missing. The node does not start.
 /// - E: The snapshot is damaged or has no footer. The node does not start.
@@ -59,6 +61,7 @@ public final class LocalMetadataLog implements MetadataLog {
   private final Path logDirectory;
   private final Path directory;
   private final long bytesBetweenSnapshots;
+  private final EndNote endNote;
 
   private Disk.@Nullable File file;
   private @Nullable Follower follower;
@@ -90,6 +93,7 @@ public final class LocalMetadataLog implements MetadataLog {
     this.logDirectory = logDirectory;
     this.directory = logDirectory.resolve(PARTITION.toString());
     this.bytesBetweenSnapshots = bytesBetweenSnapshots;
+    this.endNote = new EndNote(disk, directory);
   }
 
   /// Whether this log directory holds a single-node metadata log.
@@ -165,6 +169,9 @@ public final class LocalMetadataLog implements MetadataLog {
       boolean isLast = i == baseOffsets.size() - 1;
       next = loadLog(baseOffsets.get(i), isLast, snapshotEnd);
     }
+    if (baseOffsets.isEmpty()) {
+      endNote.check(snapshotEnd); // C
+    }
     if (baseOffsets.isEmpty() || next < snapshotEnd) {
       closeFile();
       openNewFile(snapshotEnd); // A, or the snapshot covers the whole log
@@ -200,11 +207,12 @@ public final class LocalMetadataLog implements MetadataLog {
       if (!isLast || hasBatchAfter(bytes, end, next)) {
         throw damaged(path, end, "an intact batch follows"); // C
       }
-      if (isWhole(bytes, end)) {
+      if (TornWrite.isWholeBatch(bytes, end)) {
         throw damaged(path, end, "the last batch was written whole, and has changed"); // C
       }
     }
     if (isLast) {
+      endNote.check(Math.max(next, snapshotEnd)); // C
       Disk.File opened = disk.open(path, Disk.OpenMode.EXISTING);
       if (end < bytes.limit()) {
         opened.truncate(end); // B
@@ -220,16 +228,6 @@ public final class LocalMetadataLog implements MetadataLog {
     return new MetadataLogException(
         "%s is damaged at byte %d (%s). Restore the file from a copy of the directory"
             .formatted(path, at, how));
-  }
-
-  /// Whether the whole batch at `from` is there, intact or not.
-  private static boolean isWhole(ByteBuffer bytes, int from) {
-    if (bytes.limit() - from < RecordBatches.HEADER_SIZE) {
-      return false;
-    }
-    int length = bytes.getInt(from + RecordBatches.LOG_OVERHEAD - Integer.BYTES);
-    long end = (long) from + RecordBatches.LOG_OVERHEAD + length;
-    return end > from && end <= bytes.limit() && !TornWrite.lacksSector(bytes, from, (int) end);
   }
 
   /// Whether there is an intact batch with a later offset anywhere after `from`.
@@ -272,7 +270,7 @@ public final class LocalMetadataLog implements MetadataLog {
     long baseOffset = nextOffset;
     ByteBuffer batch = MetadataBatches.batch(baseOffset, appendEpoch, clock.wallMs(), records);
     int size = batch.remaining();
-    write(batch);
+    write(batch, baseOffset + records.size());
     position += size;
     bytesSinceSnapshot += size;
     nextOffset = baseOffset + records.size();
@@ -280,7 +278,7 @@ public final class LocalMetadataLog implements MetadataLog {
     return nextOffset - 1;
   }
 
-  private void write(ByteBuffer batch) throws IOException {
+  private void write(ByteBuffer batch, long endOffset) throws IOException {
     if (isFailed) {
       throw new IOException("an earlier write to " + directory + " failed");
     }
@@ -298,6 +296,7 @@ public final class LocalMetadataLog implements MetadataLog {
       throw e;
     }
     current.force();
+    endNote.write(endOffset);
     isFailed = false;
   }
 
@@ -398,6 +397,8 @@ public final class LocalMetadataLog implements MetadataLog {
 
   @Override
   public void close() throws IOException {
-    closeFile();
+    try (endNote) {
+      closeFile();
+    }
   }
 }

@@ -158,6 +158,7 @@ class LocalMetadataLogTest {
     Path file = files(".log").getFirst();
     byte[] whole = Files.readAllBytes(file);
     int lastBatch = lastBatchPosition(whole);
+    Files.delete(logDirectory().resolve("millrace-end")); // it is written after an append
     for (int length = lastBatch; length < whole.length; length++) {
       Files.write(file, Arrays.copyOf(whole, length));
       assertThat(read()).as("%d bytes", length).isEqualTo(before);
@@ -174,6 +175,38 @@ class LocalMetadataLogTest {
     assertThat(sectors).as("sectors of the last batch").isGreaterThan(1);
     Files.write(file, whole);
     assertThat(read()).isEqualTo(images.getLast());
+  }
+
+  /// Case C: the same bytes as after a crash are damage if the append had been completed.
+  @Test
+  void acknowledgedBatchesThatAreCutOffOrZeroedKeepTheNodeFromStarting() throws Exception {
+    write(3, 1 << 20);
+    Path file = files(".log").getFirst();
+    byte[] whole = Files.readAllBytes(file);
+    for (int length = 0; length < whole.length - 1; length += 13) {
+      byte[] cut = Arrays.copyOf(whole, length);
+      for (byte[] left : List.of(cut, Arrays.copyOf(cut, whole.length))) {
+        if (!Arrays.equals(left, whole)) {
+          Files.write(file, left);
+          assertThatThrownBy(this::read).as("%d bytes", length).hasMessageContaining("is damaged");
+          assertThat(file).hasBinaryContent(left);
+        }
+      }
+    }
+    Files.delete(file);
+    assertThatThrownBy(this::read).hasMessageContaining("are missing at its end");
+  }
+
+  /// After a loss of power nothing else may show that the last append was completed.
+  @Test
+  void aWrongLengthOfTheLastBatchIsDamage() throws Exception {
+    write(3, 1 << 20);
+    Files.delete(logDirectory().resolve("millrace-end"));
+    Path file = files(".log").getFirst();
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[lastBatchPosition(bytes) + 9] ^= 1;
+    Files.write(file, bytes);
+    assertThatThrownBy(this::read).hasMessageContaining("written whole");
   }
 
   private static int nextSector(int position) {
@@ -256,6 +289,7 @@ class LocalMetadataLogTest {
     assertThat(read()).isEqualTo(after);
     assertThat(Files.exists(oldLog)).isFalse();
     // The new log was not created yet.
+    Files.delete(logDirectory().resolve("millrace-end"));
     Files.delete(files(".log").getFirst());
     Files.write(oldLog, old);
     assertThat(read()).isEqualTo(before);

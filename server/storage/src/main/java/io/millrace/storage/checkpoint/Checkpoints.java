@@ -66,6 +66,18 @@ public final class Checkpoints {
   /// The directories of logs that have a marker file because there was no space for a checkpoint.
   private final Set<Path> marked = ConcurrentHashMap.newKeySet();
 
+  /// Held while the file is written. May be taken under the lock of a log.
+  private final ReentrantLock file = new ReentrantLock();
+
+  /// Counts the calls of [#noteUntracedDeletions]. Changed under `file`.
+  private final AtomicLong untraced = new AtomicLong();
+
+  @GuardedBy("file")
+  private boolean isMarkedUntraced;
+
+  /// Whether the checkpoint at the start had the mark, which holds for the logs that are not open.
+  private final boolean hadUntracedDeletions;
+
   public Checkpoints(
       Disk disk,
       Path path,
@@ -77,6 +89,7 @@ public final class Checkpoints {
     this.failure = failure;
     this.openLogs = openLogs;
     this.generation = new AtomicLong(last.isPresent() ? last.get().generation() : 0);
+    this.hadUntracedDeletions = last.isPresent() && last.get().hasUntracedDeletions();
     if (last.isPresent()) {
       for (CheckpointedLog state : last.get().logs()) {
         unopened.put(state.partition(), state);
@@ -96,6 +109,28 @@ public final class Checkpoints {
 
   public boolean hasMark(Path log) {
     return marked.contains(log);
+  }
+
+  /// Called before the files of deleted segments are removed although the last checkpoint may still
+  /// contain these segments. Otherwise the next start would take them for lost.
+  public void noteUntracedDeletions() throws IOException {
+    file.lock();
+    try {
+      untraced.incrementAndGet();
+      if (!isMarkedUntraced) {
+        DirectoryCheckpoint.markUntracedDeletions(disk, path);
+        isMarkedUntraced = true;
+      }
+    } catch (DiskFullException e) {
+      // A copy-on-write file system needs space even for that, which only the removal can free.
+    } finally {
+      file.unlock();
+    }
+  }
+
+  /// Whether first segments of the logs that are not open may have been deleted without a trace.
+  public boolean hadUntracedDeletions() {
+    return hadUntracedDeletions;
   }
 
   /// The number of checkpoints written so far.
@@ -263,8 +298,7 @@ public final class Checkpoints {
           write(next);
         } catch (DiskFullException e) {
           // A node must be able to start on a full disk, so that data can be deleted.
-          DirectoryCheckpoint.overwrite(
-              disk, path, generation.incrementAndGet(), next.states().values());
+          DirectoryCheckpoint.overwrite(disk, path, content(next));
         }
       }
     } finally {
@@ -311,7 +345,10 @@ public final class Checkpoints {
   /// log that is opened in between would be missing.
   ///
   /// @param gone logs that this checkpoint no longer contains
-  public record Next(Map<TopicPartition, CheckpointedLog> states, Set<TopicPartition> gone) {
+  /// @param untraced the number of untraced deletions that it reflects; -1 if it has logs from
+  ///   before such deletions
+  public record Next(
+      Map<TopicPartition, CheckpointedLog> states, Set<TopicPartition> gone, long untraced) {
     public void add(CheckpointedLog state) {
       states.put(state.partition(), state);
     }
@@ -328,19 +365,36 @@ public final class Checkpoints {
           states.put(each.getKey(), isLast ? each.getValue() : each.getValue().inexact());
         }
       }
-      return new Next(states, Set.copyOf(gone));
+      return new Next(
+          states,
+          Set.copyOf(gone),
+          hadUntracedDeletions && !states.isEmpty() ? -1 : untraced.get());
     } finally {
       lock.unlock();
     }
   }
 
+  /// Takes the next generation.
+  private DirectoryCheckpoint.Content content(Next next) {
+    return new DirectoryCheckpoint.Content(
+        generation.incrementAndGet(),
+        List.copyOf(next.states().values()),
+        true,
+        next.untraced() != untraced.get());
+  }
+
   @GuardedBy("writing")
   private void write(Next next) throws IOException {
+    file.lock();
     try {
-      DirectoryCheckpoint.write(disk, path, generation.incrementAndGet(), next.states().values());
+      DirectoryCheckpoint.Content content = content(next);
+      DirectoryCheckpoint.write(disk, path, content);
+      isMarkedUntraced = content.hasUntracedDeletions();
     } catch (DiskFullException e) {
       generation.decrementAndGet(); // counts only written checkpoints
       throw e;
+    } finally {
+      file.unlock();
     }
     lock.lock();
     try {

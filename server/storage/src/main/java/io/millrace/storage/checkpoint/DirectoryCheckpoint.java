@@ -26,8 +26,9 @@ import java.util.zip.CRC32C;
 ///
 /// Format: magic "MRCP", version, generation (counts the checkpoints), length of the body, the
 /// body, and the CRC32C of all preceding bytes. The body holds the number of logs, the logs, and a
-/// byte that says that the writer supports the [Journal]. Earlier versions neither write nor read
-/// that byte. If the checksum is wrong, the whole file is ignored and the logs are scanned in full.
+/// byte of flags, which data format 1 lacks: 1 says that the writer supports the [Journal], and 2
+/// that deletions may have left no trace. If the checksum is wrong, the whole file is ignored and
+/// the logs are scanned in full.
 public final class DirectoryCheckpoint {
   public static final String FILE = "millrace-checkpoint";
 
@@ -41,6 +42,8 @@ public final class DirectoryCheckpoint {
 
   private static final short VERSION = 3;
   private static final int HEADER_BYTES = 4 + 2 + 8 + 4;
+  private static final int KNOWS_JOURNAL = 1;
+  private static final int UNTRACED_DELETIONS = 2;
   private static final int FIRST_CAPACITY = 64 << 10;
 
   private DirectoryCheckpoint() {}
@@ -48,7 +51,16 @@ public final class DirectoryCheckpoint {
   /// The content of the file. The next checkpoint has to exceed its generation.
   ///
   /// @param knowsJournal whether the version that wrote it replays the [Journal]
-  public record Content(long generation, List<CheckpointedLog> logs, boolean knowsJournal) {
+  /// @param hasUntracedDeletions whether first segments of its logs may have been deleted without
+  ///   leaving `.deleted` files
+  public record Content(
+      long generation,
+      List<CheckpointedLog> logs,
+      boolean knowsJournal,
+      boolean hasUntracedDeletions) {
+    /// Stands for a missing checkpoint.
+    public static final Content NONE = new Content(0, List.of(), true, false);
+
     /// Returns the generation if the writer does not replay the journal, otherwise 0.
     public long generationWithoutJournal() {
       return knowsJournal ? 0 : generation;
@@ -58,23 +70,41 @@ public final class DirectoryCheckpoint {
   public static void write(
       Disk disk, Path directory, long generation, Collection<CheckpointedLog> logs)
       throws IOException {
-    SmallFile.replace(disk, directory.resolve(FILE), encode(generation, logs));
+    write(disk, directory, new Content(generation, List.copyOf(logs), true, false));
+  }
+
+  static void write(Disk disk, Path directory, Content content) throws IOException {
+    SmallFile.replace(disk, directory.resolve(FILE), encode(content));
+  }
+
+  /// Sets [Content#hasUntracedDeletions] in the existing file, durably. That needs no space.
+  static void markUntracedDeletions(Disk disk, Path directory) throws IOException {
+    ByteBuffer bytes = SmallFile.read(disk, directory.resolve(FILE)).orElse(null);
+    if (bytes == null || decode(bytes).filter(Content::knowsJournal).isEmpty()) {
+      return;
+    }
+    int flags = bytes.limit() - Integer.BYTES - 1;
+    bytes.put(flags, (byte) (bytes.get(flags) | UNTRACED_DELETIONS));
+    bytes.putInt(flags + 1, checksum(bytes, flags + 1));
+    try (Disk.File file = disk.open(directory.resolve(FILE), Disk.OpenMode.EXISTING)) {
+      file.write(bytes.position(flags), flags);
+      file.force();
+    }
   }
 
   /// Writes the checkpoint of a single log, without an fsync.
   public static void writeLazily(Disk disk, Path directory, CheckpointedLog log)
       throws IOException {
-    SmallFile.replaceLazily(disk, directory.resolve(FILE), encode(0, List.of(log)));
+    SmallFile.replaceLazily(
+        disk, directory.resolve(FILE), encode(new Content(0, List.of(log), true, false)));
   }
 
   /// Overwrites the previous checkpoint, which has the same size, in place because there is no
   /// space for a second file. An interruption leaves the file damaged, and then all logs are
   /// scanned.
-  static void overwrite(
-      Disk disk, Path directory, long generation, Collection<CheckpointedLog> logs)
-      throws IOException {
+  static void overwrite(Disk disk, Path directory, Content next) throws IOException {
     try (Disk.File file = disk.open(directory.resolve(FILE), Disk.OpenMode.EXISTING)) {
-      ByteBuffer content = encode(generation, logs);
+      ByteBuffer content = encode(next);
       int size = content.remaining();
       file.write(content, 0);
       file.truncate(size);
@@ -96,25 +126,24 @@ public final class DirectoryCheckpoint {
     return size >= HEADER_BYTES && in.getInt(0) == MAGIC && in.getInt(size) == checksum(in, size);
   }
 
-  static ByteBuffer encode(long generation, Collection<CheckpointedLog> logs) {
+  private static ByteBuffer encode(Content content) {
     int capacity = FIRST_CAPACITY;
     while (true) {
       try {
-        return encode(generation, logs, ByteBuffer.allocate(capacity));
+        return encode(content, ByteBuffer.allocate(capacity));
       } catch (BufferOverflowException tooSmall) {
         capacity = Math.multiplyExact(capacity, 4);
       }
     }
   }
 
-  private static ByteBuffer encode(
-      long generation, Collection<CheckpointedLog> logs, ByteBuffer out) {
-    out.putInt(MAGIC).putShort(VERSION).putLong(generation).putInt(0);
-    out.putInt(logs.size());
-    for (CheckpointedLog log : logs) {
+  private static ByteBuffer encode(Content content, ByteBuffer out) {
+    out.putInt(MAGIC).putShort(VERSION).putLong(content.generation()).putInt(0);
+    out.putInt(content.logs().size());
+    for (CheckpointedLog log : content.logs()) {
       encode(log, out);
     }
-    out.put((byte) 1);
+    out.put((byte) (KNOWS_JOURNAL | (content.hasUntracedDeletions() ? UNTRACED_DELETIONS : 0)));
     out.putInt(HEADER_BYTES - 4, out.position() - HEADER_BYTES);
     return out.putInt(checksum(out, out.position())).flip();
   }
@@ -168,7 +197,9 @@ public final class DirectoryCheckpoint {
       for (int i = 0; i < count; i++) {
         logs.add(decodeLog(in, in.getShort(4)));
       }
-      return Optional.of(new Content(generation, logs, in.position() < size));
+      int flags = in.position() < size ? in.get() : 0;
+      return Optional.of(
+          new Content(generation, logs, flags != 0, (flags & UNTRACED_DELETIONS) != 0));
     } catch (BufferUnderflowException writtenWrong) {
       return Optional.empty();
     }

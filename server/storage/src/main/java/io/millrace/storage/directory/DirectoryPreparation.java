@@ -11,7 +11,6 @@ import io.millrace.storage.recovery.SegmentTails;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,6 @@ final class DirectoryPreparation {
   private final Host host;
   private final Path directory;
   private final MetaProperties meta;
-  private final long generationWithoutJournal;
   private final SegmentTails tails;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -37,9 +35,13 @@ final class DirectoryPreparation {
   @GuardedBy("lock")
   private Deadline nextAttempt;
 
-  private volatile boolean isDone;
+  /// Dropped after the replay, since it would hold much memory for the life of the process.
+  @GuardedBy("lock")
+  private DirectoryCheckpoint.Content checkpoint;
 
-  /// @param checkpoint not retained, since it would hold much memory for the life of the process
+  private volatile boolean isDone;
+  private volatile boolean wasJournalDamaged;
+
   DirectoryPreparation(
       Host host,
       Path directory,
@@ -48,16 +50,17 @@ final class DirectoryPreparation {
     this.host = host;
     this.directory = directory;
     this.meta = meta;
-    this.generationWithoutJournal =
-        checkpoint.isPresent() ? checkpoint.get().generationWithoutJournal() : 0;
-    this.tails =
-        new SegmentTails(
-            host, directory, checkpoint.isPresent() ? checkpoint.get().logs() : List.of());
+    this.checkpoint = checkpoint.orElse(DirectoryCheckpoint.Content.NONE);
+    this.tails = new SegmentTails(host, directory, this.checkpoint.logs());
     this.nextAttempt = host.clock().deadlineIn(Duration.ZERO);
   }
 
   SegmentTails tails() {
     return tails;
+  }
+
+  boolean wasJournalDamaged() {
+    return wasJournalDamaged;
   }
 
   MetaProperties meta() {
@@ -87,7 +90,10 @@ final class DirectoryPreparation {
   private void attempt() throws IOException {
     try {
       meta.writeIfMissing(host.disk(), directory);
-      tails.force(JournalReplay.run(host, directory, generationWithoutJournal));
+      JournalReplay.Result replayed = JournalReplay.run(host, directory, checkpoint);
+      wasJournalDamaged |= replayed.wasDamaged();
+      tails.force(replayed.written());
+      checkpoint = DirectoryCheckpoint.Content.NONE;
       refusal = null;
       isDone = true;
     } catch (DiskFullException e) {

@@ -193,13 +193,14 @@ final class Housekeeping {
     }
   }
 
-  /// Writes a checkpoint that reflects the deleted segments, if there is space. A start that finds
-  /// neither their files nor such a checkpoint treats them as lost.
+  /// Writes a checkpoint that reflects the deleted segments, or marks the last one if there is no
+  /// space. A start that finds neither their files nor such a checkpoint treats them as lost.
   private void noteDeletions() throws IOException {
     try {
       home.checkpoints().writeIfChanged();
     } catch (DiskFullException e) {
       LOG.debug("no space for the checkpoint before files are removed", e);
+      home.checkpoints().noteUntracedDeletions();
     }
   }
 

@@ -31,6 +31,7 @@ import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.TruncatedRecords;
+import io.millrace.storage.recovery.JournalReplay;
 import io.millrace.storage.repair.LogRepairs;
 import io.millrace.storage.repair.OtherReplicas;
 import io.millrace.storage.repair.ScrubOptions;
@@ -125,8 +126,9 @@ public final class LogDirectory implements Closeable {
             host,
             health,
             names,
-            new Deletions(host),
-            new Flusher(host, names, health, journal(options), options.budgets().writeBuffers()),
+            new Deletions(host, checkpoints::noteUntracedDeletions),
+            new Flusher(
+                host, names, health, journal(host, options), options.budgets().writeBuffers()),
             checkpoints,
             options.budgets(),
             new TruncatedRecords(host, path));
@@ -196,11 +198,11 @@ public final class LogDirectory implements Closeable {
     }
   }
 
-  private Optional<Journal> journal(LogDirectoryOptions options) {
+  private Optional<Journal> journal(Host host, LogDirectoryOptions options) {
     int fileBytes = options.space().journalBytesOn(disk, path) / Journal.FILES;
     return fileBytes == 0
         ? Optional.empty()
-        : Optional.of(new Journal(disk, path, fileBytes, checkpoints::generation));
+        : Optional.of(new Journal(disk, host.entropy(), path, fileBytes, checkpoints::generation));
   }
 
   private static Optional<DirectoryCheckpoint.Content> readCheckpoint(Disk disk, Path path)
@@ -311,6 +313,17 @@ public final class LogDirectory implements Closeable {
   /// The directories with records that followers have truncated ([TruncatedRecords]).
   public List<Path> truncatedRecords() {
     return home.truncated().paths();
+  }
+
+  /// The files of damaged journals, which stay until an operator removes them.
+  public List<Path> quarantinedJournals() throws IOException {
+    return JournalReplay.quarantined(disk, path);
+  }
+
+  /// How often damage was found since the directory was opened: in its journal, in a log that was
+  /// being opened, or in a segment that was in use.
+  public long damageCount() {
+    return home.damages().foundCount() + (loader.wasJournalDamaged() ? 1 : 0);
   }
 
   /// Adds the ids of topics that have a log here, until there are `limit` ids.
@@ -586,6 +599,7 @@ public final class LogDirectory implements Closeable {
   }
 
   private void closeLogs() throws IOException {
+    noteUntracedDeletions();
     Checkpoints.Next last = checkpoints.beginLast();
     home.deletions().runAll(); // frees space
     boolean isComplete = true;
@@ -605,6 +619,17 @@ public final class LogDirectory implements Closeable {
       } catch (DiskFullException e) {
         LOG.warn("{}; the next start may take longer", e.getMessage());
       }
+    }
+  }
+
+  /// The files of deleted segments are removed before the final checkpoint, which may never come.
+  private void noteUntracedDeletions() {
+    try {
+      if (!isFailed() && home.deletions().arePending()) {
+        checkpoints.noteUntracedDeletions();
+      }
+    } catch (IOException e) {
+      home.failure().happen(e);
     }
   }
 

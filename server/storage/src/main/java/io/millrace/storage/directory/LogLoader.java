@@ -87,6 +87,10 @@ final class LogLoader {
     return strays;
   }
 
+  boolean wasJournalDamaged() {
+    return preparation.wasJournalDamaged();
+  }
+
   void prepare() throws IOException {
     try {
       preparation.finish();
@@ -239,7 +243,8 @@ final class LogLoader {
                     knownOffsets.reached().getOrDefault(partition, 0L),
                     trusted == null
                         ? SegmentTails.State.UNFORCED
-                        : preparation.tails().take(trusted)),
+                        : preparation.tails().take(trusted),
+                    home.checkpoints().hadUntracedDeletions()),
                 maxProducers,
                 nowMs)
             .open();
@@ -248,6 +253,9 @@ final class LogLoader {
     }
     if (opened.findings().cases().contains(RecoveryCase.LEFTOVERS_REMOVED)) {
       removeDeleted(path, config);
+    }
+    if (opened.findings().cases().stream().anyMatch(RecoveryCase::isDamage)) {
+      home.damages().noteFound();
     }
     report(partition, opened);
     return opened;

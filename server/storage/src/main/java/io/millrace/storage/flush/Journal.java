@@ -3,6 +3,7 @@ package io.millrace.storage.flush;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
+import io.millrace.host.Entropy;
 import io.millrace.storage.recovery.JournalReplay;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Two files are written in turn, each from its beginning, with direct IO where the file system has
 /// it. They grow with the load and are then overwritten in place, so a force has no file system
-/// metadata to write. [JournalRecycling] decides when a file may be reused.
+/// metadata to write. [JournalRecycling] decides when a file may be reused. The [JournalHead] says
+/// which frames the files must have, so that damage is not mistaken for their end.
 public final class Journal {
   public static final String FILE = "millrace-journal-";
   public static final int FILES = 2;
@@ -46,6 +49,7 @@ public final class Journal {
   private static final int MAX_FRAME_BYTES = 2 << 20;
 
   private final Disk disk;
+  private final Entropy entropy;
   private final Path directory;
   private final int blockBytes;
   private final int fileBytes;
@@ -67,6 +71,20 @@ public final class Journal {
 
   @GuardedBy("lock")
   private long sequence;
+
+  /// The sequence number of the last frame with an invalidation.
+  @GuardedBy("lock")
+  private long lastInvalidation;
+
+  /// The sequence number of the first frame in the current file.
+  @GuardedBy("lock")
+  private long firstInCurrent = 1;
+
+  @GuardedBy("lock")
+  private final FrameSummary.History history = new FrameSummary.History();
+
+  @GuardedBy("lock")
+  private @Nullable JournalHead head;
 
   /// One of the two files. The current one is used under the lock, the other by [JournalRecycling].
   private static final class Half {
@@ -124,8 +142,14 @@ public final class Journal {
 
   /// Creates a journal whose files have at most `fileBytes` each. They are created by the first
   /// write.
-  public Journal(Disk disk, Path directory, int fileBytes, LongSupplier checkpointGeneration) {
+  public Journal(
+      Disk disk,
+      Entropy entropy,
+      Path directory,
+      int fileBytes,
+      LongSupplier checkpointGeneration) {
     this.disk = disk;
+    this.entropy = entropy;
     this.directory = directory;
     this.blockBytes = fileBytes < MIN_ALIGNED_FILE_BYTES ? 1 : Disk.DIRECT_BLOCK_BYTES;
     this.fileBytes = wholeBlocks(fileBytes);
@@ -154,7 +178,7 @@ public final class Journal {
       }
       Half half = halves.get(current);
       long limit = mayGrow ? fileBytes : Math.min(fileBytes, Math.max(half.size, MIN_FILE_BYTES));
-      return half.position + frameBytes <= limit;
+      return half.position + frameBytes + history.newestBytes() <= limit;
     } finally {
       lock.unlock();
     }
@@ -178,6 +202,7 @@ public final class Journal {
       full.logs.clear();
       current = (current + 1) % FILES;
       halves.get(current).position = 0;
+      firstInCurrent = sequence + 1;
       return logs;
     } finally {
       lock.unlock();
@@ -193,10 +218,21 @@ public final class Journal {
     }
   }
 
-  /// Invalidates the other file, durably, by erasing its first frame. All its records must have
-  /// been forced in their segments. A replay then skips it.
+  /// Invalidates the other file, durably: in the head, and for a replay without one by erasing its
+  /// first frame. All its records must have been forced in their segments.
   public void releaseOther() throws IOException {
-    Half half = other();
+    Half half;
+    JournalHead known;
+    long firstLive;
+    lock.lock();
+    try {
+      half = other();
+      known = Objects.requireNonNull(head);
+      firstLive = firstInCurrent;
+    } finally {
+      lock.unlock();
+    }
+    known.releaseBefore(firstLive);
     half.zero(0, Math.min(half.used, Disk.DIRECT_BLOCK_BYTES));
     half.file.force();
     lock.lock();
@@ -256,9 +292,11 @@ public final class Journal {
         }
       }
       if (!written.isEmpty()) {
-        ByteBuffer bytes = finish(next);
-        halves.get(current).makeRoom(bytes.remaining() + spareBytes, fileBytes);
-        Half half = append(bytes);
+        Half half =
+            append(
+                next,
+                history.newestBytes(),
+                spareBytes + wholeBlocks(history.pendingBytes() + blockBytes - 1));
         for (Flush flush : written) {
           half.logs.add(flush.log());
           half.directories.add(flush.unflushed().directory());
@@ -301,9 +339,11 @@ public final class Journal {
     }
     JournalFrame next = open();
     next.putForgotten(log, end);
-    ByteBuffer bytes = finish(next);
-    halves.get(current).makeRoom(bytes.remaining(), fileBytes);
-    append(bytes);
+    // The disk may be full, so a large summary must not make the file grow.
+    Half half = halves.get(current);
+    long unused = half.size - half.position - spareBytes;
+    append(next, Math.clamp(unused, 0, history.newestBytes()), 0);
+    lastInvalidation = sequence;
     return true;
   }
 
@@ -311,6 +351,7 @@ public final class Journal {
   private JournalFrame open() throws IOException {
     JournalFrame known = frame;
     if (known == null) {
+      long id = entropy.nextLong() | 1; // never NO_ID
       try {
         for (int i = 0; i < FILES; i++) {
           halves.add(
@@ -320,34 +361,36 @@ public final class Journal {
                       blockBytes == 1 ? Disk.OpenMode.CREATE_NEW : Disk.OpenMode.CREATE_DIRECT)));
           halves.get(i).grow(spareBytes);
         }
+        head = JournalHead.open(disk, directory, id);
+        head.releaseBefore(firstInCurrent);
       } catch (DiskFullException e) {
         delete();
         throw e;
       }
       disk.forceDirectory(directory);
-      known = new JournalFrame(frameBytes, blockBytes);
+      known = new JournalFrame(frameBytes, blockBytes, id, history);
       frame = known;
     }
     known.clear();
     return known;
   }
 
+  /// Writes a frame. The sequence number advances only after a successful write, because a gap is
+  /// damage.
+  ///
+  /// @param summaryBytes see [JournalFrame#finish]
+  /// @param roomBytes the space that must be left in the file after the frame
   @GuardedBy("lock")
-  private ByteBuffer finish(JournalFrame next) {
-    return next.finish(sequence + 1, checkpointGeneration.getAsLong());
-  }
-
-  /// The sequence number advances only after a successful write, because replay stops at a gap.
-  @GuardedBy("lock")
-  private Half append(ByteBuffer bytes) throws IOException {
+  private Half append(JournalFrame next, int summaryBytes, int roomBytes) throws IOException {
+    long generation = checkpointGeneration.getAsLong();
+    ByteBuffer bytes = next.finish(sequence + 1, generation, summaryBytes);
     Half half = halves.get(current);
-    if (half.position + bytes.remaining() > half.size) {
-      throw broken(
-          "a frame ends at %d in a file of %d bytes"
-              .formatted(half.position + bytes.remaining(), half.size));
-    }
+    half.makeRoom(bytes.remaining() + roomBytes, fileBytes);
+    int position = Math.toIntExact(half.position);
     half.append(bytes);
     sequence++;
+    history.commit(sequence, generation, current, position, lastInvalidation);
+    Objects.requireNonNull(head).note(history.bytes());
     return half;
   }
 
@@ -362,6 +405,10 @@ public final class Journal {
       for (Half half : halves) {
         half.file.close();
       }
+      if (head != null) {
+        head.close();
+        head = null;
+      }
       if (!halves.isEmpty()) {
         // After a turn, the current file is the older one until its first frame is written.
         int older = halves.get(current).position == 0 ? current : (current + 1) % FILES;
@@ -373,9 +420,12 @@ public final class Journal {
     }
   }
 
-  /// Removes the older file first. If a crash left only that one, entries that the newer one
-  /// invalidates would be replayed over later records.
+  /// Removes the head first, which would miss the other files, and then the older file. If a crash
+  /// left only that one, entries that the newer one invalidates would be replayed over later
+  /// records.
   public static void delete(Disk disk, Path directory, int older) throws IOException {
+    disk.delete(directory.resolve(JournalHead.FILE));
+    disk.forceDirectory(directory);
     for (int i = 0; i < FILES; i++) {
       disk.delete(directory.resolve(FILE + (older + i) % FILES));
       disk.forceDirectory(directory);

@@ -4,9 +4,12 @@ import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -19,26 +22,42 @@ import org.jspecify.annotations.Nullable;
 /// there are no bytes, and the entry invalidates all earlier entries for the log's segments below
 /// the base offset.
 ///
-/// A frame is padded to whole blocks by an entry with an empty name, which belongs to no log.
+/// Entries with an empty name belong to no log, and versions that do not know their content skip
+/// them. The first entry is one: its base offset is the journal's id. So is the last, which pads
+/// the frame to whole blocks. It holds the [FrameSummary] of the frame before, and older ones as
+/// far as they fit. Data format 2 has neither entry, and format 3 pads with zeros.
 public final class JournalFrame {
+  /// The id of a journal of data format 2 or 3.
+  public static final long NO_ID = 0;
+
   static final int HEADER_BYTES = 4 + 4 + 4 + 8 + 8;
-  private static final int MAGIC = 0x4d524a4c;
+  static final int MAGIC = 0x4d524a4c;
   private static final int CHECKED_FROM = 8;
   private static final int FORGOTTEN = -1;
-
   private static final int ENTRY_BYTES = 2 + 8 + 4 + 4;
+
+  /// The size of the header and the entry with the journal's id.
+  public static final int PREFIX_BYTES = HEADER_BYTES + ENTRY_BYTES;
+
+  /// Above the size of any frame. It keeps a damaged size from filling the heap.
+  private static final int MAX_READ_BYTES = 16 << 20;
+
   private static final int INITIAL_BYTES = 64 << 10;
   private static final byte[] PADDING = new byte[Disk.DIRECT_BLOCK_BYTES];
   private static final ByteBuffer NO_NAME = ByteBuffer.allocate(0);
 
   private final int capacity;
   private final int blockBytes;
+  private final long journalId;
+  private final FrameSummary.History history;
   private ByteBuffer buffer;
 
-  /// A frame of at most `capacity` bytes, which is a multiple of `blockBytes`.
-  JournalFrame(int capacity, int blockBytes) {
+  /// A frame of at most `capacity` bytes, which is a multiple of `blockBytes`, and summaries.
+  JournalFrame(int capacity, int blockBytes, long journalId, FrameSummary.History history) {
     this.capacity = capacity;
     this.blockBytes = blockBytes;
+    this.journalId = journalId;
+    this.history = history;
     this.buffer = aligned(Math.min(capacity, INITIAL_BYTES), blockBytes);
   }
 
@@ -54,6 +73,8 @@ public final class JournalFrame {
 
   void clear() {
     buffer.clear().position(HEADER_BYTES);
+    putEntry(NO_NAME, journalId, 0, 0);
+    history.begin();
   }
 
   /// Adds the unflushed data of a log. Returns false if it does not fit, or if the log was
@@ -67,7 +88,9 @@ public final class JournalFrame {
     }
     int position = end.begin().position();
     putEntry(end.name(), segment.baseOffset(), position, size);
+    int data = buffer.position();
     if (read(segment, position, size)) {
+      history.add(buffer.slice(start, data - start), end.end().offset(), buffer.slice(data, size));
       return true;
     }
     buffer.position(start);
@@ -80,11 +103,15 @@ public final class JournalFrame {
     if (needed > capacity) {
       return false;
     }
-    if (needed > buffer.capacity()) {
-      int size = Math.min(capacity, 2 * Integer.highestOneBit(needed));
-      buffer = aligned(size, blockBytes).put(buffer.flip());
-    }
+    grow(needed);
     return true;
+  }
+
+  private void grow(int needed) {
+    if (needed > buffer.capacity()) {
+      int step = Math.min(Integer.highestOneBit(needed), capacity / 4);
+      buffer = aligned(needed + step, blockBytes).put(buffer.flip());
+    }
   }
 
   private boolean read(Segment segment, int position, int size) {
@@ -100,7 +127,9 @@ public final class JournalFrame {
 
   /// Adds an entry that invalidates earlier entries for the log's segments below `end`.
   void putForgotten(Path directory, long end) {
+    int start = buffer.position();
     putEntry(nameOf(directory), end, 0, FORGOTTEN);
+    history.add(buffer.slice(start, buffer.position() - start), 0, NO_NAME);
   }
 
   private void putEntry(ByteBuffer name, long baseOffset, int position, int size) {
@@ -111,12 +140,16 @@ public final class JournalFrame {
   }
 
   /// The whole frame, to be written.
-  ByteBuffer finish(long sequence, long checkpointGeneration) {
-    if (buffer.position() % blockBytes != 0) {
-      int padding = Math.floorMod(-(buffer.position() + ENTRY_BYTES), blockBytes);
-      putEntry(NO_NAME, 0, 0, padding);
-      buffer.put(PADDING, 0, padding);
-    }
+  ///
+  /// @param summaryBytes the least number of bytes of the earlier frames' summaries to include
+  ByteBuffer finish(long sequence, long checkpointGeneration, int summaryBytes) {
+    int unpadded = buffer.position() + ENTRY_BYTES + summaryBytes;
+    int size = summaryBytes + Math.floorMod(-unpadded, blockBytes);
+    grow(buffer.position() + ENTRY_BYTES + size);
+    putEntry(NO_NAME, 0, 0, size);
+    ByteBuffer summaries = history.bytes();
+    int taken = Math.min(size, summaries.limit());
+    buffer.put(summaries.limit(taken)).put(PADDING, 0, size - taken);
     int end = buffer.position();
     buffer
         .putInt(0, MAGIC)
@@ -127,59 +160,101 @@ public final class JournalFrame {
     return buffer.flip();
   }
 
-  private static int checksum(ByteBuffer frame, int end) {
+  static int checksum(ByteBuffer frame, int end) {
     CRC32C crc = new CRC32C();
     crc.update(frame.slice(CHECKED_FROM, end - CHECKED_FROM));
     return (int) crc.getValue();
   }
 
-  /// A frame that was read, between position and limit of `entries`.
-  public record Stored(long sequence, long checkpointGeneration, ByteBuffer entries) {
-    public int sizeInBytes() {
-      return HEADER_BYTES + entries.limit() - entries.position();
-    }
-
-    /// The next entry; null after the last.
-    public @Nullable Entry next() {
-      if (!entries.hasRemaining()) {
+  /// The beginning of a frame.
+  ///
+  /// @param sizeInBytes the size of the whole frame
+  public record Header(long sizeInBytes, long sequence, long checkpointGeneration, long journalId) {
+    /// Reads the header at an index, without verifying it; null if no frame begins there.
+    public static @Nullable Header at(ByteBuffer bytes, int at) {
+      if (bytes.limit() - at < PREFIX_BYTES || bytes.getInt(at) != MAGIC) {
         return null;
       }
-      byte[] name = new byte[entries.getShort()];
-      entries.get(name);
-      long baseOffset = entries.getLong();
-      int position = entries.getInt();
-      int size = entries.getInt();
-      ByteBuffer bytes = entries.slice(entries.position(), Math.max(0, size));
-      entries.position(entries.position() + bytes.limit());
-      return new Entry(
-          new String(name, StandardCharsets.UTF_8), baseOffset, position, bytes, size == FORGOTTEN);
+      boolean hasId = bytes.getShort(at + HEADER_BYTES) == 0;
+      return new Header(
+          HEADER_BYTES + Integer.toUnsignedLong(bytes.getInt(at + 8)),
+          bytes.getLong(at + 12),
+          bytes.getLong(at + 20),
+          hasId ? bytes.getLong(at + HEADER_BYTES + 2) : NO_ID);
+    }
+  }
+
+  /// The header of an entry: a range of a segment's file, or an invalidation.
+  ///
+  /// @param log the name of the log's directory
+  public record Place(String log, long baseOffset, int position, int size) {
+    static Place read(ByteBuffer in) {
+      byte[] name = new byte[Short.toUnsignedInt(in.getShort())];
+      in.get(name);
+      return new Place(
+          new String(name, StandardCharsets.UTF_8), in.getLong(), in.getInt(), in.getInt());
+    }
+
+    /// Whether the entry only invalidates earlier entries for segments below `baseOffset`.
+    public boolean isInvalidation() {
+      return size == FORGOTTEN;
     }
   }
 
   /// The bytes of one segment in a frame.
+  public record Entry(Place place, ByteBuffer bytes) {}
+
+  /// A frame that was read.
   ///
-  /// @param log the name of the log's directory
-  /// @param isVoid whether the entry only invalidates earlier entries for segments below
-  ///   `baseOffset`
-  public record Entry(
-      String log, long baseOffset, int position, ByteBuffer bytes, boolean isVoid) {}
+  /// @param entries the entries that belong to logs
+  /// @param padding the bytes of the last entry that belongs to no log
+  public record Stored(Header header, List<Entry> entries, ByteBuffer padding) {
+    /// The summaries of the frames before this one, the newest first.
+    public List<FrameSummary> summaries() {
+      return FrameSummary.readAll(padding);
+    }
+  }
 
   /// Reads the frame at `position`; null if there is no valid one.
   public static @Nullable Stored read(Disk.File file, long position) throws IOException {
-    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-    file.read(header, position);
-    if (header.hasRemaining() || header.getInt(0) != MAGIC) {
+    ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
+    file.read(prefix, position);
+    Header header = Header.at(prefix.flip(), 0);
+    if (header == null || header.sizeInBytes() > Math.min(MAX_READ_BYTES, file.size() - position)) {
       return null;
     }
-    int size = header.getInt(8);
-    if (size < 0 || size > file.size() - position - HEADER_BYTES) {
-      return null;
-    }
-    ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + size);
+    ByteBuffer frame = ByteBuffer.allocate((int) header.sizeInBytes());
     file.read(frame, position);
-    if (frame.hasRemaining() || frame.getInt(4) != checksum(frame, frame.capacity())) {
+    return parse(frame.flip());
+  }
+
+  /// Parses the frame at the start of a buffer; null if there is no valid one.
+  static @Nullable Stored parse(ByteBuffer bytes) {
+    Header header = Header.at(bytes, 0);
+    if (header == null
+        || header.sizeInBytes() > bytes.limit()
+        || bytes.getInt(4) != checksum(bytes, (int) header.sizeInBytes())) {
       return null;
     }
-    return new Stored(frame.getLong(12), frame.getLong(20), frame.position(HEADER_BYTES));
+    ByteBuffer in = bytes.slice(HEADER_BYTES, (int) header.sizeInBytes() - HEADER_BYTES);
+    List<Entry> entries = new ArrayList<>();
+    ByteBuffer padding = NO_NAME;
+    try {
+      while (in.hasRemaining()) {
+        Place place = Place.read(in);
+        ByteBuffer data = in.slice(in.position(), place.isInvalidation() ? 0 : place.size());
+        in.position(in.position() + data.limit());
+        if (place.log().isEmpty()) {
+          padding = data;
+        } else if (place.position() >= 0 && place.log().indexOf('/') < 0) {
+          entries.add(new Entry(place, data));
+        } else {
+          return null;
+        }
+      }
+    } catch (BufferUnderflowException | IndexOutOfBoundsException notAFrame) {
+      return null;
+    }
+    return new Stored(header, entries, padding);
   }
 }

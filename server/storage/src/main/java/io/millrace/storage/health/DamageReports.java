@@ -9,6 +9,7 @@ import io.millrace.storage.repair.Scrubber;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,8 @@ public final class DamageReports {
 
   @GuardedBy("lock")
   private boolean isClosed;
+
+  private final AtomicLong found = new AtomicLong();
 
   public DamageReports(Clock clock) {
     this.clock = clock;
@@ -75,6 +78,15 @@ public final class DamageReports {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Counts damage that was confirmed.
+  public void noteFound() {
+    found.incrementAndGet();
+  }
+
+  public long foundCount() {
+    return found.get();
   }
 
   /// Whether a report is pending.

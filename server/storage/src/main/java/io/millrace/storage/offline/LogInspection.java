@@ -15,12 +15,11 @@ import io.millrace.storage.directory.MetaProperties;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
-import io.millrace.storage.flush.Journal;
-import io.millrace.storage.flush.JournalFrame;
 import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.recovery.JournalContents;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -136,6 +135,16 @@ public final class LogInspection implements Closeable {
           path.resolve(DirectoryCheckpoint.FILE)
               + " is damaged: the next start reads all logs in full");
     }
+    boolean hasJournal;
+    try (JournalContents journal = JournalContents.read(disk, path)) {
+      hasJournal = !journal.isEmpty();
+      for (String name : journal.damagedFiles()) {
+        problems.add(
+            path.resolve(name)
+                + " is damaged or missing: the next start replays the readable part of the journal,"
+                + " and keeps a damaged file as .quarantined");
+      }
+    }
     State state =
         new State(
             isKafkas,
@@ -144,19 +153,9 @@ public final class LogInspection implements Closeable {
             checkpoint
                 .filter(content -> content.logs().stream().allMatch(CheckpointedLog::isExact))
                 .isPresent(),
-            hasJournal(disk, path),
+            hasJournal,
             List.copyOf(problems));
     return new LogInspection(disk, trial, path, state, identity.nodeId());
-  }
-
-  private static boolean hasJournal(Disk disk, Path path) throws IOException {
-    for (int i = 0; i < Journal.FILES; i++) {
-      Path file = path.resolve(Journal.FILE + i);
-      if (disk.exists(file) && JournalFrame.read(disk.openReadOnly(file), 0) != null) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /// The partition whose directory has this name; empty if it is not the name of one.

@@ -3,43 +3,46 @@ package io.millrace.storage.recovery;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
+import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.checkpoint.JournalLoss;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.PartitionMetadata;
+import io.millrace.storage.flush.FrameSummary;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.flush.JournalFrame;
-import java.io.ByteArrayOutputStream;
+import io.millrace.storage.flush.JournalHead;
+import io.millrace.storage.producer.LogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Replays the [Journal] into the segments, after a crash and before a log is opened. The segments
 /// then hold every acknowledged record again. If the disk is full, the replay is repeated later.
+///
+/// Of a damaged journal ([JournalContents]) everything readable is replayed, and its files are
+/// kept. A log that lacks records afterwards, or may lack some, gets a [JournalLoss] for its
+/// recovery.
 public final class JournalReplay {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
-
-  /// The maximum number of segments open at the same time.
-  private static final int MAX_OPEN = 256;
-
-  /// The memory for runs. Each time it is full, every segment is opened and written.
-  private static final long MAX_RUN_BYTES =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 16, 4 << 20, 128 << 20);
 
   private final Host host;
   private final Disk disk;
   private final Path directory;
+  private final JournalContents contents;
+  private final long checkpointGeneration;
+
+  /// The logs of the last checkpoint, by directory name. Only for a journal that may lack frames.
+  private final Map<String, CheckpointedLog> checkpointed = new TreeMap<>();
 
   /// Invalidates all entries up to a frame for segments below `end`.
   private record Cut(long sequence, long end) {}
@@ -47,237 +50,271 @@ public final class JournalReplay {
   /// The invalidations of each log, by directory name.
   private final Map<String, List<Cut>> cuts = new TreeMap<>();
 
-  /// The generation of the checkpoint before the last frame.
-  private long lastGeneration;
+  /// The logs whose state after the last unknown frame is known from a later entry.
+  private final Set<String> accountedFor = new TreeSet<>();
 
-  private final LinkedHashMap<Path, Disk.File> open = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<Path> written = new LinkedHashSet<>();
-  private final TreeSet<Path> missing = new TreeSet<>();
 
-  /// Consecutive entries of one segment, which share a write.
-  private record Run(long baseOffset, int position, ByteArrayOutputStream bytes) {}
+  /// The outcome of a replay.
+  ///
+  /// @param written the segments that were written to
+  /// @param wasDamaged whether the journal was damaged
+  public record Result(Set<Path> written, boolean wasDamaged) {}
 
-  /// The open run of each log, by the name of its directory.
-  private final Map<String, Run> runs = new LinkedHashMap<>();
-
-  private long runBytes;
-
-  private JournalReplay(Host host, Path directory) {
+  private JournalReplay(
+      Host host, Path directory, JournalContents contents, DirectoryCheckpoint.Content checkpoint) {
     this.host = host;
     this.disk = host.disk();
     this.directory = directory;
+    this.contents = contents;
+    this.checkpointGeneration = checkpoint.generation();
+    if (contents.mayLackFrames()) {
+      checkpoint.logs().forEach(log -> checkpointed.put(log.partition().toString(), log));
+    }
   }
 
-  /// Brings the segments of a log directory up to date, durably, and removes the journal. Returns
-  /// the segments that were written to.
-  ///
-  /// @param generationWithoutJournal from the last checkpoint: see [DirectoryCheckpoint.Content]
-  public static Set<Path> run(Host host, Path directory, long generationWithoutJournal)
+  /// Brings the segments of a log directory up to date, durably, and removes the journal.
+  public static Result run(Host host, Path directory, DirectoryCheckpoint.Content checkpoint)
       throws IOException {
-    Disk disk = host.disk();
-    List<Part> parts = new ArrayList<>();
-    JournalReplay replay = new JournalReplay(host, directory);
-    try {
-      for (int i = 0; i < Journal.FILES; i++) {
-        Path path = directory.resolve(Journal.FILE + i);
-        if (disk.exists(path)) {
-          parts.add(Part.of(i, disk.openReadOnly(path)));
-        }
-      }
-      if (parts.isEmpty()) {
-        return Set.of();
-      }
-      parts.sort(Comparator.comparingLong(Part::firstSequence));
-      replay.replay(parts, generationWithoutJournal);
-    } finally {
-      for (Part part : parts) {
-        part.file().close();
+    JournalReplay replay;
+    try (JournalContents contents = JournalContents.read(host.disk(), directory)) {
+      replay = new JournalReplay(host, directory, contents, checkpoint);
+      if (!contents.isEmpty()) {
+        replay.replay(checkpoint.generationWithoutJournal());
       }
     }
-    Journal.delete(disk, directory, parts.getFirst().number());
-    return replay.written;
+    replay.removeFiles();
+    return new Result(replay.written, replay.isDamaged());
   }
 
-  /// One of the files.
-  ///
-  /// @param firstSequence the sequence number of its first frame; `Long.MAX_VALUE` if it has none
-  private record Part(int number, Disk.File file, long firstSequence) {
-    static Part of(int number, Disk.File file) throws IOException {
-      JournalFrame.Stored first = JournalFrame.read(file, 0);
-      return new Part(number, file, first == null ? Long.MAX_VALUE : first.sequence());
-    }
+  private boolean isDamaged() {
+    return !contents.damagedFiles().isEmpty();
   }
 
-  private interface Visitor {
-    void frame(JournalFrame.Stored frame) throws IOException;
-  }
-
-  private void replay(List<Part> parts, long generationWithoutJournal) throws IOException {
-    forEach(parts, this::note);
+  private void replay(long generationWithoutJournal) throws IOException {
     // A version without journal support may have written a checkpoint after the last frame. It may
     // also have truncated logs.
-    if (generationWithoutJournal > lastGeneration) {
+    if (generationWithoutJournal > contents.frames().getLast().checkpointGeneration()) {
       LOG.warn(
           "{}: the journal is not used: an earlier version has written to the logs after it",
           directory);
       return;
     }
+    contents.frames().forEach(this::noteInvalidations);
     try {
-      writeAll(parts);
+      write(contents.frames());
+      markUnaccounted();
     } catch (DiskFullException e) {
-      writeWithOwnSpace(parts);
+      if (contents.mayLackFrames()) {
+        throw full(e); // The files are kept as they are.
+      }
+      writeWithOwnSpace();
     }
     SegmentTails.forceAll(host, written);
   }
 
-  private void writeAll(List<Part> parts) throws IOException {
-    try {
-      forEach(parts, this::write);
-      writeRuns();
-    } finally {
-      runs.clear();
-      runBytes = 0;
-      close(0);
+  private void noteInvalidations(JournalContents.Frame frame) {
+    for (JournalFrame.Place place : frame.invalidations()) {
+      cuts.computeIfAbsent(place.log(), _ -> new ArrayList<>())
+          .add(new Cut(frame.sequence(), place.baseOffset()));
+      if (place.baseOffset() == Long.MAX_VALUE) {
+        noteAccountedFor(frame, place);
+      }
     }
   }
 
-  /// Replays on a full disk, with the space that the journal itself can give up: the unused ends of
-  /// its files, and the older file once its entries are in the segments.
-  private void writeWithOwnSpace(List<Part> parts) throws IOException {
-    long remaining = 0;
-    for (Part part : parts) {
-      long used = forEach(part, _ -> {});
-      truncate(part, used);
-      remaining += used;
+  private void noteAccountedFor(JournalContents.Frame frame, JournalFrame.Place place) {
+    JournalContents.Frame first = contents.afterUnknown();
+    if (first != null && frame.sequence() >= first.sequence()) {
+      accountedFor.add(place.log());
     }
+  }
+
+  private void write(List<JournalContents.Frame> frames) throws IOException {
+    try (ReplayedSegments segments =
+        new ReplayedSegments(disk, directory, contents.mayLackFrames())) {
+      for (JournalContents.Frame frame : frames) {
+        switch (frame) {
+          case JournalContents.Frame.Whole whole -> write(whole, segments);
+          case JournalContents.Frame.Summarized summarized -> salvage(summarized, segments);
+        }
+      }
+      segments.flush();
+      written.addAll(segments.written());
+    }
+  }
+
+  private void write(JournalContents.Frame.Whole frame, ReplayedSegments segments)
+      throws IOException {
+    for (JournalFrame.Entry entry : frame.found().read().entries()) {
+      if (isValid(frame, entry.place())) {
+        noteAccountedFor(frame, entry.place());
+        segments.add(entry, contents.isDoubtful(frame));
+      }
+    }
+  }
+
+  /// Replays those entries of an unreadable frame whose data is intact.
+  private void salvage(JournalContents.Frame.Summarized frame, ReplayedSegments segments)
+      throws IOException {
+    for (FrameSummary.Item item : frame.summary().items()) {
+      if (!isValid(frame, item.place())) {
+        continue;
+      }
+      noteAccountedFor(frame, item.place());
+      ByteBuffer data = null;
+      for (JournalFile file : contents.files()) {
+        if (file.number() == frame.summary().file()) {
+          data = item.dataIn(file.bytes(), item.dataPosition());
+        }
+      }
+      if (data == null) {
+        segments.addUnreadable(item);
+      } else {
+        segments.add(new JournalFrame.Entry(item.place(), data), contents.isDoubtful(frame));
+      }
+    }
+  }
+
+  /// Whether an entry has data that its segment should hold.
+  private boolean isValid(JournalContents.Frame frame, JournalFrame.Place place) {
+    return !place.isInvalidation()
+        && cuts.getOrDefault(place.log(), List.of()).stream()
+            .noneMatch(cut -> frame.sequence() <= cut.sequence() && place.baseOffset() < cut.end())
+        && !(contents.isDoubtful(frame) && isRefuted(frame, place));
+  }
+
+  /// Whether a checkpoint, which follows every invalidation, came after a doubtful entry and does
+  /// not vouch for it. The log may have grown again since, so its size counts only if it is
+  /// uncertain that there was any invalidation.
+  private boolean isRefuted(JournalContents.Frame frame, JournalFrame.Place place) {
+    CheckpointedLog log = checkpointed.get(place.log());
+    return frame.checkpointGeneration() < checkpointGeneration
+        && (log == null
+            || contents.lacksInvalidation()
+            || log.segments().stream()
+                .noneMatch(
+                    segment ->
+                        segment.baseOffset() == place.baseOffset()
+                            && segment.sizeInBytes() >= place.position() + place.size()));
+  }
+
+  /// Marks the logs whose last records may have been in unknown frames. That is not needed if the
+  /// last checkpoint was begun after these frames: it says how far each log had come.
+  private void markUnaccounted() throws IOException {
+    JournalContents.Frame next = contents.afterUnknown();
+    if (next == null || next.checkpointGeneration() + 1 < checkpointGeneration) {
+      return;
+    }
+    for (String name : disk.list(directory)) {
+      CheckpointedLog known = checkpointed.get(name);
+      if (LogNames.partition(name).isPresent()
+          && !accountedFor.contains(name)
+          && (known == null || !known.isExact())
+          && disk.isDirectory(directory.resolve(name))
+          && PartitionMetadata.read(disk, directory.resolve(name)).isPresent()) {
+        JournalLoss.OF_END.addTo(disk, directory.resolve(name));
+      }
+    }
+  }
+
+  /// Replays an undamaged journal on a full disk, with the space that it can give up: its head, the
+  /// unused ends of its files, and the older file once its entries are in the segments.
+  private void writeWithOwnSpace() throws IOException {
+    disk.delete(directory.resolve(JournalHead.FILE));
+    disk.forceDirectory(directory);
+    int older = contents.olderFile();
+    List<JournalFile.Found> first = framesIn(older);
+    List<JournalFile.Found> second = framesIn((older + 1) % Journal.FILES);
+    truncate(older, first.isEmpty() ? 0 : first.getLast().end());
+    truncate(second.getLast().file().number(), second.getLast().end());
     try {
-      writeAll(parts.subList(0, parts.size() - 1));
+      write(contents.frames().subList(0, first.size()));
       SegmentTails.forceAll(host, written);
-      for (Part older : parts.subList(0, parts.size() - 1)) {
-        truncate(older, 0);
-      }
-      writeAll(List.of(parts.getLast()));
+      truncate(older, 0);
+      write(contents.frames().subList(first.size(), contents.frames().size()));
     } catch (DiskFullException e) {
-      throw new DiskFullException(
-          "%s is full, and acknowledged records are still to be written from its journal. They are safe there. Free up to %d MB"
-              .formatted(directory, Math.ceilDiv(remaining, 1 << 20)),
-          e);
+      throw full(e);
     }
   }
 
-  private void truncate(Part part, long size) throws IOException {
-    try (Disk.File file =
-        disk.open(directory.resolve(Journal.FILE + part.number()), Disk.OpenMode.EXISTING)) {
-      file.truncate(size);
-      file.force();
+  private List<JournalFile.Found> framesIn(int file) {
+    List<JournalFile.Found> frames = new ArrayList<>();
+    for (JournalContents.Frame frame : contents.frames()) {
+      if (frame instanceof JournalContents.Frame.Whole(JournalFile.Found found)
+          && found.file().number() == file) {
+        frames.add(found);
+      }
     }
+    return frames;
   }
 
-  /// Visits the frames of all files in order. A file's last frame is followed by stale frames from
-  /// an earlier pass, which have lower sequence numbers.
-  private static void forEach(List<Part> parts, Visitor visitor) throws IOException {
-    for (Part part : parts) {
-      var _ = forEach(part, visitor);
+  private DiskFullException full(DiskFullException cause) {
+    long bytes = 0;
+    for (int file = 0; file < Journal.FILES; file++) {
+      List<JournalFile.Found> frames = framesIn(file);
+      bytes += frames.isEmpty() ? 0 : frames.getLast().end();
     }
+    return new DiskFullException(
+        "%s is full, and acknowledged records are still to be written from its journal. They are safe there. Free up to %d MB"
+            .formatted(directory, Math.max(1, Math.ceilDiv(bytes, 1 << 20))),
+        cause);
   }
 
-  /// Returns the position after the last frame.
-  private static long forEach(Part part, Visitor visitor) throws IOException {
-    long position = 0;
-    long next = part.firstSequence();
-    JournalFrame.Stored frame = JournalFrame.read(part.file(), position);
-    while (frame != null && frame.sequence() == next) {
-      position += frame.sizeInBytes();
-      next++;
-      visitor.frame(frame);
-      frame = JournalFrame.read(part.file(), position);
-    }
-    return position;
-  }
-
-  private void note(JournalFrame.Stored frame) {
-    lastGeneration = frame.checkpointGeneration();
-    for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
-      if (entry.isVoid()) {
-        cuts.computeIfAbsent(entry.log(), _ -> new ArrayList<>())
-            .add(new Cut(frame.sequence(), entry.baseOffset()));
+  private void truncate(int number, long size) throws IOException {
+    Path path = directory.resolve(Journal.FILE + number);
+    if (disk.exists(path)) {
+      try (Disk.File file = disk.open(path, Disk.OpenMode.EXISTING)) {
+        file.truncate(size);
+        file.force();
       }
     }
   }
 
-  private void write(JournalFrame.Stored frame) throws IOException {
-    for (JournalFrame.Entry entry = frame.next(); entry != null; entry = frame.next()) {
-      if (!entry.log().isEmpty() && !isInvalidated(entry, frame.sequence())) {
-        collect(entry);
+  private void removeFiles() throws IOException {
+    if (isDamaged()) {
+      quarantine();
+    } else if (!contents.files().isEmpty() || disk.exists(directory.resolve(JournalHead.FILE))) {
+      Journal.delete(disk, directory, contents.olderFile());
+    }
+  }
+
+  /// Keeps the damaged files under other names, and removes the rest. The head goes last and says
+  /// that no frame is needed, since a part of the files must not be replayed again.
+  private void quarantine() throws IOException {
+    JournalHead.Content head = contents.head();
+    if (head != null) {
+      try (JournalHead file = JournalHead.open(disk, directory, head.id())) {
+        file.releaseBefore(Long.MAX_VALUE);
       }
     }
-    if (runBytes > MAX_RUN_BYTES) {
-      writeRuns();
-    }
-  }
-
-  private boolean isInvalidated(JournalFrame.Entry entry, long sequence) {
-    return cuts.getOrDefault(entry.log(), List.of()).stream()
-        .anyMatch(cut -> sequence <= cut.sequence() && entry.baseOffset() < cut.end());
-  }
-
-  private void collect(JournalFrame.Entry entry) throws IOException {
-    Run run = runs.get(entry.log());
-    if (run == null
-        || run.baseOffset() != entry.baseOffset()
-        || run.position() + run.bytes().size() != entry.position()) {
-      if (run != null) {
-        write(entry.log(), run);
+    int older = contents.olderFile();
+    List<String> kept = new ArrayList<>();
+    for (String name :
+        List.of(
+            Journal.FILE + older, Journal.FILE + (older + 1) % Journal.FILES, JournalHead.FILE)) {
+      Path path = directory.resolve(name);
+      if (contents.damagedFiles().contains(name) && disk.exists(path)) {
+        kept.add(name + LogFiles.quarantined(disk, path));
+        disk.rename(path, directory.resolve(kept.getLast()));
+      } else {
+        disk.delete(path);
       }
-      run = new Run(entry.baseOffset(), entry.position(), new ByteArrayOutputStream());
-      runs.put(entry.log(), run);
+      disk.forceDirectory(directory);
     }
-    ByteBuffer bytes = entry.bytes();
-    run.bytes().write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
-    runBytes += bytes.remaining();
+    LOG.error(
+        "The journal of {} is damaged in {}. Its readable part was replayed, and each partition that"
+            + " may lack records is logged when it is opened. Check the disk. Set aside: {}",
+        directory,
+        contents.damagedFiles(),
+        kept);
   }
 
-  private void writeRuns() throws IOException {
-    for (Map.Entry<String, Run> run : runs.entrySet()) {
-      write(run.getKey(), run.getValue());
-    }
-    runs.clear();
-    runBytes = 0;
-  }
-
-  /// Writes a run to its segment. Does nothing if the segment was deleted, or ends before the run:
-  /// then the log was being truncated.
-  private void write(String log, Run run) throws IOException {
-    Path path = directory.resolve(log).resolve(LogNames.file(run.baseOffset(), LogNames.LOG));
-    Disk.File segment = segment(path);
-    if (segment != null && run.position() <= segment.size()) {
-      segment.write(ByteBuffer.wrap(run.bytes().toByteArray()), run.position());
-      written.add(path);
-    }
-  }
-
-  private Disk.@Nullable File segment(Path path) throws IOException {
-    Disk.File known = open.get(path);
-    if (known != null || missing.contains(path)) {
-      return known;
-    }
-    close(MAX_OPEN - 1);
-    try {
-      Disk.File opened = disk.open(path, Disk.OpenMode.EXISTING);
-      open.put(path, opened);
-      return opened;
-    } catch (NoSuchFileException e) {
-      missing.add(path);
-      return null;
-    }
-  }
-
-  /// Closes the least recently used segments until only `count` are open.
-  private void close(int count) throws IOException {
-    var files = open.values().iterator();
-    while (open.size() > count) {
-      files.next().close();
-      files.remove();
-    }
+  /// The damaged files of earlier journals that are kept in a log directory.
+  public static List<Path> quarantined(Disk disk, Path directory) throws IOException {
+    return disk.list(directory).stream()
+        .filter(name -> name.matches(Journal.FILE + "\\w+\\.quarantined(\\.\\d+)?"))
+        .map(directory::resolve)
+        .toList();
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.storage.recovery;
 import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.DamageMark;
+import io.millrace.storage.checkpoint.JournalLoss;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
@@ -67,11 +68,14 @@ public final class LogRecovery {
   /// @param startOffset the offset below which the records are deleted
   /// @param reachedOffset without `state`: an offset that the log had reached
   /// @param tail the state of the last segment in `state`
+  /// @param hasUntracedDeletions whether first segments in `state` may have been deleted without
+  ///   leaving `.deleted` files
   public record Known(
       @Nullable CheckpointedLog state,
       long startOffset,
       long reachedOffset,
-      SegmentTails.State tail) {}
+      SegmentTails.State tail,
+      boolean hasUntracedDeletions) {}
 
   /// An upper bound on the records appended to a log after its last checkpoint. If the end of a log
   /// is lost, its last offset is unknown, so the next record's offset skips ahead by this much.
@@ -119,7 +123,11 @@ public final class LogRecovery {
   }
 
   public Opened open() throws IOException {
-    if (state != null && state.isExact() && hasSizes(state) && hasLastIndexes(state)) {
+    if (state != null
+        && state.isExact()
+        && findings.journalLoss().equals(JournalLoss.NONE)
+        && hasSizes(state)
+        && hasLastIndexes(state)) {
       return openClean(state);
     }
     if (state != null) {
@@ -146,6 +154,7 @@ public final class LogRecovery {
       files.removeSnapshotsAbove(-1);
     } else {
       segments.open(files);
+      findings.addJournalLoss(segments.endOffset());
       long next = nextOffset(files);
       if (next > segments.endOffset()) {
         findings.reserve(segments.endOffset(), next);

@@ -1,6 +1,7 @@
 package io.millrace.storage.recovery;
 
 import io.millrace.host.Disk;
+import io.millrace.protocol.record.TornWrite;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.BatchHeader;
@@ -31,6 +32,9 @@ final class RecoveredSegments {
   /// If deleted files are kept at least this long, a checkpoint records the deletion before they
   /// are gone.
   private static final long KEPT_MS = 30_000;
+
+  /// The size up to which an invalid last batch is examined. A larger one counts as torn.
+  private static final int MAX_EXAMINED_BYTES = 16 << 20;
 
   private final Disk disk;
   private final Path directory;
@@ -164,10 +168,12 @@ final class RecoveredSegments {
   }
 
   /// Whether a missing segment was lost rather than deleted. The files of deleted segments are kept
-  /// until a checkpoint records the deletion, unless the topic configures a shorter delay.
+  /// until a checkpoint records the deletion, unless the topic configures a shorter delay or the
+  /// disk is full.
   private boolean isLost(LogFiles files, SegmentState missing) {
     return missing.sizeInBytes() > 0
         && config.retention().fileDeleteDelayMs() >= KEPT_MS
+        && !known.hasUntracedDeletions()
         && !files.deleted().contains(missing.baseOffset());
   }
 
@@ -185,8 +191,10 @@ final class RecoveredSegments {
       return;
     }
     int size = files.segmentSize(base);
-    if (size < expected.sizeInBytes()) {
-      findings.noteEndLost(isLast);
+    // The journal knows the offsets of the records that it could not restore.
+    boolean hasJournalLoss = findings.journalLoss().segments().contains(base);
+    if (size < expected.sizeInBytes() || (hasJournalLoss && !isReadable(expected))) {
+      findings.noteEndLost(isLast && !hasJournalLoss);
       salvage(
           files, base, isLast ? RecoveryCase.DAMAGED_BELOW_FLUSHED : RecoveryCase.SEGMENT_MISSING);
       return;
@@ -217,6 +225,17 @@ final class RecoveredSegments {
     }
   }
 
+  /// Whether all batches of a segment are valid up to its size in the checkpoint.
+  private boolean isReadable(SegmentState expected) throws IOException {
+    int size = expected.sizeInBytes();
+    try (Disk.File file =
+        disk.openReadOnly(directory.resolve(LogNames.file(expected.baseOffset(), LogNames.LOG)))) {
+      return new SegmentScanner(file, size)
+              .scan(0, size, expected.baseOffset(), true, (_, _, _, _) -> true)
+          == size;
+    }
+  }
+
   private Segment unread(long base) throws IOException {
     Segment segment = Segment.existing(disk, directory, SegmentState.unread(base, nowMs, 0), base);
     segment.offsetIndex().file().delete();
@@ -234,6 +253,7 @@ final class RecoveredSegments {
     }
     Disk.File file = segment.file().acquire();
     int stop;
+    boolean isLast;
     boolean isTorn;
     boolean isZero;
     try {
@@ -248,7 +268,8 @@ final class RecoveredSegments {
       if (stop == size) {
         return;
       }
-      isTorn = stop >= flushedSize && !isFollowedByValid(files, segment, scanner, stop);
+      isLast = stop >= flushedSize && !isFollowedByValid(files, segment, scanner, stop);
+      isTorn = isLast && !wasWrittenWhole(file, stop, size);
       isZero = isTorn && scanner.isZeroFrom(stop);
     } finally {
       segment.file().release();
@@ -256,8 +277,21 @@ final class RecoveredSegments {
     if (isTorn) {
       cutOff(files, segment, stop, isZero);
     } else {
-      salvage(files, segment.baseOffset(), RecoveryCase.DAMAGED_BEFORE_VALID);
+      findings.noteEndLost(isLast);
+      salvage(
+          files,
+          segment.baseOffset(),
+          isLast ? RecoveryCase.DAMAGED_LAST_BATCH : RecoveryCase.DAMAGED_BEFORE_VALID);
     }
+  }
+
+  /// Whether the invalid batch at `position` is not the result of an interrupted write.
+  private static boolean wasWrittenWhole(Disk.File file, int position, int size)
+      throws IOException {
+    int sector = position - position % TornWrite.SECTOR;
+    ByteBuffer bytes = ByteBuffer.allocate(Math.min(size - sector, MAX_EXAMINED_BYTES));
+    file.read(bytes, sector);
+    return TornWrite.isWholeBatch(bytes.flip(), position - sector);
   }
 
   private boolean accept(Segment segment, ByteBuffer window, int at, int size) throws IOException {

@@ -1,5 +1,6 @@
 package io.millrace.storage.recovery;
 
+import io.millrace.storage.checkpoint.JournalLoss;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -20,11 +21,15 @@ public enum RecoveryCase {
   /// before the other cases were checked ([JournalReplay]).
   JOURNAL_REPLAYED("had records in the journal, which were replayed"),
 
+  /// The last records of the log were in a damaged part of the journal, or may have been
+  /// ([JournalLoss]). Their offsets are skipped.
+  JOURNAL_DAMAGED("may have lost its last records with a damaged part of the journal"),
+
   /// Valid batches follow the flushed point, up to the end of the file. They are accepted, and
   /// flushed before they become visible.
   VALID_TAIL("has a valid unflushed tail, which was accepted and flushed"),
 
-  /// Beyond the flushed point there is a batch that is incomplete or fails its checksum, and no
+  /// Beyond the flushed point there is a batch that lacks its end or one of its sectors, and no
   /// valid one after it. That is the write that a crash interrupted. It is truncated.
   TORN_TAIL("has a torn tail, which was truncated"),
 
@@ -38,6 +43,10 @@ public enum RecoveryCase {
   /// Beyond the flushed point there is an invalid batch, but a valid one after it. No crash of
   /// Millrace leaves that. The segment is treated as in [#DAMAGED_BELOW_FLUSHED].
   DAMAGED_BEFORE_VALID("is damaged with valid batches after the damage"),
+
+  /// Beyond the flushed point the log ends with an invalid batch that was written whole, and so may
+  /// have been acknowledged. The segment is treated as in [#DAMAGED_BELOW_FLUSHED].
+  DAMAGED_LAST_BATCH("ends with a batch that was written whole and is damaged"),
 
   /// A segment below the flushed one is missing or too short. The offsets of the lost records are
   /// skipped.
@@ -102,7 +111,9 @@ public enum RecoveryCase {
   /// Whether acknowledged records may be lost, which needs an operator's attention.
   public boolean isDamage() {
     return switch (this) {
-      case DAMAGED_BELOW_FLUSHED,
+      case JOURNAL_DAMAGED,
+          DAMAGED_LAST_BATCH,
+          DAMAGED_BELOW_FLUSHED,
           DAMAGED_BEFORE_VALID,
           SEGMENT_MISSING,
           BEGINNING_MISSING,

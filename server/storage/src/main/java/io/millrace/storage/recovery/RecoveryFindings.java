@@ -2,6 +2,7 @@ package io.millrace.storage.recovery;
 
 import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.DamageMark;
+import io.millrace.storage.checkpoint.JournalLoss;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
@@ -18,6 +19,7 @@ final class RecoveryFindings {
   private final Disk disk;
   private final Path directory;
   private final EnumSet<RecoveryCase> cases = EnumSet.noneOf(RecoveryCase.class);
+  private final JournalLoss journalLoss;
   private DamageMark damage;
 
   /// Whether the last records are lost, so that their offsets are unknown.
@@ -29,7 +31,8 @@ final class RecoveryFindings {
   /// The missing offsets, as far as they are known.
   private final List<OffsetRange> lost = new ArrayList<>();
 
-  private RecoveryFindings(Disk disk, Path directory, DamageMark damage) {
+  private RecoveryFindings(Disk disk, Path directory, DamageMark damage, JournalLoss journalLoss) {
+    this.journalLoss = journalLoss;
     this.disk = disk;
     this.directory = directory;
     this.damage = damage;
@@ -38,11 +41,29 @@ final class RecoveryFindings {
   /// Starts with the unresolved findings of earlier starts.
   static RecoveryFindings begin(Disk disk, Path directory) throws IOException {
     Optional<DamageMark> mark = DamageMark.read(disk, directory);
-    RecoveryFindings findings = new RecoveryFindings(disk, directory, mark.orElse(DamageMark.NONE));
+    RecoveryFindings findings =
+        new RecoveryFindings(
+            disk, directory, mark.orElse(DamageMark.NONE), JournalLoss.read(disk, directory));
     findings.note(mark.isPresent(), RecoveryCase.STILL_DAMAGED);
     findings.note(
         disk.exists(directory.resolve(LogNames.BEGINNING_LOST)), RecoveryCase.BEGINNING_MISSING);
     return findings;
+  }
+
+  /// What the replay of the journal could not restore.
+  JournalLoss journalLoss() {
+    return journalLoss;
+  }
+
+  /// Notes the records that the journal has lost after `endOffset`, the end of the log.
+  void addJournalLoss(long endOffset) throws IOException {
+    if (journalLoss.reachedOffset() > endOffset) {
+      boolean isUnknown = journalLoss.isEndUnknown();
+      addDamage(
+          RecoveryCase.JOURNAL_DAMAGED, endOffset, isUnknown ? 0 : journalLoss.reachedOffset());
+      noteEndLost(isUnknown);
+      beginLoss();
+    }
   }
 
   void add(RecoveryCase found) {
@@ -134,6 +155,9 @@ final class RecoveryFindings {
   LogRecovery.Findings finish(List<String> setAside) throws IOException {
     if (!lost.isEmpty() || !setAside.isEmpty()) {
       LostOffsets.add(disk, directory, lost);
+    }
+    if (!journalLoss.equals(JournalLoss.NONE)) {
+      JournalLoss.remove(disk, directory);
     }
     note(cases.isEmpty(), RecoveryCase.ENDS_AT_FLUSHED);
     return new LogRecovery.Findings(cases, damage, setAside);

@@ -274,6 +274,7 @@ final class SegmentRepair {
     if (!swap.run(List.of(damaged), repaired, !lost.isEmpty())) {
       return false;
     }
+    log.home().damages().noteFound();
     if (lost.isEmpty()) {
       LOG.warn(
           "{} of {} was damaged and is repaired; copied from other replicas: {}",

@@ -25,20 +25,24 @@ public final class Deletions {
   /// done so.
   private static final long MIN_DELAY_NANOS = 1_000_000_000L;
 
-  private interface Removal {
+  /// A step of a removal.
+  public interface Removal {
     void run() throws IOException;
   }
 
   private record Pending(long sinceNanos, long dueNanos, Removal removal) {}
 
   private final Host host;
+  private final Removal beforeUntraced;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
   private final List<Pending> pending = new ArrayList<>();
 
-  public Deletions(Host host) {
+  /// @param beforeUntraced runs before the files of a segment are deleted without being renamed
+  public Deletions(Host host, Removal beforeUntraced) {
     this.host = host;
+    this.beforeUntraced = beforeUntraced;
   }
 
   /// Deletes segments that are no longer part of their log. Their files are renamed at once, so
@@ -61,6 +65,7 @@ public final class Deletions {
         segment.rename(suffix);
         renamed.add(segment);
       } catch (DiskFullException | NoSuchFileException e) {
+        beforeUntraced.run();
         segment.deleteFiles();
       }
     }

@@ -65,6 +65,7 @@ public final class TransactionIndex {
     }
     ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
     long last = fetchOffset - 1;
+    boolean wasBeyond = false;
     for (int i = file.floor(BY_LAST_OFFSET, last, entry) + 1; i < count; i++) {
       AbortedTransaction aborted = entryAt(i);
       if (aborted.lastOffset() <= last) {
@@ -74,9 +75,12 @@ public final class TransactionIndex {
       if (aborted.firstOffset() < upperBound) {
         found.add(aborted);
       }
-      if (aborted.lastStableOffset() >= upperBound) {
+      // Entries have no checksum, so a single one does not end the search.
+      boolean isBeyond = aborted.lastStableOffset() >= upperBound;
+      if (isBeyond && wasBeyond) {
         return true;
       }
+      wasBeyond = isBeyond;
     }
     return false;
   }

@@ -90,7 +90,7 @@ final class OpenFilesTest {
     run(
         () -> {
           List<LogSlice> slices = readAll();
-          assertThat(host.disk().openFiles()).isLessThanOrEqualTo(LIMIT + Journal.FILES);
+          assertThat(host.disk().openFiles()).isLessThanOrEqualTo(LIMIT + Journal.FILES + 1);
           for (int i = 0; i < LOGS; i++) {
             assertThat(timestampIn(slices.get(i))).isEqualTo(i);
           }

@@ -24,9 +24,9 @@ enum JournalBug {
   FORCES_A_SEGMENT_WITHOUT_ITS_TAIL("flush.Flusher", "force", "drain"),
   READS_ONLY_UP_TO_THE_BORDER("segment.TailedFile", "read", "get"),
   TRUNCATES_WITH_BYTES_IN_MEMORY("log.LogTruncation", "run", "drain"),
-  REPLAYS_IN_THE_WRONG_ORDER("recovery.JournalReplay", "run", "sort"),
+  REPLAYS_IN_THE_WRONG_ORDER("recovery.JournalContents", "inOrder", "sort"),
   REPLAYS_OVER_NEWER_BYTES("flush.Journal", "forgetSegments", "putForgotten"),
-  /// Replay ends at the first frame whose number does not follow.
+  /// Replay takes a frame whose number does not ascend for one of an earlier pass.
   LOSES_THE_TAIL("flush.Journal", "append", "sequence"),
   DOES_NOT_FORCE_AFTER_REPLAY("recovery.JournalReplay", "replay", "forceAll");
 

@@ -14,6 +14,7 @@ import io.millrace.simulator.Simulation;
 import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.FaultyDisk;
 import io.millrace.storage.Fixture;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
@@ -32,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A write that hits a full disk does no harm. A small workload that uses all features of a log
 /// directory runs repeatedly, and each time a different operation finds the disk full. The caller
@@ -161,6 +164,54 @@ final class FullDiskTest {
     }
     try (LogDirectory again = LogDirectory.open(host, paths.getLast(), OPTIONS)) {
       assertThat(again.directoryId()).isEqualTo(third);
+    }
+  }
+
+  /// Retention frees the space, and the node crashes before a checkpoint can say so.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void segmentsThatRetentionDeletedOnAFullDiskAreNotTakenForLost(boolean isRenamedBefore) {
+    LogConfig kept = ConfigBuilder.from(CONFIG).fileDeleteDelayMs(60_000).build();
+    try (Simulation simulation = new Simulation(7)) {
+      SimulatedHost host = simulation.host("node");
+      FaultyDisk disk = new FaultyDisk(host.disk());
+      simulation.run(
+          host,
+          "fill",
+          () -> {
+            LogDirectory directory = LogDirectory.open(Fixture.withDisk(host, disk), PATH, OPTIONS);
+            PartitionLog log = directory.openLog(PLAIN, Fixture.TOPIC_ID, kept);
+            for (int i = 0; i < 20; i++) {
+              Fixture.append(log, Fixture.batch(1, 300, i));
+            }
+            log.flush();
+            directory.checkpoint();
+            log.updateConfig(ConfigBuilder.from(kept).retentionBytes(1_000).build());
+            disk.isFull = !isRenamedBefore;
+            assertThat(log.reshaping().deleteExpired(0)).isPositive();
+            disk.isFull = true;
+            disk.mostUsableBytes = 0;
+            host.clock().sleep(Duration.ofSeconds(4));
+            assertThat(host.disk().list(log.path())).noneMatch(name -> name.endsWith(".deleted"));
+          });
+      for (boolean opensLog : List.of(false, true)) {
+        host.kill();
+        host.restart();
+        simulation.run(
+            host,
+            "start",
+            () -> {
+              LogDirectory directory = LogDirectory.open(host, PATH, OPTIONS);
+              if (opensLog) {
+                PartitionLog log = directory.openLog(PLAIN, Fixture.TOPIC_ID, kept);
+                assertThat(log.logStartOffset()).isPositive();
+                assertThat(log.damage().cases()).noneMatch(RecoveryCase::isDamage);
+              }
+              directory.checkpoint();
+              assertThat(DirectoryCheckpoint.read(disk, PATH).orElseThrow().hasUntracedDeletions())
+                  .isEqualTo(!opensLog);
+            });
+      }
     }
   }
 

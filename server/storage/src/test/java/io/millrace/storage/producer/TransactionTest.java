@@ -23,6 +23,7 @@ import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -390,6 +391,23 @@ final class TransactionTest {
   @Test
   void overwrittenIndexesAreRebuilt() throws IOException {
     assertIndexesAreRebuilt(index -> Files.write(index, new byte[(int) Files.size(index)]));
+  }
+
+  @Test
+  void aWrongLastStableOffsetInAnIndexHidesNoLaterTransaction() throws IOException {
+    appendManyAborted();
+    List<AbortedTransaction> aborted = log.abortedTransactions(0, log.logEndOffset());
+    directory.close();
+    String first =
+        Fixture.names(path).stream().filter(name -> name.endsWith(".txnindex")).toList().getFirst();
+    Path index = Fixture.logFile(path, 0).resolveSibling(first);
+    byte[] bytes = Files.readAllBytes(index);
+    bytes[TransactionIndex.ENTRY_SIZE - 3] ^= 1;
+    Files.write(index, bytes);
+    open();
+    assertThat(log.abortedTransactions(0, log.logEndOffset()))
+        .map(AbortedTransaction::firstOffset)
+        .isEqualTo(aborted.stream().map(AbortedTransaction::firstOffset).toList());
   }
 
   @Test

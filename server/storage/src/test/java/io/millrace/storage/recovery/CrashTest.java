@@ -92,7 +92,15 @@ final class CrashTest {
       // Neither base offset nor leader epoch are under the checksum.
       boolean isUnchecked = (at > 0 && at < 8) || (at >= 12 && at < 16);
       if (!isUnchecked) {
-        assertRecovers(copy, TOTAL - 1);
+        try (LogDirectory directory = Fixture.open(copy)) {
+          PartitionLog log = Fixture.openLog(directory, Fixture.CONFIG);
+          assertThat(log.damage().cases())
+              .as("byte %d", at)
+              .contains(RecoveryCase.DAMAGED_LAST_BATCH);
+          assertThat(Fixture.readAll(log, 0, 1 << 20)).hasSize(TOTAL - 1);
+          log.beginLeading(1, true);
+          assertThat(log.logEndOffset()).isGreaterThanOrEqualTo(2L * TOTAL);
+        }
       }
     }
   }

@@ -3,10 +3,13 @@ package io.millrace.storage.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.host.Disk;
+import io.millrace.host.Entropy;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.checkpoint.FlushPoint;
+import io.millrace.storage.checkpoint.JournalLoss;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.flush.Flush;
 import io.millrace.storage.flush.FlushTerm;
 import io.millrace.storage.flush.FlushedLog;
@@ -50,6 +53,24 @@ final class JournalReplayTest {
         }
       };
 
+  private static final Entropy ENTROPY =
+      new Entropy() {
+        @Override
+        public long nextLong() {
+          return 0x0102030405060709L;
+        }
+
+        @Override
+        public int nextInt(int bound) {
+          return 0;
+        }
+
+        @Override
+        public boolean rarely(String site) {
+          return false;
+        }
+      };
+
   @TempDir private Path temporary;
   private final Disk disk = Fixture.host().disk();
   private final List<Segment> segments = new ArrayList<>();
@@ -63,7 +84,7 @@ final class JournalReplayTest {
       disk.createDirectories(path.resolve(log));
       segments.add(Segment.create(disk, path.resolve(log), 5, 0));
     }
-    journal = new Journal(disk, path, 4_096, () -> 7);
+    journal = new Journal(disk, ENTROPY, path, 4_096, () -> 7);
   }
 
   /// Appends a text to each log, and has the journal make it durable.
@@ -110,7 +131,7 @@ final class JournalReplayTest {
   }
 
   private List<String> replayed(Path copy) throws IOException {
-    JournalReplay.run(Fixture.host(), copy, 0);
+    JournalReplay.run(Fixture.host(), copy, DirectoryCheckpoint.Content.NONE);
     assertThat(copy.resolve("millrace-journal-0")).doesNotExist();
     List<String> texts = new ArrayList<>();
     for (String log : LOGS) {
@@ -122,77 +143,96 @@ final class JournalReplayTest {
   @Test
   void theFormatStays() throws IOException {
     append("xy", "z");
-    byte[] bytes = Files.readAllBytes(path.resolve("millrace-journal-0"));
-    assertThat(bytes).hasSize(4_096);
-    assertThat(HexFormat.of().formatHex(bytes, 0, 28 + 2 * 21 + 3))
-        .isEqualTo(
-            "4d524a4c"
-                + "d3e24a31"
-                + "0000002d"
-                + "0000000000000001"
-                + "0000000000000007"
-                + "0003612d30"
-                + "0000000000000005"
-                + "00000000"
-                + "00000002"
-                + "7879"
-                + "0003622d31"
-                + "0000000000000005"
-                + "00000000"
-                + "00000001"
-                + "7a");
+    journal.forget(path.resolve("a-0"));
+    String first = "0003612d30" + "0000000000000005" + "00000000" + "00000002";
+    String second = "0003622d31" + "0000000000000005" + "00000000" + "00000001";
+    String id = "0000" + "0102030405060709" + "00000000" + "00000000";
+    String noLog = "0000" + "0000000000000000" + "00000000";
+    String summary =
+        ("0000005f" + "a778acf0" + "0000000000000001" + "0000000000000007" + "00" + "00000000")
+            + "0000000000000000"
+            + (first + "0000000000000006" + "da06ef2c")
+            + (second + "0000000000000006" + "48072f64");
+    assertThat(hex("millrace-journal-0"))
+        .startsWith(
+            ("4d524a4c" + "3680505d" + "00000051" + "0000000000000001" + "0000000000000007")
+                + (id + first + "7879" + second + "7a" + noLog + "00000000")
+                + ("4d524a4c" + "7aa24d8c" + "000000a0" + "0000000000000002" + "0000000000000007")
+                + (id + "0003612d30" + "7fffffffffffffff" + "00000000" + "ffffffff")
+                + (noLog + "00000067" + summary));
+    assertThat(hex("millrace-journal-head"))
+        .startsWith("4d524a48" + "0102030405060709" + "0000000000000001" + "b459f74b")
+        .endsWith(summary);
+  }
+
+  private String hex(String file) throws IOException {
+    return HexFormat.of().formatHex(Files.readAllBytes(path.resolve(file)));
   }
 
   @Test
-  void itEndsAtTheFirstFrameThatIsNotWhole() throws IOException {
+  void aWriteThatIsInterruptedAtAnyByteIsNoDamage() throws IOException {
+    append("one ", "1 ");
+    Path before = crashed(0);
+    append("two", "2");
+    byte[] after = Files.readAllBytes(path.resolve("millrace-journal-0"));
+    for (int size = 0; size <= 400; size++) {
+      Path copy = temporary.resolve("torn" + size);
+      Fixture.copy(before, copy);
+      try (var torn = new RandomAccessFile(copy.resolve("millrace-journal-0").toFile(), "rw")) {
+        torn.write(after, 0, size);
+      }
+      assertThat(replayed(copy))
+          .as("%d bytes", size)
+          .isIn(List.of("one ", "1 "), List.of("one two", "1 2"));
+      assertThat(JournalReplay.quarantined(disk, copy)).isEmpty();
+    }
+  }
+
+  @Test
+  void theIntactEntriesOfADamagedFrameAreReplayed() throws IOException {
     append("one ", "1 ");
     append("two ", "2 ");
     append("three", "3");
-    Path file = path.resolve("millrace-journal-0");
-    List<List<String>> whole =
-        List.of(
-            List.of("", ""),
-            List.of("one ", "1 "),
-            List.of("one two ", "1 2 "),
-            List.of("one two three", "1 2 3"));
-    int last = 0;
-    for (int size = 0; size <= 300; size++) {
-      Path copy = crashed(0);
-      try (var torn = new RandomAccessFile(copy.resolve(file.getFileName()).toFile(), "rw")) {
-        torn.setLength(size);
-      }
-      int found = whole.indexOf(replayed(copy));
-      assertThat(found).as("%d bytes", size).isBetween(last, last + 1);
-      last = found;
-    }
-    assertThat(last).isEqualTo(3);
+    Path copy = crashed(0);
+    Path file = copy.resolve("millrace-journal-0");
+    Files.writeString(
+        file,
+        Files.readString(file, StandardCharsets.ISO_8859_1).replace("two", "TWO"),
+        StandardCharsets.ISO_8859_1);
+    assertThat(replayed(copy)).containsExactly("one \0\0\0\0three", "1 2 3");
+    assertThat(JournalLoss.read(disk, copy.resolve("a-0"))).isEqualTo(JournalLoss.inSegment(5, 7));
+    assertThat(JournalLoss.read(disk, copy.resolve("b-1"))).isEqualTo(JournalLoss.NONE);
   }
 
   @Test
-  void aByteThatIsWrongEndsIt() throws IOException {
-    append("one ", "1 ");
-    append("two ", "2 ");
-    int frame = 28 + 2 * 21 + 6;
-    for (int at = 0; at < frame; at++) {
-      Path copy = crashed(0);
-      try (var file = new RandomAccessFile(copy.resolve("millrace-journal-0").toFile(), "rw")) {
-        file.seek(frame + at);
-        int old = file.read();
-        file.seek(frame + at);
-        file.write(old ^ 0x10);
-      }
-      assertThat(replayed(copy)).as("byte %d", at).containsExactly("one ", "1 ");
+  void aRecordThatLooksLikeAFrameIsNotReplayed() throws IOException {
+    Path other = temporary.resolve("other");
+    disk.createDirectories(other);
+    Journal own = journal;
+    journal = new Journal(disk, Fixture.host().entropy(), other, 4_096, () -> 7);
+    append("for", "ged");
+    append("for", "ged");
+    journal = own;
+    append("one", "1");
+    Path copy = crashed(0);
+    try (var file = new RandomAccessFile(copy.resolve("millrace-journal-0").toFile(), "rw")) {
+      file.seek(1_000);
+      file.write(Files.readAllBytes(other.resolve("millrace-journal-0")));
     }
+    assertThat(replayed(copy)).containsExactly("\0".repeat(6) + "one", "\0".repeat(6) + "1");
   }
 
   @Test
-  void anEntryBehindTheEndOfItsSegmentIsLeftOut() throws IOException {
+  void anEntryBehindTheEndOfItsSegmentIsLeftOutOnlyDuringATruncation() throws IOException {
     append("one ", "uno ");
     journal.forget(path.resolve("a-0"));
     append("two", "dos");
+    assertThat(replayed(crashed(4))).containsExactly("one two", "uno dos");
+    Path cut = crashed(0);
+    assertThat(replayed(cut)).containsExactly("\0\0\0\0two", "uno dos");
+    assertThat(JournalLoss.read(disk, cut.resolve("a-0")).isEndUnknown()).isTrue();
+    Files.createFile(path.resolve("a-0").resolve(LogNames.BEING_TRUNCATED));
     assertThat(replayed(crashed(0))).containsExactly("", "uno dos");
-    assertThat(replayed(crashed(4)))
-        .containsExactly("\0\0\0\0two".replace("\0\0\0\0", "one "), "uno dos");
   }
 
   @Test
@@ -235,8 +275,8 @@ final class JournalReplayTest {
     for (boolean isEarlier : List.of(false, true)) {
       for (long generation : new long[] {7, 8}) {
         Path copy = crashed(0);
-        var checkpoint = new DirectoryCheckpoint.Content(generation, none, !isEarlier);
-        JournalReplay.run(Fixture.host(), copy, checkpoint.generationWithoutJournal());
+        var checkpoint = new DirectoryCheckpoint.Content(generation, none, !isEarlier, false);
+        JournalReplay.run(Fixture.host(), copy, checkpoint);
         assertThat(Files.readString(segment(copy, "a-0")))
             .isEqualTo(isEarlier && generation == 8 ? "" : "one");
       }

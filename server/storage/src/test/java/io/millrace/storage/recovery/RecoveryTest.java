@@ -185,9 +185,10 @@ final class RecoveryTest {
   }
 
   @Test
-  void tornTailWithAWrongChecksumIsCutOff() throws IOException {
+  void tornTailThatLacksASectorIsCutOff() throws IOException {
     crashWith(7, 2);
-    change(log(6), 3L * BATCH_SIZE - 10, 99);
+    setSize(log(6), 3L * BATCH_SIZE / 512 * 512);
+    setSize(log(6), 3L * BATCH_SIZE);
     reopen(0, 8, RecoveryCase.VALID_TAIL, RecoveryCase.TORN_TAIL);
   }
 

@@ -94,6 +94,10 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
               directory.truncatedRecords().stream()
                   .map(Path::toString)
                   .collect(Collectors.joining("\n"))));
+      List<Path> journals = hangs ? List.of() : directory.quarantinedJournals();
+      if (!journals.isEmpty()) {
+        own.addAll(OwnField.LOSSES.of(new LossReport(List.of(), journals).toText()));
+      }
     }
     return DescribeLogDirsResponse.DescribeLogDirsResult.builder()
         .logDir(directory.path().toString())
