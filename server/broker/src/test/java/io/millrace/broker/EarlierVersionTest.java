@@ -18,15 +18,18 @@ import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.storage.directory.DataFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +46,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +63,10 @@ final class EarlierVersionTest {
   private static final Instant FORMAT_1 = Instant.parse("2026-12-18T07:00:00Z");
 
   private static final Instant FORMAT_2 = Instant.parse("2026-12-26T09:00:00Z");
+
+  private static final Instant FORMAT_3 = Instant.parse("2026-12-27T11:10:00Z");
+
+  private static final String ARCHIVE_OF_FORMAT_3 = "SNkqkbmrNP-tC6UfmbbwKQ";
 
   private static final byte TOPIC = 2;
   private static final byte BROKER = 4;
@@ -127,6 +135,86 @@ final class EarlierVersionTest {
     }
   }
 
+  @Test
+  void format3OpensWholeAndContinuesItsBackup() throws Exception {
+    Path data = unpack("format-3", "killed");
+    Path store = unpack("format-3", "backup");
+    assertThat(data.resolve("journal-0/00000000000000000000.log"))
+        .as("a segment with 1 of its 10 batches: the rest is in the journal only")
+        .hasSize(70);
+    assertThat(data.resolve("tiered-0/00000000000000000000.log")).doesNotExist();
+    try (Format3Sample node = startFormat3(data, store, 0)) {
+      node.assertHasWhatIsBackedUp();
+      assertThat(node.read("journal")).isEqualTo(Format3Sample.values("j", 10));
+      node.assertDeletedTopicComesBack();
+      node.write("tiered", "50");
+      assertThat(node.awaitBackup()).isEqualTo(ARCHIVE_OF_FORMAT_3);
+    }
+    assertThat(data.resolve("millrace-format")).hasContent(String.valueOf(DataFormat.CURRENT));
+    try (Format3Sample node = startFormat3(temporary.resolve("new"), temporary.resolve("own"), 1)) {
+      assertThat(node.restore("file:" + store)).isEqualTo(ARCHIVE_OF_FORMAT_3);
+      node.assertHasWhatIsBackedUp();
+      assertThat(node.read("journal")).isEqualTo(Format3Sample.values("j", 10));
+      assertThat(node.read("tiered")).isEqualTo(Format3Sample.values("", 51));
+      assertThat(node.read("deleted")).isEqualTo(Format3Sample.values("d", 2));
+    }
+    try (Format3Sample node = startFormat3(data, store, 2)) {
+      assertThat(node.read("tiered")).isEqualTo(Format3Sample.values("", 51));
+      node.assertQueueGoesOn();
+    }
+  }
+
+  @Test
+  void aBackupOfFormat3IsRestored() throws Exception {
+    Path store = unpack("format-3", "backup");
+    try (Format3Sample node = startFormat3(temporary.resolve("new"), temporary.resolve("own"), 0)) {
+      assertThat(node.restore("file:" + store)).isEqualTo(ARCHIVE_OF_FORMAT_3);
+      node.assertHasWhatIsBackedUp();
+      assertThat(node.read("journal")).containsExactly("j0");
+    }
+  }
+
+  /// Its journal has neither head nor summaries, so any log may have had records in a lost frame.
+  @Test
+  void aZeroedBlockInAJournalOfFormat3IsNotItsEnd() throws Exception {
+    Path data = unpack("format-3", "killed");
+    for (String name : List.of("millrace-journal-0", "millrace-journal-1")) {
+      byte[] bytes = Files.readAllBytes(data.resolve(name));
+      int record = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("\4j5");
+      if (record >= 0) {
+        Arrays.fill(bytes, record / 4096 * 4096, (record / 4096 + 1) * 4096, (byte) 0);
+        Files.write(data.resolve(name), bytes);
+      }
+    }
+    try (Format3Sample node = startFormat3(data, unpack("format-3", "backup"), 0)) {
+      node.write("journal", "new");
+      assertThat(node.read("journal"))
+          .containsExactly("j0", "j1", "j2", "j3", "j4", "j6", "j7", "j8", "j9", "new");
+      node.assertHasWhatIsBackedUp();
+    }
+    assertThat(data.resolve("journal-0/lost-offsets")).hasContent("5 6");
+  }
+
+  /// @param start the number of earlier starts, after which the clock must not go back
+  private static Format3Sample startFormat3(Path data, Path store, int start) throws Exception {
+    return new Format3Sample(
+        start(
+            data,
+            FORMAT_3.plus(Duration.ofMinutes(5L * start)),
+            "",
+            "PLAINTEXT://127.0.0.1:0",
+            "http.listeners",
+            "http://127.0.0.1:0",
+            "remote.storage.url",
+            "file:" + store,
+            "backup.interval.ms",
+            "1000",
+            "offsets.topic.num.partitions",
+            "2",
+            "share.coordinator.state.topic.num.partitions",
+            "2"));
+  }
+
   private static InProcessBroker start(
       Path data, Instant then, String name, String listeners, String... more) throws Exception {
     List<String> settings = new ArrayList<>(List.of(more));
@@ -188,7 +276,7 @@ final class EarlierVersionTest {
 
   private Path unpack(String format, String name) throws IOException {
     Path archive = DIRECTORIES.resolve(format).resolve(name + ".zip");
-    Path target = temporary.resolve("data");
+    Path target = temporary.resolve(name);
     try (ZipInputStream files = new ZipInputStream(Files.newInputStream(archive))) {
       for (ZipEntry entry = files.getNextEntry(); entry != null; entry = files.getNextEntry()) {
         Path path = target.resolve(entry.getName());

@@ -6,6 +6,7 @@ import io.millrace.broker.metadata.QuorumLogs;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.storage.directory.DataFormat;
 import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
@@ -25,6 +26,8 @@ public final class DataDirectories {
       Host host, BrokerConfig config, ConnectionPool network, NodeResources resources)
       throws IOException, InterruptedException {
     StorageConfig storage = config.storage();
+    DataFormat.checkAll(host.disk(), List.of(storage.metadataDirectory()));
+    DataFormat.checkAll(host.disk(), storage.directories());
     KafkaDirectory.refuse(host.disk(), List.of(storage.metadataDirectory()));
     KafkaDirectory.refuse(host.disk(), storage.directories());
     Removal.refuse(host.disk(), storage.metadataDirectory());

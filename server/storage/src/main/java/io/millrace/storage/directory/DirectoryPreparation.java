@@ -16,8 +16,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The writes to a log directory that must precede opening its logs: the identity of a new
-/// directory, and the replay of the [Journal]. If the disk is full, they are retried every second,
-/// and whenever a log is to be opened.
+/// directory, its [DataFormat], and the replay of the [Journal]. If the disk is full, they are
+/// retried every second, and whenever a log is to be opened.
 final class DirectoryPreparation {
   /// The backoff after a failed attempt. There may be thousands of logs to open.
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -40,6 +40,7 @@ final class DirectoryPreparation {
   private DirectoryCheckpoint.Content checkpoint;
 
   private volatile boolean isDone;
+  private volatile boolean isFormatMarked;
   private volatile boolean wasJournalDamaged;
 
   DirectoryPreparation(
@@ -67,6 +68,19 @@ final class DirectoryPreparation {
     return meta;
   }
 
+  /// Marks the directory with its format if there is space. A node that is upgraded on a full disk
+  /// must start all the same, so that data can be deleted.
+  void tryMarkFormat() throws IOException {
+    if (!isFormatMarked) {
+      try {
+        DataFormat.mark(host.disk(), directory);
+        isFormatMarked = true;
+      } catch (DiskFullException e) {
+        // Housekeeping tries again.
+      }
+    }
+  }
+
   /// Performs the remaining writes. Throws a [DiskFullException] if there is no space for them.
   void finish() throws IOException {
     if (isDone) {
@@ -90,6 +104,7 @@ final class DirectoryPreparation {
   private void attempt() throws IOException {
     try {
       meta.writeIfMissing(host.disk(), directory);
+      tryMarkFormat();
       JournalReplay.Result replayed = JournalReplay.run(host, directory, checkpoint);
       wasJournalDamaged |= replayed.wasDamaged();
       tails.force(replayed.written());

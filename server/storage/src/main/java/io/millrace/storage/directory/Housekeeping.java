@@ -158,6 +158,7 @@ final class Housekeeping {
     home.flusher().retryStalled();
     // Kafka's checkpoints in a directory without an identity would make it look like Kafka's.
     preparation.finish();
+    preparation.tryMarkFormat();
     if (clock.isPast(checkpointDue)) {
       checkpoint();
     }

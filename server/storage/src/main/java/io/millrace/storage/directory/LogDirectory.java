@@ -167,6 +167,7 @@ public final class LogDirectory implements Closeable {
     Disk disk = host.disk();
     Disk.Lock held = DirectoryLock.take(disk, path);
     try {
+      DataFormat.check(disk, path);
       MetaProperties meta = MetaProperties.readOrMake(disk, host.entropy(), path, options);
       Optional<DirectoryCheckpoint.Content> checkpoint = readCheckpoint(disk, path);
       DirectoryPreparation preparation = new DirectoryPreparation(host, path, meta, checkpoint);

@@ -4,6 +4,7 @@ import io.millrace.host.Disk;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
+import io.millrace.storage.directory.DataFormat;
 import io.millrace.storage.directory.DirectoryLock;
 import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.directory.LogDirectory;
@@ -55,6 +56,7 @@ public final class LogImport implements Closeable {
   public static LogImport begin(
       Host host, Path target, int nodeId, String clusterId, List<Path> sources) throws IOException {
     Disk disk = host.disk();
+    DataFormat.check(disk, target);
     boolean isAgain = disk.exists(target.resolve(KafkaDirectory.UNFINISHED_IMPORT));
     if (!isAgain && disk.exists(target) && !disk.list(target).isEmpty()) {
       throw new LogDirectoryException(

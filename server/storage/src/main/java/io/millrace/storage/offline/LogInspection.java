@@ -8,6 +8,7 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.directory.DataFormat;
 import io.millrace.storage.directory.DirectoryLock;
 import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.directory.LogDirectory;
@@ -110,6 +111,7 @@ public final class LogInspection implements Closeable {
   /// Opens a log directory that no broker uses. `isWhole` says whether it should be a complete log
   /// directory, rather than just the parent of a copied partition.
   public static LogInspection open(Host host, Path path, boolean isWhole) throws IOException {
+    DataFormat.check(host.disk(), path);
     TrialDisk disk = new TrialDisk(host.disk());
     Host trial = host.with(disk);
     boolean isKafkas = KafkaDirectory.isKafkas(disk, path);
