@@ -11,14 +11,13 @@ import io.millrace.storage.recovery.SegmentTails;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The writes to a log directory that must precede opening its logs: the identity of a new
-/// directory, and the replay of the [Journal]. If the disk is full, they are retried every second,
-/// and whenever a log is to be opened.
+/// directory, its [DataFormat], and the replay of the [Journal]. If the disk is full, they are
+/// retried every second, and whenever a log is to be opened.
 final class DirectoryPreparation {
   /// The backoff after a failed attempt. There may be thousands of logs to open.
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -26,7 +25,6 @@ final class DirectoryPreparation {
   private final Host host;
   private final Path directory;
   private final MetaProperties meta;
-  private final long generationWithoutJournal;
   private final SegmentTails tails;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -37,9 +35,14 @@ final class DirectoryPreparation {
   @GuardedBy("lock")
   private Deadline nextAttempt;
 
-  private volatile boolean isDone;
+  /// Dropped after the replay, since it would hold much memory for the life of the process.
+  @GuardedBy("lock")
+  private DirectoryCheckpoint.Content checkpoint;
 
-  /// @param checkpoint not retained, since it would hold much memory for the life of the process
+  private volatile boolean isDone;
+  private volatile boolean isFormatMarked;
+  private volatile boolean wasJournalDamaged;
+
   DirectoryPreparation(
       Host host,
       Path directory,
@@ -48,11 +51,8 @@ final class DirectoryPreparation {
     this.host = host;
     this.directory = directory;
     this.meta = meta;
-    this.generationWithoutJournal =
-        checkpoint.isPresent() ? checkpoint.get().generationWithoutJournal() : 0;
-    this.tails =
-        new SegmentTails(
-            host, directory, checkpoint.isPresent() ? checkpoint.get().logs() : List.of());
+    this.checkpoint = checkpoint.orElse(DirectoryCheckpoint.Content.NONE);
+    this.tails = new SegmentTails(host, directory, this.checkpoint.logs());
     this.nextAttempt = host.clock().deadlineIn(Duration.ZERO);
   }
 
@@ -60,8 +60,25 @@ final class DirectoryPreparation {
     return tails;
   }
 
+  boolean wasJournalDamaged() {
+    return wasJournalDamaged;
+  }
+
   MetaProperties meta() {
     return meta;
+  }
+
+  /// Marks the directory with its format if there is space. A node that is upgraded on a full disk
+  /// must start all the same, so that data can be deleted.
+  void tryMarkFormat() throws IOException {
+    if (!isFormatMarked) {
+      try {
+        DataFormat.mark(host.disk(), directory);
+        isFormatMarked = true;
+      } catch (DiskFullException e) {
+        // Housekeeping tries again.
+      }
+    }
   }
 
   /// Performs the remaining writes. Throws a [DiskFullException] if there is no space for them.
@@ -87,7 +104,11 @@ final class DirectoryPreparation {
   private void attempt() throws IOException {
     try {
       meta.writeIfMissing(host.disk(), directory);
-      tails.force(JournalReplay.run(host, directory, generationWithoutJournal));
+      tryMarkFormat();
+      JournalReplay.Result replayed = JournalReplay.run(host, directory, checkpoint);
+      wasJournalDamaged |= replayed.wasDamaged();
+      tails.force(replayed.written());
+      checkpoint = DirectoryCheckpoint.Content.NONE;
       refusal = null;
       isDone = true;
     } catch (DiskFullException e) {

@@ -8,6 +8,7 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.directory.DataFormat;
 import io.millrace.storage.directory.DirectoryLock;
 import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.directory.LogDirectory;
@@ -15,12 +16,11 @@ import io.millrace.storage.directory.MetaProperties;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
-import io.millrace.storage.flush.Journal;
-import io.millrace.storage.flush.JournalFrame;
 import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.recovery.JournalContents;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -111,6 +111,7 @@ public final class LogInspection implements Closeable {
   /// Opens a log directory that no broker uses. `isWhole` says whether it should be a complete log
   /// directory, rather than just the parent of a copied partition.
   public static LogInspection open(Host host, Path path, boolean isWhole) throws IOException {
+    DataFormat.check(host.disk(), path);
     TrialDisk disk = new TrialDisk(host.disk());
     Host trial = host.with(disk);
     boolean isKafkas = KafkaDirectory.isKafkas(disk, path);
@@ -136,6 +137,16 @@ public final class LogInspection implements Closeable {
           path.resolve(DirectoryCheckpoint.FILE)
               + " is damaged: the next start reads all logs in full");
     }
+    boolean hasJournal;
+    try (JournalContents journal = JournalContents.read(disk, path)) {
+      hasJournal = !journal.isEmpty();
+      for (String name : journal.damagedFiles()) {
+        problems.add(
+            path.resolve(name)
+                + " is damaged or missing: the next start replays the readable part of the journal,"
+                + " and keeps a damaged file as .quarantined");
+      }
+    }
     State state =
         new State(
             isKafkas,
@@ -144,19 +155,9 @@ public final class LogInspection implements Closeable {
             checkpoint
                 .filter(content -> content.logs().stream().allMatch(CheckpointedLog::isExact))
                 .isPresent(),
-            hasJournal(disk, path),
+            hasJournal,
             List.copyOf(problems));
     return new LogInspection(disk, trial, path, state, identity.nodeId());
-  }
-
-  private static boolean hasJournal(Disk disk, Path path) throws IOException {
-    for (int i = 0; i < Journal.FILES; i++) {
-      Path file = path.resolve(Journal.FILE + i);
-      if (disk.exists(file) && JournalFrame.read(disk.openReadOnly(file), 0) != null) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /// The partition whose directory has this name; empty if it is not the name of one.
