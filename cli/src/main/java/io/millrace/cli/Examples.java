@@ -78,6 +78,7 @@ final class Examples {
       millrace cluster remove 4
       millrace backup status
       millrace backup verify --from s3://my-bucket/logs --data
+      millrace backup skip-lost --topic orders
       millrace restore --from s3://my-bucket/logs
       millrace restore --from s3://my-bucket/logs --topic orders --until -2h
       millrace log dump ./data -p orders-0 --records

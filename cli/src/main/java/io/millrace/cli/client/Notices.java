@@ -42,7 +42,9 @@ public final class Notices implements ClientListener {
     }
     boolean isTold =
         switch (event.kind()) {
-          case RETRYING -> tellsOfRetries && isNews(true);
+          // A reader never gives up, so a script would wait without a word.
+          case RETRYING ->
+              (tellsOfRetries || event.subject().startsWith("fetching ")) && isNews(true);
           case RECOVERED -> tellsOfRetries && isNews(false);
           case RECORDS_SKIPPED, OFFSET_REWOUND, LOCK_LOST, ACKNOWLEDGEMENT_FAILED -> true;
           // Without a cause it is about corrupt records of a queue, which no handler has seen.

@@ -200,6 +200,7 @@ final class AdministrationWithKafkaTest {
     assertThat(refusal("topic undelete purged")).contains("keeps no deleted topics");
     assertThat(refusal("backup status")).contains("has no object store");
     assertThat(refusal("backup verify")).contains("has no backup");
+    assertThat(refusal("backup skip-lost")).contains("cannot skip lost records");
     assertThat(refusal("restore --from file:/backup")).contains("it runs Kafka");
     var deleted = new DeletedTopic("purged", Uuid.ZERO, 1, Instant.EPOCH, Instant.EPOCH);
     for (Runnable call :

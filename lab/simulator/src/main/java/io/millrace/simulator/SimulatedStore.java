@@ -33,6 +33,8 @@ public final class SimulatedStore {
   private long bytesWritten;
   private long latencyNanos = Duration.ofMillis(20).toNanos();
   private long bytesPerSecond = 100_000_000;
+  private long uplinkBytesPerSecond;
+  private int uploads;
 
   /// The kinds of request.
   public enum Request {
@@ -67,6 +69,11 @@ public final class SimulatedStore {
   /// Sets the speed of each request, which is 100 MB/s by default.
   public void setBandwidth(long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /// Makes all uploads share a link of this speed, as evenly as TCP does.
+  public void setUplink(long bytesPerSecond) {
+    uplinkBytesPerSecond = bytesPerSecond;
   }
 
   /// The number of requests of a kind so far, failed ones included.
@@ -200,6 +207,15 @@ public final class SimulatedStore {
     return latencyNanos / 4
         + random.nextLong(latencyNanos / 2 + 1)
         + bytes * 1_000_000_000 / bytesPerSecond;
+  }
+
+  /// The number of bytes that an upload sends in a second; 0 if there is no shared link.
+  long uplinkShare() {
+    return uplinkBytesPerSecond / Math.max(1, uploads);
+  }
+
+  void countUploads(int change) {
+    uploads += change;
   }
 
   SplittableRandom random() {

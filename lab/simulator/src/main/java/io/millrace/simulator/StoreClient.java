@@ -118,6 +118,7 @@ final class StoreClient implements Store {
     }
 
     void send(long bytes) throws IOException, InterruptedException {
+      shareUplink(has(Fault.DOWN) ? 0 : bytes);
       pass(store.transferNanos(has(Fault.DOWN) ? 0 : bytes));
       if (has(Fault.DOWN)) {
         throw failure("the connection was refused; check the endpoint and that the server runs");
@@ -130,6 +131,19 @@ final class StoreClient implements Store {
       }
       if (has(Fault.HANG) && store.random().nextBoolean()) {
         pass(Long.MAX_VALUE);
+      }
+    }
+
+    private void shareUplink(long bytes) throws IOException, InterruptedException {
+      store.countUploads(1);
+      try {
+        for (long left = bytes;
+            left > 0 && store.uplinkShare() > 0;
+            left -= store.uplinkShare() / 10) {
+          pass(Math.min(100_000_000, left * 1_000_000_000 / store.uplinkShare()));
+        }
+      } finally {
+        store.countUploads(-1);
       }
     }
 

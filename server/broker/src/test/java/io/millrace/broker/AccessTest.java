@@ -238,9 +238,11 @@ final class AccessTest {
           rule(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL, AclOperation.DESCRIBE));
       assertThat(backup.describe(Duration.ofMinutes(1))).isEmpty();
       assertThatThrownBy(() -> backup.restore(request)).hasMessageMatching(denied);
+      assertThatThrownBy(() -> backup.skipLost(List.of(), false)).hasMessageMatching(denied);
 
       allow(rule(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL, AclOperation.ALTER));
       assertThatThrownBy(() -> backup.restore(request)).hasMessageContaining("remote.storage.url");
+      assertThat(backup.skipLost(List.of(), false)).isEmpty();
     }
   }
 

@@ -39,7 +39,7 @@ final class BacklogTest {
           .matches(next -> next.timeMs() >= before - 1);
       assertThat(waiting.get(many)).returns(80L, Backlog::end).returns(8, Backlog::recordsPerBatch);
       assertThat(client.admin().offsets().backlog(Map.of(single, 10L)).orElseThrow().get(single))
-          .isEqualTo(new Backlog(10, 10, -1, 0));
+          .isEqualTo(new Backlog(10, 10, -1, 0, 0));
     }
   }
 }

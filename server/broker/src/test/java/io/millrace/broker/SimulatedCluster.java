@@ -27,10 +27,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Brokers on simulated hosts, whose metadata log is a [SimulatedQuorum], and what can happen to
 /// them. Its methods are called between the steps of the simulation.
 public final class SimulatedCluster {
+  private static final Logger LOG = LoggerFactory.getLogger(SimulatedCluster.class);
   private static final long BUFFER_BYTES = 64L << 20;
 
   /// Of each internal topic.
@@ -97,6 +100,7 @@ public final class SimulatedCluster {
       host.dieOf(
           failure -> {
             lastFailure = String.valueOf(failure.getMessage());
+            LOG.error("The process ends: {}", lastFailure);
             return failure instanceof IOException && !(isServing && isOfFullDisk(failure));
           });
     }

@@ -13,11 +13,19 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/// The logger of these tests. It is off, except in a thread that listens and in the tasks that this
-/// thread starts. So runs in one JVM do not see each other's lines.
+/// The logger of these tests. It is off, except with `-Dlog`, or in a thread that listens and in
+/// the tasks that this thread starts. So runs in one JVM do not see each other's lines.
 public final class SimulatedLog implements SLF4JServiceProvider {
+  /// Whether `-Dlog` asks for all lines.
+  public static final boolean IS_PRINTED = Boolean.getBoolean("log");
+
   private static final InheritableThreadLocal<@Nullable Listener> LISTENER =
-      new InheritableThreadLocal<>();
+      new InheritableThreadLocal<>() {
+        @Override
+        protected @Nullable Listener initialValue() {
+          return IS_PRINTED ? SimulatedLog::print : null;
+        }
+      };
 
   /// Receives the lines from level INFO on.
   public interface Listener {
@@ -26,6 +34,16 @@ public final class SimulatedLog implements SLF4JServiceProvider {
 
   /// Called through the service file.
   public SimulatedLog() {}
+
+  private static void print(Level level, String message, @Nullable Throwable cause) {
+    System.out.println(format(level, message, cause));
+  }
+
+  public static String format(Level level, String message, @Nullable Throwable cause) {
+    return "%s [%s] %s%s"
+        .formatted(
+            level, Thread.currentThread().getName(), message, cause == null ? "" : ": " + cause);
+  }
 
   /// Runs `body`, and passes its lines to `listener`.
   public static <T> T listen(Listener listener, Supplier<T> body) {

@@ -154,7 +154,7 @@ public final class SimulatedSeeds {
       return run.get();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(
-          ("seed %d failed; run it again with%n  mvn -pl server/broker -am test -Dtest=%s -Dseeds=%d"
+          ("seed %d failed; run it again with%n  mvn -pl server/broker -am test -Dtest=%s -Dseeds=%d -Dlog"
                   + " -Dsurefire.failIfNoSpecifiedTests=false%n%s")
               .formatted(seed, test.getSimpleName(), seed, e.getMessage()),
           e);

@@ -14,6 +14,7 @@ import io.millrace.host.StoreAddress;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
@@ -89,7 +90,7 @@ final class StoreCluster implements AutoCloseable {
         new SimulatedCluster(
             simulation,
             brokers,
-            brokers,
+            brokers == 1 ? 0 : brokers,
             List.of(Path.of("/data" + generation++)),
             settings,
             SimulatedCluster.Seams.NONE);
@@ -236,6 +237,11 @@ final class StoreCluster implements AutoCloseable {
 
   /// Restores the backup at the cluster's own address, with the offsets of groups.
   RestoreClusterResponse restore(long untilMs, String... topics) {
+    return restore(Uuid.ZERO, untilMs, topics);
+  }
+
+  /// @param archive zero to leave the choice to the cluster
+  RestoreClusterResponse restore(Uuid archive, long untilMs, String... topics) {
     return ask(
         client -> {
           BackupOperations backup = new ClusterOperations(client.cluster()).backup();
@@ -244,11 +250,54 @@ final class StoreCluster implements AutoCloseable {
                   RestoreClusterRequest.builder()
                       .url(ADDRESS.toString())
                       .untilMs(untilMs)
+                      .archiveId(archive)
                       .topics(List.of(topics))
                       .build());
           assertThat(backup.commit(response.offsets()).values()).allMatch(String::isEmpty);
           return response;
         });
+  }
+
+  /// Starts a copy of a cluster of one node, on another machine.
+  SimulatedCluster startBeside(SimulatedCluster.Copy copy) {
+    SimulatedCluster other =
+        new SimulatedCluster(
+            simulation, "copy", 1, 0, cluster.directories(), settings, SimulatedCluster.Seams.NONE);
+    other.putBack(copy);
+    other.node(1).restart();
+    await(other::isWhole);
+    return other;
+  }
+
+  /// Changes a setting for the nodes and clusters that start from now on.
+  void editFiles(String name, String value) {
+    settings.put(name, value);
+    cluster.set(name, value);
+  }
+
+  void setForAll(String name, String value) {
+    run(
+        client ->
+            client
+                .admin()
+                .settings()
+                .change(SettingsOf.BROKER, "", Map.of(name, Optional.of(value))));
+  }
+
+  Uuid archiveId() {
+    return cluster.image().archive().state().id();
+  }
+
+  List<String> skipLost() {
+    return ask(
+        client -> new ClusterOperations(client.cluster()).backup().skipLost(List.of(), false));
+  }
+
+  /// The objects that have this text in them.
+  List<String> keysWith(String text) {
+    return dataKeys().stream()
+        .filter(key -> new String(store.read(key), StandardCharsets.ISO_8859_1).contains(text))
+        .toList();
   }
 
   DescribeArchiveResponse status() {
@@ -263,8 +312,7 @@ final class StoreCluster implements AutoCloseable {
 
   /// Whether any object of the store has this text in it.
   boolean storeHas(String text) {
-    return dataKeys().stream()
-        .anyMatch(key -> new String(store.read(key), StandardCharsets.ISO_8859_1).contains(text));
+    return !keysWith(text).isEmpty();
   }
 
   /// Looks ten times a second, since the conditions of these tests are costly.

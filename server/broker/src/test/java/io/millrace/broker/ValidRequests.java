@@ -30,6 +30,7 @@ import io.millrace.protocol.message.PurgeTopicRequest;
 import io.millrace.protocol.message.PushTelemetryRequest;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.SchemaRegistryRequest;
+import io.millrace.protocol.message.SkipLostRecordsRequest;
 import io.millrace.protocol.message.UndeleteTopicRequest;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
 import java.nio.ByteBuffer;
@@ -150,6 +151,7 @@ final class ValidRequests {
       case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
       case DESCRIBE_ARCHIVE -> DescribeArchiveRequest.builder().build();
       case RESTORE_CLUSTER -> RestoreClusterRequest.builder().url("file:/backup").build();
+      case SKIP_LOST_RECORDS -> SkipLostRecordsRequest.builder().build();
       case LIST_DELETED_TOPICS -> ListDeletedTopicsRequest.builder().build();
       case UNDELETE_TOPIC ->
           UndeleteTopicRequest.builder().name(topic).topicId(id).newName(topic).build();

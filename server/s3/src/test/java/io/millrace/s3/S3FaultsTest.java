@@ -224,6 +224,40 @@ class S3FaultsTest {
   }
 
   @Test
+  void uploadsAskForTheEncryptionOfTheAddress() throws Exception {
+    proxy.answer(200, "", ETAG);
+    open(url + "&sse=AES256").put("a", utf8("x"));
+    assertThat(proxy.lastAnswered())
+        .contains("x-amz-server-side-encryption: AES256")
+        .doesNotContain("kms");
+    open(url + "&kms=alias/logs").put("a", utf8("x"));
+    assertThat(proxy.lastAnswered())
+        .contains(
+            "x-amz-server-side-encryption: aws:kms",
+            "x-amz-server-side-encryption-aws-kms-key-id: alias/logs");
+    proxy.fail(403, "AccessDenied");
+    assertFails(() -> open(url).put("a", utf8("x")), "add sse=AES256 or kms=KEY");
+  }
+
+  @Test
+  void anObjectInAnArchiveClassIsListedAndRefusedAsSuch() throws Exception {
+    String object =
+        "<Contents><Key>"
+            + StoreAddress.parse(url).path()
+            + "/%s</Key><Size>1</Size><StorageClass>%s</StorageClass></Contents>";
+    proxy.answer(
+        200,
+        "<ListBucketResult><IsTruncated>false</IsTruncated>"
+            + object.formatted("a", "DEEP_ARCHIVE")
+            + object.formatted("b", "GLACIER_IR")
+            + "</ListBucketResult>");
+    assertThat(open(url).list("", "").entries())
+        .containsExactly(new Store.Entry("a", 1, true), new Store.Entry("b", 1, false));
+    proxy.fail(403, "InvalidObjectState");
+    assertThatThrownBy(() -> open(url).get("a", 0, 1)).isInstanceOf(Store.Archived.class);
+  }
+
+  @Test
   void aServerThatIgnoresOrChangesTheRangeGivesNoWrongBytes() throws Exception {
     Store store = open(url);
     proxy.answer(200, "0123456789", ETAG);

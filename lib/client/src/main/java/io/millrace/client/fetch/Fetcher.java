@@ -217,7 +217,12 @@ public final class Fetcher implements Closeable {
           || error == ErrorCode.FENCED_LEADER_EPOCH
           || error == ErrorCode.UNKNOWN_TOPIC_ID
           || error == ErrorCode.UNKNOWN_SERVER_ERROR) {
-        feed.retries(cluster.observation()).retry(error.toString(), null);
+        String hint =
+            error == ErrorCode.KAFKA_STORAGE_ERROR
+                ? " at offset %d. 'millrace cluster status' names damaged disks and lost objects"
+                    .formatted(feed.position())
+                : "";
+        feed.retries(cluster.observation()).retry(error + hint, null);
         feed.preferLeader();
         cluster.metadata().refresh();
         placeLater(List.of(feed));

@@ -280,7 +280,8 @@ public final class Offsets {
                   partition.endOffset(),
                   partition.stableOffset(),
                   partition.timeMs(),
-                  partition.recordsPerBatch()));
+                  partition.recordsPerBatch(),
+                  partition.skippedOffsets()));
         } else {
           reason = error.toString();
         }

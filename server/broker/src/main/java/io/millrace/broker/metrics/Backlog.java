@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /// @param timeMs the timestamp of the next record, or of a later one in its batch; -1 if there is
 ///   no record or no timestamp
 /// @param recordsPerBatch in the next batches; 0 if there are none
-public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
+/// @param skipped the offsets before the end that a restore has skipped
+public record Backlog(long end, long stable, long timeMs, int recordsPerBatch, long skipped) {
   private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
   private static final int SAMPLED_BYTES = 16 * 1024;
 
@@ -27,7 +28,12 @@ public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
     long end = partition.highWatermark();
     long stable = partition.readableEnd(IsolationLevel.READ_COMMITTED);
     LogSlice.Heads heads = heads(partition, offset, end);
-    return new Backlog(end, stable, heads.firstTimestamp(), heads.recordsPerBatch());
+    return new Backlog(
+        end,
+        stable,
+        heads.firstTimestamp(),
+        heads.recordsPerBatch(),
+        partition.log().reservedBetween(offset, end));
   }
 
   private static LogSlice.Heads heads(HostedPartition partition, long offset, long end) {
@@ -55,6 +61,6 @@ public record Backlog(long end, long stable, long timeMs, int recordsPerBatch) {
 
   /// Returns the backlog of a group at `offset`.
   PartitionLag from(long offset, Clock clock) {
-    return PartitionLag.at(clock.wallMs(), offset, end, stable, timeMs, recordsPerBatch);
+    return PartitionLag.at(clock.wallMs(), offset, end, stable, timeMs, recordsPerBatch, skipped);
   }
 }

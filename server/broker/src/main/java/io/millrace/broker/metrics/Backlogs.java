@@ -115,7 +115,8 @@ public final class Backlogs {
                     partition.endOffset(),
                     partition.stableOffset(),
                     partition.timeMs(),
-                    partition.recordsPerBatch()));
+                    partition.recordsPerBatch(),
+                    partition.skippedOffsets()));
           }
         }
       }

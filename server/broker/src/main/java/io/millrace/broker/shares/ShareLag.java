@@ -48,7 +48,13 @@ public record ShareLag(
           StateResult summary = Objects.requireNonNull(summaries.get(key));
           if (backlog != null) {
             lags.put(
-                key, Math.max(0, backlog.end() - summary.startOffset() - summary.finishedCount()));
+                key,
+                Math.max(
+                    0,
+                    backlog.end()
+                        - backlog.skipped()
+                        - summary.startOffset()
+                        - summary.finishedCount()));
           }
         });
     return lags;

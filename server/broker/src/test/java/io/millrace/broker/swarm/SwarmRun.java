@@ -80,7 +80,7 @@ final class SwarmRun {
     }
   }
 
-  /// Runs seeds, one or a range: `1 5 100-200`. `-Dswarm.log=true` prints the deeds and the logs.
+  /// Runs seeds, one or a range: `1 5 100-200`. `-Dlog` prints the deeds and the logs.
   public static void main(String[] seeds) {
     SimulatedSeeds.run(seeds, SwarmRun::run);
   }
@@ -95,7 +95,7 @@ final class SwarmRun {
             try {
               return SimulatedLog.listen(world::onLogLine, new SwarmRun(world)::run);
             } catch (AssertionError | RuntimeException e) {
-              String tasks = Boolean.getBoolean("swarm.log") ? simulation.describeTasks() : "";
+              String tasks = SimulatedLog.IS_PRINTED ? simulation.describeTasks() : "";
               throw new AssertionError(
                   String.join("\n", e.getMessage(), String.join("\n", world.diary()), tasks), e);
             }

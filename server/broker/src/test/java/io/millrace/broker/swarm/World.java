@@ -1,6 +1,7 @@
 package io.millrace.broker.swarm;
 
 import io.millrace.broker.SimulatedCluster;
+import io.millrace.broker.SimulatedLog;
 import io.millrace.client.Client;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.error.ClientException;
@@ -38,7 +39,6 @@ final class World {
   static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final boolean IS_VERBOSE = Boolean.getBoolean("swarm.log");
 
   private final Simulation simulation;
   private final Dice dice;
@@ -280,7 +280,7 @@ final class World {
   void note(String text) {
     String line = "%8.3f %s".formatted(nanos() / 1e9, text);
     diary.add(line);
-    if (IS_VERBOSE) {
+    if (SimulatedLog.IS_PRINTED) {
       System.out.println(line);
     }
   }
@@ -302,14 +302,8 @@ final class World {
     if (level != Level.INFO) {
       warnings.add(message);
     }
-    if (IS_VERBOSE) {
-      System.out.printf(
-          "%8.3f   %s [%s] %s%s%n",
-          nanos() / 1e9,
-          level,
-          Thread.currentThread().getName(),
-          message,
-          cause == null ? "" : ": " + cause);
+    if (SimulatedLog.IS_PRINTED) {
+      System.out.printf("%8.3f   %s%n", nanos() / 1e9, SimulatedLog.format(level, message, cause));
     }
   }
 

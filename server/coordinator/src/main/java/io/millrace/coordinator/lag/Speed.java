@@ -17,8 +17,9 @@ public record Speed(double in, double out) {
     for (Map.Entry<TopicPartition, PartitionLag> each : now.entrySet()) {
       PartitionLag before = earlier.get(each.getKey());
       if (before != null) {
-        in += Math.max(0, each.getValue().end() - before.end());
-        out += Math.max(0, each.getValue().committed() - before.committed());
+        long skipped = each.getValue().skipped() - before.skipped();
+        in += Math.max(0, each.getValue().end() - before.end() - Math.max(0, skipped));
+        out += Math.max(0, each.getValue().committed() - before.committed() + Math.min(0, skipped));
       }
     }
     double time = Math.max(0.001, seconds);

@@ -63,7 +63,8 @@ public record LagSample(
                     backlog.end(),
                     backlog.stable(),
                     backlog.timeMs(),
-                    backlog.recordsPerBatch()));
+                    backlog.recordsPerBatch(),
+                    backlog.skipped()));
           }
         });
     return new LagSample(System.nanoTime(), waiting, leaderless);

@@ -10,6 +10,7 @@ import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.flush.FlushedLog;
 import io.millrace.storage.flush.LogFlush;
 import io.millrace.storage.flush.Unflushed;
@@ -63,6 +64,7 @@ public final class PartitionLog {
 
   private final FlushedLog flushed = new Flushed();
   private final TieredReads reads;
+  private volatile @Nullable OffsetRange reserved;
   private final LogReshaping reshaping;
   private final LogDamage damage;
   private volatile AppendRules rules;
@@ -265,6 +267,13 @@ public final class PartitionLog {
   /// show every group a huge lag.
   public void reserveOffsets(long from, long to) {
     guarded.change(state -> state.reserveOffsets(from, to));
+    reserved = new OffsetRange(from, to);
+  }
+
+  /// How many offsets of a range were reserved, and so have no records.
+  public long reservedBetween(long from, long to) {
+    OffsetRange range = reserved;
+    return range == null ? 0 : Math.max(0, Math.min(to, range.to()) - Math.max(from, range.from()));
   }
 
   /// Rejects appends of `leaderEpoch` and earlier epochs from now on. Appends in progress have

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Uploads a few parts at a time, for the one task that fills them.
@@ -17,7 +17,7 @@ public final class Parts implements AutoCloseable {
   private final Bucket bucket;
   private final Pace pace;
   private final ArrayDeque<Upload> uploads = new ArrayDeque<>();
-  private final AtomicLong underWay = new AtomicLong();
+  private final AtomicInteger underWay = new AtomicInteger();
   private @Nullable ByteBuffer spare;
   private volatile @Nullable IOException failure;
 
@@ -42,23 +42,26 @@ public final class Parts implements AutoCloseable {
     awaitAtMost(window.parts(content.remaining()) - 1);
     pace.await(content.remaining());
     // Signing and hashing would hold a carrier thread that connections need.
-    underWay.addAndGet(content.remaining());
+    underWay.incrementAndGet();
     uploads.add(
         new Upload(host.tasks().startDedicated("upload", () -> put(key, content)), content));
   }
 
   private void put(String key, ByteBuffer content) throws InterruptedException {
     long began = host.clock().nanos();
-    long sharing = underWay.get();
+    int sharing = underWay.get();
     try {
       bucket.put(key, content);
     } catch (IOException e) {
       failure = e;
     } finally {
-      sharing = Math.max(sharing, underWay.getAndAdd(-content.remaining()));
+      sharing = Math.max(sharing, underWay.getAndDecrement());
     }
     window.note(
-        sharing, Duration.ofNanos(host.clock().nanos() - began), bucket.timeout(), failure != null);
+        (long) sharing * content.remaining(),
+        Duration.ofNanos(host.clock().nanos() - began),
+        bucket.timeout(),
+        failure != null);
   }
 
   /// Returns when all parts are stored.

@@ -45,7 +45,7 @@ public final class Window {
 
   /// Learns from a request. A quick one with few bytes says nothing against a large window.
   ///
-  /// @param sharing the bytes that were on their way with it, its own included
+  /// @param sharing its size, times the number of requests that shared the link
   void note(long sharing, Duration took, Duration timeout, boolean hasFailed) {
     double ratio = (double) timeout.toNanos() / SHARE / Math.max(1, took.toNanos());
     long fitting = Math.clamp((long) (sharing * ratio), MIN_BYTES, 1L << 40);

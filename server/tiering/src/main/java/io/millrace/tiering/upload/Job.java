@@ -24,4 +24,9 @@ record Job(LedPartition led, Source source, long from, long to, long bytes) {
     /// index.
     VERBATIM
   }
+
+  /// Whether the local log can tell the producers at its beginning, if the store cannot.
+  boolean hasLocalProducers() {
+    return source == Source.APPEND || source == Source.REPAIR;
+  }
 }

@@ -18,6 +18,7 @@ import io.millrace.tiering.bucket.StoreFailure;
 import io.millrace.tiering.bucket.Window;
 import io.millrace.tiering.extent.ExtentIndex;
 import io.millrace.tiering.extent.ExtentWriter;
+import io.millrace.tiering.read.ArchivedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -182,11 +183,14 @@ final class Wave implements AutoCloseable {
               RemoteReadPending.await(
                   site.clock(),
                   site.clock().deadlineIn(INDEX_WAIT),
-                  () -> indexOrFailure(extent.get())));
+                  () ->
+                      indexOrFailure(
+                          extent.get(),
+                          job.hasLocalProducers() ? Optional.empty() : Optional.of(archive))));
     } catch (RemoteReadPending | StoreFailure e) {
       throw new StoreFailure(e.getMessage(), e);
     } catch (IOException e) {
-      if (job.source() != Job.Source.APPEND && job.source() != Job.Source.REPAIR) {
+      if (!job.hasLocalProducers()) {
         throw e;
       }
       // One lost object must not end the uploads of its partition for good.
@@ -202,9 +206,13 @@ final class Wave implements AutoCloseable {
     }
   }
 
-  private ExtentIndex indexOrFailure(Extent extent) throws IOException {
+  /// @param archive lets a stand-in replace the lost index of a skipped extent
+  private ExtentIndex indexOrFailure(Extent extent, Optional<PartitionArchive> archive)
+      throws IOException {
     try {
-      return site.downloads().index(extent);
+      return archive.isPresent()
+          ? new ArchivedLog(archive.get(), site.downloads()).index(extent)
+          : site.downloads().index(extent);
     } catch (RemoteReadPending pending) {
       throw pending.hasFailed() ? new StoreFailure(pending.getMessage(), pending) : pending;
     }

@@ -67,6 +67,7 @@ public final class DescribeBacklogHandler implements ApiHandler<DescribeBacklogR
         .stableOffset(waiting.stable())
         .timeMs(waiting.timeMs())
         .recordsPerBatch(waiting.recordsPerBatch())
+        .skippedOffsets(waiting.skipped())
         .build();
   }
 }
