@@ -112,7 +112,7 @@ final class ArchiveOwnershipTest {
       for (int round = 0; round < 6; round++) {
         SimulatedCluster.Node node = site.cluster.node(1 + round % 3);
         node.crash();
-        site.pass(Duration.ofMillis(700 * round));
+        site.pass(Duration.ofMillis(700L * round));
         node.restart();
         site.awaitBackup();
       }
