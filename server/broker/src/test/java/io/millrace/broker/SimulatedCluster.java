@@ -11,6 +11,7 @@ import io.millrace.host.Net;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -400,6 +401,42 @@ public final class SimulatedCluster {
   public void start(Duration limit) {
     nodes.forEach(Node::start);
     simulation.runUntil(() -> nodes.stream().allMatch(Node::isServing), limit);
+  }
+
+  /// Describes every partition, for the message of a failure.
+  public String describe() {
+    StringBuilder text = new StringBuilder();
+    for (Topic topic : image().topics().all()) {
+      topic
+          .partitions()
+          .forEach(
+              (index, partition) -> {
+                PartitionArchive archive = image().archive().of(topic.id(), index);
+                TopicPartition name = new TopicPartition(topic.name(), index);
+                text.append(
+                    "%n%s: leader %d, in sync %s of %s, %s %d to %d"
+                        .formatted(
+                            name,
+                            partition.leader(),
+                            partition.isr(),
+                            partition.replicas(),
+                            archive.isTiered() ? "tiered" : "backup",
+                            archive.start(),
+                            archive.end()));
+                nodes.forEach(
+                    node ->
+                        ReplicaBatches.find(node, name)
+                            .ifPresent(
+                                hosted ->
+                                    text.append(
+                                        ", %s has %d to %d"
+                                            .formatted(
+                                                node.name(),
+                                                hosted.log().logStartOffset(),
+                                                hosted.log().logEndOffset()))));
+              });
+    }
+    return text.toString();
   }
 
   /// Whether every broker serves, and every partition has a leader and all replicas in sync.

@@ -10,6 +10,7 @@ import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.StoreFaults;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -176,6 +177,32 @@ final class StoreWithOtherFeaturesTest {
       move(site, away.id());
 
       site.await(() -> valuesOfDeletedKey(site).isEmpty());
+    }
+  }
+
+  @Test
+  void readersPassRecordsThatExpiredBeforeTheirUpload() {
+    try (StoreCluster site =
+        new StoreCluster(
+            1,
+            "backup.enable",
+            "false",
+            "log.retention.check.interval.ms",
+            "500",
+            "log.initial.task.delay.ms",
+            "0")) {
+      site.create(
+          "plain", 1, 1, Map.of("remote.storage.enable", "true", "local.retention.ms", "100"));
+      site.write("plain", 0, 1);
+      site.awaitCold("plain");
+      site.store.faults().set(StoreFaults.Fault.DOWN);
+      site.run(
+          client ->
+              client.topic("plain").send(NewRecord.of("key", "expired").withTime(Instant.EPOCH)));
+      site.awaitCold("plain");
+      site.store.faults().heal();
+
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 1));
     }
   }
 

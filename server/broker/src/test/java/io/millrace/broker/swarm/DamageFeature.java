@@ -114,6 +114,14 @@ final class DamageFeature implements Feature {
     }
   }
 
+  private boolean isTiered(String topic, int partition) {
+    return world
+        .image()
+        .topic(topic)
+        .filter(each -> world.image().archive().of(each.id(), partition).isTiered())
+        .isPresent();
+  }
+
   /// Takes what `cluster status` lists. With other replicas, a loss is no excuse.
   private void readLosses(Client client, SimulatedCluster.Node node) {
     DescribeLogDirsResponse response;
@@ -126,8 +134,21 @@ final class DamageFeature implements Feature {
     }
     for (var topic : response.results().stream().flatMap(each -> each.topics().stream()).toList()) {
       for (var partition : topic.partitions()) {
-        String missing =
-            OwnField.LOSSES.textIn(partition.unknownTaggedFields()).lines().findFirst().orElse("");
+        List<String> lines =
+            OwnField.LOSSES.textIn(partition.unknownTaggedFields()).lines().toList();
+        String missing = lines.isEmpty() ? "" : lines.getFirst();
+        // The offsets are listed only while they are in the local log, and the file for good.
+        if (lines.size() > 1 && isTiered(topic.name(), partition.partitionIndex())) {
+          missing =
+              "0-"
+                  + world
+                      .image()
+                      .archive()
+                      .of(
+                          world.image().topic(topic.name()).orElseThrow().id(),
+                          partition.partitionIndex())
+                      .end();
+        }
         for (Matcher range = RANGE.matcher(missing); range.find(); ) {
           long first = Long.parseLong(range.group(1));
           long last = range.group(2) == null ? first : Long.parseLong(range.group(2));

@@ -189,6 +189,9 @@ final class Ledger {
           .partitions()
           .forEach(each -> each.trims.removeIf(trim -> trim.nanos() >= rewind.nanos()));
       topic.deletedNanos = Math.min(topic.deletedNanos, now);
+      site.image()
+          .topic(topic.id)
+          .ifPresent(restored -> topic.abandonFrom(restored.partitionCount()));
       topic.mayBePurged = !site.image().topics().isKept(topic.id);
     }
     isRewinding = false;

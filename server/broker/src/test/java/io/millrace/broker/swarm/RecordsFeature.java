@@ -10,7 +10,7 @@ import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
-import io.millrace.protocol.TopicPartition;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.simulator.SimulatedHost;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +20,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -160,6 +159,10 @@ final class RecordsFeature implements Feature {
   @Override
   public void audit() {
     age = age.isZero() ? age : age.minusDays(2);
+    checkRecords();
+  }
+
+  private void checkRecords() {
     List<TopicAudit> audits = new ArrayList<>();
     for (String name : world.topics("")) {
       audits.add(new TopicAudit(world.ledger(), TopicAudit.Contents.of(world, world.site(), name)));
@@ -189,6 +192,15 @@ final class RecordsFeature implements Feature {
   }
 
   @Override
+  public Runnable beforeRestart() {
+    Runnable isSame = Feature.super.beforeRestart();
+    return () -> {
+      isSame.run();
+      checkRecords();
+    };
+  }
+
+  @Override
   public String observe() {
     return world.ask(
         "describe the topics",
@@ -196,9 +208,9 @@ final class RecordsFeature implements Feature {
           StringBuilder text = new StringBuilder();
           for (String name : world.topics("")) {
             TopicView topic = client.describe(name);
-            List<TopicPartition> partitions =
-                IntStream.range(0, topic.partitions().size()).mapToObj(topic::named).toList();
-            text.append(topic.id()).append(new TreeMap<>(client.offsets().end(partitions)));
+            text.append(topic.id())
+                .append(topic.partitions().size())
+                .append(world.image().config(ConfigResource.topic(name)));
           }
           return text.toString();
         });

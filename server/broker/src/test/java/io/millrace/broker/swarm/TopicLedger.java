@@ -143,6 +143,13 @@ final class TopicLedger {
     return entry.dueNanos != Entry.NEVER && !entry.isExcused && !isReportedLost(entry);
   }
 
+  /// Frees the offsets of the partitions that a rewind has removed. They may be added again.
+  void abandonFrom(int partition) {
+    entries.stream()
+        .filter(each -> each.partition >= partition)
+        .forEach(each -> each.isAbandoned = true);
+  }
+
   /// Excuses every record so far.
   void reportAll() {
     partitions.values().forEach(each -> each.report(0, each.highest + UNKNOWN_OFFSETS));

@@ -186,7 +186,10 @@ final class World {
     long end = nanos() + LIMIT.toNanos();
     for (int round = 1; !done.getAsBoolean(); round++) {
       require(
-          nanos() < end, () -> "liveness: it takes more than %s until %s".formatted(LIMIT, what));
+          nanos() < end,
+          () ->
+              "liveness: it takes more than %s until %s".formatted(LIMIT, what)
+                  + (site == null ? "" : site.cluster().describe()));
       pass(POLL);
       if (round % 30 == 0) {
         attend();
@@ -233,7 +236,7 @@ final class World {
     } catch (AssertionError e) {
       throw failures.isEmpty()
           ? e
-          : new AssertionError(e.getMessage() + "; " + failures.getLast(), e);
+          : new AssertionError(failures.getLast() + "; " + e.getMessage(), e);
     }
     return answer.getFirst();
   }

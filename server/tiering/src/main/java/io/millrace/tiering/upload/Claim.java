@@ -31,6 +31,12 @@ record Claim(LedPartition led, TopicPolicy policy, long target, boolean isCurren
     } else if ((policy.isTiered() || led.log().remote() != null) && !policy.isCopyDisabled()) {
       target = policy.endOfDueSegments(led.log().view(), committed, nowMs);
     }
+    if (led.log().remote() != null) {
+      // Retention may have deleted segments before their upload. Readers wait at such a gap until
+      // an
+      // empty extent covers it.
+      target = Math.max(target, Math.min(committed, led.log().logStartOffset()));
+    }
     return new Claim(led, policy, target, isCurrent);
   }
 
