@@ -102,12 +102,15 @@ final class TopicAudit {
   }
 
   /// Checks what the cluster had promised before a time. Returns the records that are gone for a
-  /// good reason.
+  /// good reason, or may be on some replica.
   List<Entry> check(long horizonNanos) {
     List<Entry> gone = new ArrayList<>();
     for (Entry entry : topic.entries) {
       if (present.contains(entry)) {
         checkNotTrimmed(entry, horizonNanos);
+        if (mayHaveExpired(entry)) {
+          gone.add(entry);
+        }
       } else if (entry.dueNanos < horizonNanos && entry.topic == topic) {
         checkMissing(entry);
         gone.add(entry);
