@@ -266,7 +266,7 @@ await message('creating ACLs');
 await openTopic('notes');
 await tab('Settings');
 await button('Delete this topic');
-await page.getByRole('heading', { name: 'Topics' }).waitFor();
+await page.getByRole('heading', { name: 'Topics', exact: true }).waitFor();
 await page.getByRole('link', { name: 'orders' }).waitFor();
 assert.equal(await page.getByRole('link', { name: 'notes' }).count(), 0);
 

@@ -12,6 +12,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.client.observe.ClientEvent.Kind;
 import io.millrace.host.Deadline;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeConfigsResponse;
 import io.millrace.protocol.message.ErrorCode;
@@ -107,7 +108,16 @@ final class ClientOutageTest {
         writer.topic("news").send("key", "after");
         // Much less than the five minutes after which the leader is asked in any case.
         assertThat(records.next(Duration.ofSeconds(20))).extracting("value").isEqualTo("after");
-        assertThat(fetchedFrom.getLast()).isEqualTo(leader);
+        // If the near broker is the controller, it fences the leader and stays in sync itself.
+        assertThat(
+                scenario
+                    .cluster
+                    .image()
+                    .partition(new TopicPartition("news", 0))
+                    .orElseThrow()
+                    .isr())
+            .extracting(id -> scenario.cluster.node(id).name())
+            .contains(fetchedFrom.getLast());
       }
     }
   }

@@ -115,8 +115,12 @@ final class UndeleteTest {
           scenario,
           (client, topics) -> {
             assertThat(client.admin().groups().offsets("readers")).isEmpty();
-            topics.undelete("a");
-            assertThat(client.admin().groups().offsets("readers")).isEqualTo(Map.of(A, 2L));
+            // A cluster without topics is whole before its brokers are back.
+            scenario.await(
+                "the undelete", () -> catchThrowable(() -> topics.undelete("a")) == null);
+            scenario.await(
+                "the offsets",
+                () -> client.admin().groups().offsets("readers").equals(Map.of(A, 2L)));
           });
       loseAllPower(scenario);
       run(
@@ -340,9 +344,8 @@ final class UndeleteTest {
                 Client operator = scenario.connect()) {
               Transactions.Work work =
                   transaction -> {
-                    transaction.send(client.topic("a"), "key", "open");
-                    transaction.send(client.topic("b"), "key", "open");
-                    client.flush();
+                    transaction.send(client.topic("a"), "key", "open").join();
+                    transaction.send(client.topic("b"), "key", "open").join();
                     operator.admin().topics().delete("a");
                     scenario.sleep(Duration.ofSeconds(1));
                     if (isBackFirst) {
