@@ -7,23 +7,32 @@ import io.millrace.client.ClientSettings;
 import io.millrace.client.Records;
 import io.millrace.client.Topic;
 import io.millrace.client.admin.NewTopic;
+import io.millrace.host.Tasks;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A leader that falls silent without closing its connections, as when its machine loses power. The
 /// client has its default request timeout of 30 s.
 class SilentLeaderTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
+  /// In a few of these the client is connecting to the leader when the cluster drops it.
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 40);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @MethodSource("seeds")
   void writersAndReadersGoOnSoonAfterTheElection(long seed) {
     try (Simulation simulation = new Simulation(seed)) {
       SimulatedCluster cluster =
@@ -52,15 +61,34 @@ class SilentLeaderTest {
       try (Records<String, String> records = news.read().follow()) {
         assertThat(records.next(LIMIT)).extracting("value").isEqualTo("before");
         host.clock().sleep(Duration.ofSeconds(1));
-        String leader = cluster.node(client.describe("news").partition(0).leader()).name();
+        int id = client.describe("news").partition(0).leader();
+        String leader = cluster.node(id).name();
         cluster.nodes().stream()
             .filter(node -> !node.name().equals(leader))
             .forEach(node -> simulation.network().cut(leader, node.name()));
         simulation.network().cut(leader, host.name());
-        long begin = simulation.nanos();
+        AtomicLong elected = new AtomicLong();
+        Tasks.Task election =
+            host.tasks()
+                .start(
+                    "election",
+                    () -> {
+                      while (List.of(id, -1)
+                          .contains(
+                              cluster
+                                  .image()
+                                  .partition(new TopicPartition("news", 0))
+                                  .orElseThrow()
+                                  .leader())) {
+                        host.clock().sleep(Duration.ofMillis(50));
+                      }
+                      elected.set(simulation.nanos());
+                    });
         news.send("key", "after");
         assertThat(records.next(LIMIT)).extracting("value").isEqualTo("after");
-        assertThat(Duration.ofNanos(simulation.nanos() - begin)).isLessThan(Duration.ofSeconds(8));
+        long end = simulation.nanos();
+        election.join();
+        assertThat(Duration.ofNanos(end - elected.get())).isLessThan(Duration.ofSeconds(7));
       }
     }
   }

@@ -64,15 +64,16 @@ public final class Cluster implements Closeable {
     this.supervisor = new Supervisor(machine.tasks(), observation.events());
     this.host = machine.with(supervisor);
     this.settings = settings;
+    PendingConnects connects = new PendingConnects(host);
     this.pool =
         new ConnectionPool(
-            encrypted(host, settings),
+            encrypted(host.with(connects), settings),
             settings.clientId(),
             MAX_RESPONSE,
             settings.security().credentials());
     this.metadata = new Metadata(host, pool, settings, observation);
     supervisor.onFailure(metadata::stop);
-    this.silentNodes = new SilentNodes(host, pool, metadata);
+    this.silentNodes = new SilentNodes(host, pool, connects, metadata);
   }
 
   private static Host encrypted(Host host, ClusterSettings settings) {

@@ -10,13 +10,15 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Stops waiting for a broker that the cluster has dropped. A machine that loses power does not
 /// close its connections, so requests to it would wait for the full request timeout.
 ///
-/// While a response is overdue, the client asks another broker whether the silent one is still in
-/// the cluster. A broker that is merely slow still is, and gets the full timeout.
+/// While a response or a connection is overdue, the client asks another broker whether the silent
+/// one is still in the cluster. A broker that is merely slow still is, and gets the full timeout.
 final class SilentNodes implements Closeable {
   /// Longer than a fetch request's maximum wait.
   private static final Duration SILENCE = Duration.ofSeconds(1);
@@ -25,11 +27,13 @@ final class SilentNodes implements Closeable {
 
   private final Host host;
   private final ConnectionPool pool;
+  private final PendingConnects connects;
   private final Metadata metadata;
   private final StopSignal stop;
   private int rotation;
 
-  SilentNodes(Host host, ConnectionPool pool, Metadata metadata) {
+  SilentNodes(Host host, ConnectionPool pool, PendingConnects connects, Metadata metadata) {
+    this.connects = connects;
     this.host = host;
     this.pool = pool;
     this.metadata = metadata;
@@ -42,9 +46,13 @@ final class SilentNodes implements Closeable {
     while (!stop.await(LOOK)) {
       List<Net.Endpoint> current = metadata.view().endpoints();
       // A bootstrap address need not be a broker's, so its absence from the metadata means nothing.
-      known.removeIf(node -> current.contains(node) || !pool.isConnectedTo(node));
+      List<Net.Endpoint> connecting = connects.silentFor(Duration.ZERO);
+      known.removeIf(
+          node ->
+              current.contains(node) || !(pool.isConnectedTo(node) || connecting.contains(node)));
       known.addAll(current);
-      List<Net.Endpoint> silent = new ArrayList<>(pool.silentFor(SILENCE));
+      Set<Net.Endpoint> silent = new LinkedHashSet<>(pool.silentFor(SILENCE));
+      silent.addAll(connects.silentFor(SILENCE));
       silent.retainAll(known);
       List<Net.Endpoint> others = new ArrayList<>(current);
       others.removeAll(silent);
@@ -54,7 +62,7 @@ final class SilentNodes implements Closeable {
     }
   }
 
-  private void giveUpMissing(List<Net.Endpoint> silent, Net.Endpoint witness) {
+  private void giveUpMissing(Set<Net.Endpoint> silent, Net.Endpoint witness) {
     MetadataResponse answer;
     try {
       answer =
@@ -70,6 +78,7 @@ final class SilentNodes implements Closeable {
     if (!silent.isEmpty()) {
       metadata.refresh();
       silent.forEach(pool::giveUp);
+      silent.forEach(connects::giveUp);
     }
   }
 
