@@ -23,6 +23,7 @@ import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.metrics.Observer;
 import io.millrace.broker.pages.NodePages;
 import io.millrace.broker.pages.UserPages;
+import io.millrace.broker.pages.WebPasswords;
 import io.millrace.broker.peer.BrokerPeers;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.request.ApiHandler;
@@ -257,11 +258,12 @@ public final class BrokerServer {
     connections.serveClients(parts, handler -> gate.apply(health.over(addresses.over(handler))));
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
-    pages.begin(metrics, security.pageAccess(), this::obstacle, () -> backlog(controller));
+    WebPasswords passwords = new WebPasswords(host, metadata, connections::verifyPassword);
+    pages.begin(metrics, security.pageAccess(passwords), this::obstacle, () -> backlog(controller));
     closings.push(pages::end);
     if (registry.isPresent() && !web.isEmpty()) {
       userPages.begin(
-          WebPart.users(node, net, metadata, connections, security),
+          WebPart.users(node, net, metadata, connections, security, passwords),
           registry.get(),
           security.authorizer());
       closings.push(userPages::end);

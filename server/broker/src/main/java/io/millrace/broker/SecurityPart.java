@@ -9,6 +9,7 @@ import io.millrace.broker.config.NetworkConfig;
 import io.millrace.broker.config.PrincipalMappingRules;
 import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.pages.PageAccess;
+import io.millrace.broker.pages.WebPasswords;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
@@ -22,11 +23,12 @@ import java.util.Optional;
 final class SecurityPart implements Part {
   private final Optional<AuditQueue> audit;
   private final Optional<Authorizer> authorizer;
-  private final PageAccess pageAccess;
+  private final Node node;
   private final PrincipalMappingRules webNames;
   private final List<Route<?>> routes = new ArrayList<>();
 
   SecurityPart(Node node, ControllerPart controller) {
+    this.node = node;
     Config settings = node.config().settings();
     NetworkConfig network = node.config().network();
     audit =
@@ -45,14 +47,7 @@ final class SecurityPart implements Part {
             .filter(listener -> listener.security().tls().isPresent())
             .map(listener -> listener.security().names())
             .reduce(ListenerSecurity.NONE.names(), (_, last) -> last);
-    pageAccess =
-        new PageAccess(
-            node.host(),
-            authorizer,
-            controller.metadata(),
-            NodeCredentials.of(network.nodes()),
-            webNames,
-            settings.get(BrokerKeys.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
+
     if (node.config().node().isBroker()) {
       AccessRoutes access = controller.subjects().access();
       routes.addAll(access.atBroker());
@@ -80,8 +75,14 @@ final class SecurityPart implements Part {
   }
 
   /// Controls access to the metrics.
-  PageAccess pageAccess() {
-    return pageAccess;
+  PageAccess pageAccess(WebPasswords passwords) {
+    return new PageAccess(
+        node.host(),
+        authorizer,
+        passwords,
+        NodeCredentials.of(node.config().network().nodes()),
+        webNames,
+        node.config().settings().get(BrokerKeys.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.millrace.broker.history.Sampler;
 import io.millrace.broker.listeners.SecureNet;
 import io.millrace.broker.metrics.DetailedSource;
 import io.millrace.broker.metrics.Observer;
+import io.millrace.broker.pages.WebPasswords;
 import io.millrace.broker.pages.WebUsers;
 import io.millrace.broker.tunnel.AssumeUserHandler;
 import io.millrace.broker.tunnel.Tunnels;
@@ -59,7 +60,8 @@ final class WebPart implements Part {
       SecureNet net,
       CommittedMetadata metadata,
       ConnectionsPart connections,
-      SecurityPart security)
+      SecurityPart security,
+      WebPasswords passwords)
       throws IOException {
     NetworkConfig network = node.config().network();
     Config settings = node.config().settings();
@@ -82,7 +84,7 @@ final class WebPart implements Part {
             anonymous.equals("all"),
             settings.get(BrokerKeys.HTTP_PASSWORDS_REQUIRE_TLS),
             security.webNames());
-    return new WebUsers(node.host(), rules, metadata, connections::verifyPassword, tunnels);
+    return new WebUsers(rules, passwords, tunnels);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +164,16 @@ final class ListenerUsersTest {
     assertThat(access(GENERAL, PLAIN, "shop", "pw")).isEqualTo(Access.REFUSED);
     assertThat(access(BOTH, SHA, "shop", "pw")).isEqualTo(Access.REFUSED);
     assertThat(access(SCRAM, SHA, "shop", "pw")).isEqualTo(Access.REFUSED);
-    assertThat(metricsStatus("shop:pw")).isEqualTo(401);
+  }
+
+  @Test
+  void theMetricsKnowTheUsersOfAllListenersAndLimitWrongPasswords() throws Exception {
+    assertThat(metricsStatus("shop:pw")).isEqualTo(403);
+    List<Integer> statuses = new ArrayList<>();
+    for (int i = 0; i < 40 && !statuses.contains(429); i++) {
+      statuses.add(metricsStatus("guessed:wrong-" + i));
+    }
+    assertThat(statuses).startsWith(401).endsWith(429);
   }
 
   @Test

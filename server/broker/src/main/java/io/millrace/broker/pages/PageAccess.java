@@ -6,22 +6,21 @@ import io.millrace.broker.access.Permissions;
 import io.millrace.broker.config.PrincipalMappingRules;
 import io.millrace.broker.login.NodeCredentials;
 import io.millrace.broker.login.Principal;
-import io.millrace.broker.login.Users;
 import io.millrace.host.Host;
 import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
-import io.millrace.metadata.CommittedMetadata;
 import java.time.Duration;
 import java.util.Optional;
 
 /// Controls access to the metrics page. With ACLs on, a user needs DESCRIBE on the cluster. Users
-/// authenticate with a certificate, or with a name and password.
+/// authenticate with a certificate, or with a name and password. Unlike on other routes, a password
+/// needs no TLS, and every stored user is accepted: a controller has no listener for clients.
 public final class PageAccess {
 
   private final Host host;
   private final Optional<Authorizer> authorizer;
   private final PrincipalMappingRules names;
-  private final Users users;
+  private final WebPasswords passwords;
   private final NodeCredentials nodes;
   private final Duration failureDelay;
 
@@ -29,7 +28,7 @@ public final class PageAccess {
   public PageAccess(
       Host host,
       Optional<Authorizer> authorizer,
-      CommittedMetadata metadata,
+      WebPasswords passwords,
       NodeCredentials nodes,
       PrincipalMappingRules names,
       Duration failureDelay) {
@@ -37,17 +36,19 @@ public final class PageAccess {
     this.authorizer = authorizer;
     this.names = names;
     this.nodes = nodes;
-    this.users = Users.ofCluster(metadata, host);
+    this.passwords = passwords;
     this.failureDelay = failureDelay;
   }
 
-  /// The status for a request: `OK`, `UNAUTHORIZED` or `FORBIDDEN`.
+  /// The status for a request: `OK`, `UNAUTHORIZED` or `FORBIDDEN`. Throws `HttpError` after too
+  /// many wrong passwords.
   int check(HttpRequest request) throws InterruptedException {
     if (authorizer.isEmpty()) {
       return HttpReply.OK;
     }
     String given = request.headers().getOrDefault("authorization", "");
-    Optional<Principal> user = given.isEmpty() ? certified(request) : login(given);
+    Optional<Principal> user =
+        given.isEmpty() ? certified(request) : login(request.sender().host(), given);
     if (user.isEmpty()) {
       host.clock().sleep(failureDelay);
       return HttpReply.UNAUTHORIZED;
@@ -69,9 +70,12 @@ public final class PageAccess {
   }
 
   /// Returns the user whose name and password the header holds; empty if they are wrong.
-  private Optional<Principal> login(String header) {
-    return BasicCredentials.of(header)
-        .filter(given -> users.verifyPassword(given.user(), given.password()))
-        .map(given -> nodes.principal(given.user(), given.password()));
+  private Optional<Principal> login(String address, String header) throws InterruptedException {
+    BasicCredentials given = BasicCredentials.of(header).orElse(null);
+    return given == null
+        ? Optional.empty()
+        : passwords
+            .check(address, given.user(), given.password())
+            .map(_ -> nodes.principal(given.user(), given.password()));
   }
 }
