@@ -4,15 +4,21 @@ import io.millrace.cli.client.ClientCommand;
 import io.millrace.cli.client.Glob;
 import io.millrace.client.Client;
 import io.millrace.client.admin.DeletedTopic;
+import io.millrace.client.admin.Topics;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.PrintWriter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,16 +58,48 @@ public final class TopicDelete extends ClientCommand {
           ? purge(client, out)
           : purge(client, TopicUndelete.find(client, names.getFirst(), id), out);
     }
-    List<String> all = Glob.topics(client, names).stream().map(TopicView::name).toList();
-    String what = "delete " + String.join(", ", all) + " with all records";
+    Collection<TopicView> found = Glob.topics(client, names);
+    List<String> all = found.stream().map(TopicView::name).toList();
+    Topics topics = client.admin().topics();
+    Optional<String> finality = topics.whyDeletionIsFinal();
+    String what =
+        "delete "
+            + String.join(", ", all)
+            + " with all records"
+            + finality.map(reason -> ", for good: " + reason).orElse("");
     if (!confirm(isSure, what)) {
       return FAILED;
     }
-    for (String name : all) {
-      client.admin().topics().delete(name);
-      out.println("deleted " + name);
-    }
+    Map<String, ClientException.Refused> refusals = topics.deleteAll(found);
+    List<TopicView> deleted =
+        found.stream().filter(topic -> !refusals.containsKey(topic.name())).toList();
+    deleted.forEach(topic -> out.println("deleted " + topic.name()));
+    out.flush();
+    warnIfNotKept(topics, deleted, finality);
+    refusals.forEach(this::skipOrFail);
     return OK;
+  }
+
+  /// The cluster decides when it deletes, and a broker of an earlier version gives no reason.
+  private void warnIfNotKept(Topics topics, List<TopicView> deleted, Optional<String> finality) {
+    Set<Uuid> kept =
+        topics.listDeleted().stream().map(DeletedTopic::id).collect(Collectors.toSet());
+    List<String> lost =
+        deleted.stream().filter(topic -> !kept.contains(topic.id())).map(TopicView::name).toList();
+    if (!lost.isEmpty()) {
+      say(
+          String.join(", ", lost)
+              + " cannot be undeleted: "
+              + finality.orElse("the cluster has not kept the records"));
+    }
+  }
+
+  /// A protected topic that only a pattern has matched does not fail the command.
+  private void skipOrFail(String topic, ClientException.Refused refusal) {
+    if (refusal.code() != ErrorCode.POLICY_VIOLATION || names.contains(topic)) {
+      throw refusal;
+    }
+    say("skipped " + refusal.getMessage());
   }
 
   private int purge(Client client, DeletedTopic topic, PrintWriter out) {
@@ -104,8 +142,12 @@ public final class TopicDelete extends ClientCommand {
     Set<String> all = new LinkedHashSet<>(live);
     deleted.forEach(topic -> all.add(topic.name()));
     for (String name : all) {
-      client.admin().topics().purge(name);
-      out.println("purged " + name);
+      try {
+        client.admin().topics().purge(name);
+        out.println("purged " + name);
+      } catch (ClientException.Refused e) {
+        skipOrFail(name, e);
+      }
     }
     return OK;
   }

@@ -50,11 +50,14 @@ public final class TopicDescribe extends ClientCommand {
           view.leader(),
           join(view.replicas()),
           join(view.inSync()),
-          starts.getOrDefault(partition, -1L),
-          ends.getOrDefault(partition, -1L),
-          sizes.getOrDefault(partition, 0L));
+          starts.getOrDefault(partition, Partitions.UNKNOWN),
+          ends.getOrDefault(partition, Partitions.UNKNOWN),
+          sizes.getOrDefault(partition, Partitions.UNKNOWN));
     }
     rows.print(out, output);
+    if (!sizes.keySet().containsAll(partitions)) {
+      say(TopicList.UNKNOWN_SIZES);
+    }
     if (output == Output.table) {
       client.admin().settings().of(SettingsOf.TOPIC, name).stream()
           .filter(setting -> setting.isOwn())

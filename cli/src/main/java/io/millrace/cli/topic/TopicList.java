@@ -22,6 +22,9 @@ import picocli.CommandLine.Parameters;
     description = "Lists topics.",
     mixinStandardHelpOptions = true)
 public final class TopicList extends ClientCommand {
+  static final String UNKNOWN_SIZES =
+      "a size of -1 is unknown: sizes need DESCRIBE on the cluster, and a running replica";
+
   @Parameters(
       arity = "0..1",
       paramLabel = "PATTERN",
@@ -67,12 +70,20 @@ public final class TopicList extends ClientCommand {
             partitions,
             replicas,
             Partitions.sum(topic, records),
-            Partitions.sum(topic, sizes));
+            Partitions.bytes(topic, sizes));
       } else {
         rows.add(topic.name(), partitions, replicas);
       }
     }
     rows.print(out, output);
+    if (hasSizes && topics.stream().anyMatch(topic -> Partitions.bytes(topic, sizes) < 0)) {
+      say(UNKNOWN_SIZES);
+    }
+    long offline =
+        topics.stream().mapToLong(topic -> topic.partitions().size()).sum() - records.size();
+    if (hasSizes && offline > 0) {
+      say("the records of " + offline + " partitions without a leader are not counted");
+    }
     return OK;
   }
 

@@ -3,6 +3,7 @@ package io.millrace.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.Client;
 import io.millrace.host.Net;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The schema registry during a rolling upgrade from a version without it.
+/// A rolling upgrade from a version without the schema registry and without undelete.
 @Timeout(60)
 final class RegistryUpgradeTest {
   @TempDir Path directory;
@@ -47,7 +48,15 @@ final class RegistryUpgradeTest {
 
       assertThat(register(client)).startsWith("503").contains("node 2 runs an older version");
 
-      admin.unregisterBroker(2).all().get();
+      try (Client own = Client.connect("127.0.0.1:" + broker.endpoint().port())) {
+        assertThat(own.admin().topics().whyDeletionIsFinal())
+            .get()
+            .asString()
+            .contains("node 2 runs an earlier version");
+
+        admin.unregisterBroker(2).all().get();
+        assertThat(own.admin().topics().whyDeletionIsFinal()).isEmpty();
+      }
       assertThat(register(client)).startsWith("200").contains("\"id\":1");
     }
   }

@@ -1,6 +1,5 @@
 package io.millrace.client.admin;
 
-import io.millrace.client.cluster.Attempts;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
@@ -21,14 +20,6 @@ import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 import io.millrace.protocol.message.CreateTopicsResponse;
 import io.millrace.protocol.message.CreateTopicsResponse.CreatableTopicResult;
-import io.millrace.protocol.message.DeleteRecordsRequest;
-import io.millrace.protocol.message.DeleteRecordsRequest.DeleteRecordsPartition;
-import io.millrace.protocol.message.DeleteRecordsRequest.DeleteRecordsTopic;
-import io.millrace.protocol.message.DeleteRecordsResponse;
-import io.millrace.protocol.message.DeleteTopicsRequest;
-import io.millrace.protocol.message.DeleteTopicsRequest.DeleteTopicState;
-import io.millrace.protocol.message.DeleteTopicsResponse;
-import io.millrace.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
 import io.millrace.protocol.message.DescribeLogDirsRequest;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.ElectLeadersRequest;
@@ -36,23 +27,23 @@ import io.millrace.protocol.message.ElectLeadersResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Lists, creates, changes and deletes topics.
 public final class Topics {
   private static final int NEWEST_METADATA = 13;
   private static final int NEWEST_CREATE = 7;
-  private static final int NEWEST_DELETE = 6;
-  private static final int FIRST_DELETE_BY_ID = 6;
+
   private static final int NEWEST_PARTITIONS = 3;
   private static final int NEWEST_REASSIGN = 1;
   private static final int NEWEST_ELECT = 2;
-  private static final int NEWEST_TRIM = 2;
+
   private static final int NEWEST_DIRECTORIES = 4;
 
   private final Cluster cluster;
@@ -146,43 +137,26 @@ public final class Topics {
 
   /// Deletes a topic with all its records. Millrace keeps it for a while: see [#undelete(String)].
   public void delete(String topic) {
-    String what = "deleting topic '" + topic + "'";
-    // Delete by id, so that a retry cannot delete a new topic with the same name.
     Uuid id = find(topic).map(TopicView::id).orElse(Uuid.ZERO);
-    var answer =
-        cluster.changeAtAny(
-            what,
-            new VersionedRequest(
-                ApiKey.DELETE_TOPICS,
-                NEWEST_DELETE,
-                version -> {
-                  var request = DeleteTopicsRequest.builder().timeoutMs(timeoutMs());
-                  var one = DeleteTopicState.builder();
-                  return version < FIRST_DELETE_BY_ID
-                      ? request.topicNames(List.of(topic)).build()
-                      : request
-                          .topics(
-                              List.of(
-                                  (id.isZero() ? one.name(topic) : one.name(null).topicId(id))
-                                      .build()))
-                          .build();
-                }),
-            DeleteTopicsResponse.class,
-            response -> ErrorCode.forCode(response.responses().getFirst().errorCode()));
-    DeletableTopicResult result = answer.response().responses().getFirst();
-    ErrorCode error = ErrorCode.forCode(result.errorCode());
-    boolean isGone =
-        error == ErrorCode.UNKNOWN_TOPIC_ID || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    if (isGone && answer.isRepeated() && !id.isZero()) {
-      // An earlier attempt deleted it.
-      cluster.metadata().noteDeleted(topic, id);
-      return;
+    SortedMap<String, ClientException.Refused> refusals =
+        new DeleteRequests(cluster).delete(Map.of(topic, id));
+    if (!refusals.isEmpty()) {
+      throw refusals.firstEntry().getValue();
     }
-    ClientException.Refused.ensureDone(
-        what,
-        isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code() : error.code(),
-        isGone ? "there is no such topic" : result.errorMessage());
-    cluster.metadata().noteDeleted(topic, id);
+  }
+
+  /// Deletes topics from [#list], with few requests. Returns why some were not deleted, by their
+  /// names.
+  public SortedMap<String, ClientException.Refused> deleteAll(Collection<TopicView> topics) {
+    Map<String, Uuid> ids = new TreeMap<>();
+    topics.forEach(topic -> ids.put(topic.name(), topic.id()));
+    return new DeleteRequests(cluster).delete(ids);
+  }
+
+  /// Returns why a topic that is deleted now could not be undeleted; empty if it could, or if the
+  /// broker does not say.
+  public Optional<String> whyDeletionIsFinal() {
+    return trash.whyNothingIsKept();
   }
 
   /// Returns the deleted topics that can be undeleted, the oldest first. Kafka has none.
@@ -332,65 +306,11 @@ public final class Topics {
 
   /// Deletes the records before these offsets.
   public void trim(Map<TopicPartition, Long> offsets) {
-    for (var entry : offsets.entrySet()) {
-      TopicPartition partition = entry.getKey();
-      DeleteRecordsRequest request =
-          DeleteRecordsRequest.builder()
-              .topics(
-                  List.of(
-                      DeleteRecordsTopic.builder()
-                          .name(partition.topic())
-                          .partitions(
-                              List.of(
-                                  DeleteRecordsPartition.builder()
-                                      .partitionIndex(partition.partition())
-                                      .offset(entry.getValue())
-                                      .build()))
-                          .build()))
-              .timeoutMs(timeoutMs())
-              .build();
-      String what = "deleting records of " + partition;
-      Attempts attempts = cluster.attempts(cluster.patience(), what);
-      while (!tryTrim(partition, what, request, attempts)) {
-        cluster.metadata().refresh();
-      }
-    }
+    new TrimRequests(cluster).trim(offsets);
   }
 
-  /// Makes one attempt. Returns false, after a backoff, if the caller has to retry.
-  private boolean tryTrim(
-      TopicPartition partition, String what, DeleteRecordsRequest request, Attempts attempts) {
-    String reason = "no leader is known";
-    IOException cause = null;
-    Node leader = cluster.leader(partition);
-    if (leader == null) {
-      cluster.check(partition);
-    } else {
-      try {
-        DeleteRecordsResponse response =
-            (DeleteRecordsResponse)
-                cluster.once(
-                    leader.endpoint(),
-                    VersionedRequest.of(ApiKey.DELETE_RECORDS, NEWEST_TRIM, request));
-        ErrorCode error =
-            ErrorCode.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
-        if (error == ErrorCode.NONE) {
-          return true;
-        }
-        if (!error.isRetriable()) {
-          throw ClientException.Refused.because(what, error, null);
-        }
-        reason = error.toString();
-      } catch (IOException e) {
-        reason = String.valueOf(e.getMessage());
-        cause = e;
-      }
-    }
-    attempts.waitAfter(reason, cause);
-    return false;
-  }
-
-  /// Returns each partition's size on disk in bytes, summed over its replicas.
+  /// Returns each partition's size on disk in bytes, summed over its replicas. It is empty without
+  /// the permission to describe the cluster.
   public Map<TopicPartition, Long> sizes() {
     Map<TopicPartition, Long> sizes = new TreeMap<>();
     List<Node> nodes = new ArrayList<>(cluster.nodes());

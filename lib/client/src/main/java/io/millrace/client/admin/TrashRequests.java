@@ -14,11 +14,15 @@ import io.millrace.protocol.message.UndeleteTopicRequest;
 import io.millrace.protocol.message.UndeleteTopicResponse;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The requests about deleted topics, which only Millrace has.
 record TrashRequests(Cluster cluster) {
+  private static final String UNSUPPORTED =
+      "the cluster runs Kafka or an earlier version of Millrace, and keeps no deleted topics";
+
   /// Whether the cluster keeps deleted topics. Kafka and earlier versions do not.
   boolean isSupported() {
     return cluster.versions().has(ApiKey.LIST_DELETED_TOPICS);
@@ -31,18 +35,7 @@ record TrashRequests(Cluster cluster) {
     if (!isSupported()) {
       return List.of();
     }
-    String what = "listing deleted topics";
-    ListDeletedTopicsResponse response =
-        cluster.atAny(
-            what,
-            VersionedRequest.of(
-                ApiKey.LIST_DELETED_TOPICS,
-                0,
-                ListDeletedTopicsRequest.builder().name(name).build()),
-            ListDeletedTopicsResponse.class,
-            answer -> ErrorCode.forCode(answer.errorCode()));
-    ClientException.Refused.ensureDone(what, response.errorCode(), response.errorMessage());
-    return response.topics().stream()
+    return ask(name).topics().stream()
         .map(
             topic ->
                 new DeletedTopic(
@@ -54,14 +47,31 @@ record TrashRequests(Cluster cluster) {
         .toList();
   }
 
+  Optional<String> whyNothingIsKept() {
+    // No topic has an empty name.
+    return isSupported() ? Optional.ofNullable(ask("").notKeptReason()) : Optional.of(UNSUPPORTED);
+  }
+
+  private ListDeletedTopicsResponse ask(@Nullable String name) {
+    String what = "listing deleted topics";
+    ListDeletedTopicsResponse response =
+        cluster.atAny(
+            what,
+            VersionedRequest.of(
+                ApiKey.LIST_DELETED_TOPICS,
+                0,
+                ListDeletedTopicsRequest.builder().name(name).build()),
+            ListDeletedTopicsResponse.class,
+            answer -> ErrorCode.forCode(answer.errorCode()));
+    ClientException.Refused.ensureDone(what, response.errorCode(), response.errorMessage());
+    return response;
+  }
+
   /// The one deleted topic with this name.
   DeletedTopic only(String name) {
     String what = "undeleting topic '" + name + "'";
     if (!isSupported()) {
-      throw ClientException.Refused.because(
-          what,
-          ErrorCode.UNSUPPORTED_VERSION,
-          "the cluster runs Kafka or an earlier version of Millrace, and keeps no deleted topics");
+      throw ClientException.Refused.because(what, ErrorCode.UNSUPPORTED_VERSION, UNSUPPORTED);
     }
     List<DeletedTopic> found = list(name);
     if (found.isEmpty()) {

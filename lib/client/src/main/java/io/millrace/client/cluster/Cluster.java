@@ -23,8 +23,10 @@ import io.millrace.protocol.message.MetadataResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -440,6 +442,32 @@ public final class Cluster implements Closeable {
       metadata.refresh();
     }
     return leader;
+  }
+
+  /// Groups partitions by their leaders, and leaves out those that have none. Topics that are not
+  /// known yet are described by one request.
+  ///
+  /// @param waits whether to wait for that response
+  /// @throws ClientException.Refused if it waits, and a partition does not exist
+  public SortedMap<Node, List<TopicPartition>> byLeader(
+      Collection<TopicPartition> partitions, boolean waits) {
+    metadata.followAll(partitions.stream().map(TopicPartition::topic).toList());
+    SortedMap<Node, List<TopicPartition>> byLeader =
+        new TreeMap<>(Comparator.comparingInt(Node::id));
+    for (TopicPartition partition : partitions) {
+      TopicView known = metadata.view().topic(partition.topic());
+      if (waits
+          && (known == null
+              || partition.partition() < 0
+              || partition.partition() >= known.partitions().size())) {
+        check(partition);
+      }
+      Node leader = leader(partition);
+      if (leader != null) {
+        byLeader.computeIfAbsent(leader, node -> new ArrayList<>()).add(partition);
+      }
+    }
+    return byLeader;
   }
 
   /// Resolves a topic id to its name, fetching metadata if necessary.

@@ -22,6 +22,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -190,6 +191,20 @@ public final class Metadata implements Closeable {
     try {
       want(topic);
       return view.topic(topic);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Starts tracking topics, so that one request describes them all.
+  public void followAll(Collection<String> topics) {
+    lock.lock();
+    try {
+      for (String topic : topics) {
+        if (view.topic(topic) == null) {
+          want(topic);
+        }
+      }
     } finally {
       lock.unlock();
     }

@@ -132,15 +132,7 @@ public final class Offsets {
     while (true) {
       String reason = "no leader is known";
       IOException cause = null;
-      Map<Node, List<TopicPartition>> byLeader = new TreeMap<>(Offsets::byId);
-      for (TopicPartition partition : left) {
-        Node leader = cluster.leader(partition);
-        if (leader != null) {
-          byLeader.computeIfAbsent(leader, node -> new ArrayList<>()).add(partition);
-        } else if (limit == null) {
-          cluster.check(partition);
-        }
-      }
+      Map<Node, List<TopicPartition>> byLeader = cluster.byLeader(left, limit == null);
       int toAsk = byLeader.size();
       for (var entry : byLeader.entrySet()) {
         Leader leader = new Leader(entry.getKey(), deadline(toAsk--));
@@ -180,10 +172,6 @@ public final class Offsets {
 
   private static String first(List<TopicPartition> partitions) {
     return partitions.isEmpty() ? "nothing" : partitions.getFirst().toString();
-  }
-
-  private static int byId(Node a, Node b) {
-    return Integer.compare(a.id(), b.id());
   }
 
   /// Adds the leader's offsets to `found`. Returns the error for the missing partitions.

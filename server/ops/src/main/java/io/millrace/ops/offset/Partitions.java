@@ -10,6 +10,10 @@ import java.util.Map;
 
 /// Lists the partitions of topics, and counts their records.
 public final class Partitions {
+  /// Shown in place of an offset or a size. Brokers that are down report nothing, and sizes need
+  /// `DESCRIBE` on the cluster.
+  public static final long UNKNOWN = -1;
+
   private Partitions() {}
 
   public static List<TopicPartition> of(TopicView topic) {
@@ -45,5 +49,10 @@ public final class Partitions {
   /// Sums the values of a topic's partitions.
   public static long sum(TopicView topic, Map<TopicPartition, Long> values) {
     return of(topic).stream().mapToLong(each -> values.getOrDefault(each, 0L)).sum();
+  }
+
+  /// Returns the size of a topic on disk; [#UNKNOWN] if no broker has reported a part of it.
+  public static long bytes(TopicView topic, Map<TopicPartition, Long> sizes) {
+    return of(topic).stream().anyMatch(sizes::containsKey) ? sum(topic, sizes) : UNKNOWN;
   }
 }

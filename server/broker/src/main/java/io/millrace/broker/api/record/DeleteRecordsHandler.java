@@ -100,11 +100,13 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     for (DeleteRecordsRequest.DeleteRecordsTopic topic : request.topics()) {
       List<Deletion> ofTopic = new ArrayList<>();
       for (DeleteRecordsRequest.DeleteRecordsPartition partition : topic.partitions()) {
-        ofTopic.add(delete(topic.name(), partition));
+        ofTopic.add(begin(topic.name(), partition));
       }
       topics.add(topic.name());
       deletions.add(ofTopic);
     }
+    // The first of these writes the checkpoint of a directory for all its partitions.
+    deletions.forEach(ofTopic -> ofTopic.replaceAll(DeleteRecordsHandler::persist));
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
     return deletions.stream().flatMap(List::stream).allMatch(Deletion::isDone)
         ? new Reply.Now(await(topics, deletions, deadline))
@@ -129,7 +131,8 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     return DeleteRecordsResponse.builder().topics(results).build();
   }
 
-  private Deletion delete(String topic, DeleteRecordsRequest.DeleteRecordsPartition wanted) {
+  /// Raises the start offset in memory.
+  private Deletion begin(String topic, DeleteRecordsRequest.DeleteRecordsPartition wanted) {
     int index = wanted.partitionIndex();
     if (TopicNames.isInternal(topic)) {
       // The coordinators would lose groups and transactions.
@@ -152,11 +155,29 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
       return Deletion.failed(index, ErrorCode.OFFSET_OUT_OF_RANGE);
     }
     try {
-      partition.deleteRecordsBefore(offset);
+      partition.log().followLogStartOffset(offset);
       return new Deletion(index, partition, offset, ErrorCode.NONE);
     } catch (IOException e) {
-      LOG.error("Cannot delete records of {} before offset {}", partition.name(), offset, e);
-      return Deletion.failed(index, ErrorCode.KAFKA_STORAGE_ERROR);
+      return failed(index, partition, offset, e);
     }
+  }
+
+  private static Deletion persist(Deletion deletion) {
+    LedPartition partition = deletion.partition;
+    if (partition == null) {
+      return deletion;
+    }
+    try {
+      partition.deleteRecordsBefore(deletion.offset);
+      return deletion;
+    } catch (IOException e) {
+      return failed(deletion.index, partition, deletion.offset, e);
+    }
+  }
+
+  private static Deletion failed(
+      int index, LedPartition partition, long offset, IOException cause) {
+    LOG.error("Cannot delete records of {} before offset {}", partition.name(), offset, cause);
+    return Deletion.failed(index, ErrorCode.KAFKA_STORAGE_ERROR);
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.controller.trash.TrashRules;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -51,6 +52,12 @@ record ListDeletedTopicsHandler(
                         .expiresMs(topic.expiresMs(retention))
                         .build())
             .toList();
-    return new Reply.Now(ListDeletedTopicsResponse.builder().topics(topics).build());
+    Optional<String> notKept =
+        TrashRules.whyNothingIsKept(image, settings.effective(image), settings.nodeId());
+    return new Reply.Now(
+        ListDeletedTopicsResponse.builder()
+            .topics(topics)
+            .notKeptReason(notKept.orElse(null))
+            .build());
   }
 }

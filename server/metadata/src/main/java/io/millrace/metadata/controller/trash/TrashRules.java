@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller.trash;
 
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.Trash;
@@ -13,6 +14,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Decides which deleted topics are kept.
 public final class TrashRules {
@@ -22,10 +24,9 @@ public final class TrashRules {
   /// even if it alone exceeds the limit: a large topic is not worth less.
   public static List<MetadataRecord> recordsToDelete(Situation situation, List<Topic> topics) {
     Config settings = situation.brokerSettings();
-    int self = situation.started().get(BrokerKeys.NODE_ID);
     boolean hasTrash =
-        !settings.get(BrokerKeys.DELETED_TOPIC_RETENTION_MS).isZero()
-            && situation.image().nodes().firstWithout(Trash.FEATURE, self).isEmpty();
+        whyNothingIsKept(situation.image(), settings, situation.started().get(BrokerKeys.NODE_ID))
+            .isEmpty();
     List<MetadataRecord> records = new ArrayList<>();
     List<Topic> added = new ArrayList<>();
     for (Topic topic : topics) {
@@ -52,6 +53,18 @@ public final class TrashRules {
       }
     }
     return records;
+  }
+
+  /// Returns why a topic that is deleted now is gone for good; empty if it goes to the trash.
+  ///
+  /// @param self the node that asks, whose registration may be that of its previous version
+  public static Optional<String> whyNothingIsKept(ClusterImage image, Config settings, int self) {
+    return settings.get(BrokerKeys.DELETED_TOPIC_RETENTION_MS).isZero()
+        ? Optional.of(BrokerKeys.DELETED_TOPIC_RETENTION_MS + " is 0")
+        : image
+            .nodes()
+            .firstWithout(Trash.FEATURE, self)
+            .map("node %d runs an earlier version, which keeps no deleted topics"::formatted);
   }
 
   /// The outcome for a topic that is not in the trash.
