@@ -30,6 +30,7 @@ final class Baseline {
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   private static final String POLICY = "cleanup.policy";
+  private static final String REGISTRY = "schema.registry.enable";
 
   private final TestBroker broker;
 
@@ -82,13 +83,24 @@ final class Baseline {
     if (topic.isInternal()) {
       return;
     }
-    if (topics.contains(topic.id())
+    if (isOfRegistry(name)) {
+      if (!topics.contains(topic.id())) {
+        admin().settings().change(SettingsOf.TOPIC, name, Map.of(REGISTRY, Optional.of("false")));
+        admin().topics().delete(name);
+      }
+    } else if (topics.contains(topic.id())
         || assigned.contains(name)
         || activeGroups.stream().anyMatch(group -> isOfStreams(name, group))) {
       empty(topic);
     } else {
       admin().topics().delete(name);
     }
+  }
+
+  private boolean isOfRegistry(String topic) {
+    return admin().settings().of(SettingsOf.TOPIC, topic).stream()
+        .anyMatch(
+            setting -> setting.name().equals(REGISTRY) && Boolean.parseBoolean(setting.value()));
   }
 
   /// Kafka Streams names its internal topics after its group.

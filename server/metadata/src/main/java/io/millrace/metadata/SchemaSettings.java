@@ -3,6 +3,7 @@ package io.millrace.metadata;
 import io.millrace.metadata.record.ConfigRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// The topic settings of the schema registry and of validation. A broker of an earlier version
@@ -13,6 +14,11 @@ public final class SchemaSettings {
   public static final String FEATURE = "millrace.schemas";
 
   private SchemaSettings() {}
+
+  /// Whether a topic with these settings of its own belongs to the registry.
+  public static boolean isOfRegistry(Map<String, String> settings) {
+    return Boolean.parseBoolean(settings.getOrDefault("schema.registry.enable", "").strip());
+  }
 
   /// Returns a broker that would ignore a setting among `records`, if there is one.
   public static Optional<Integer> unsupportingBroker(

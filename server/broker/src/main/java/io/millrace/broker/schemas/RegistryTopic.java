@@ -6,6 +6,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.Partition;
+import io.millrace.metadata.SchemaSettings;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
@@ -27,9 +28,7 @@ public record RegistryTopic(String name) {
 
   /// Whether the topic exists and belongs to the registry.
   boolean isOwned(ClusterImage image) {
-    String value =
-        image.config(ConfigResource.topic(name)).get(TopicKeys.SCHEMA_REGISTRY_ENABLE.name());
-    return value != null && Boolean.parseBoolean(value.strip());
+    return SchemaSettings.isOfRegistry(image.config(ConfigResource.topic(name)));
   }
 
   /// Like [#isOwned], but before it says no, it waits for what the controller has committed:

@@ -23,7 +23,7 @@ public final class TopicConfigs {
   /// `broker`. Throws [InvalidConfigException].
   public static void check(Map<String, String> settings, Config broker) {
     Config.of(TABLE, settings);
-    Config config = effective(broker, settings);
+    Config config = Config.of(TABLE, merged(broker, settings));
     if (config.get(TopicKeys.MIN_COMPACTION_LAG_MS) > config.get(TopicKeys.MAX_COMPACTION_LAG_MS)) {
       throw new InvalidConfigException(
           "min.compaction.lag.ms (%d) must not be greater than max.compaction.lag.ms (%d)"
@@ -96,9 +96,19 @@ public final class TopicConfigs {
   /// The effective settings of a topic on a broker, skipping invalid ones: another version may have
   /// accepted them.
   public static Config effective(Config broker, Map<String, String> settings) {
+    Map<String, String> merged = merged(broker, settings);
+    if (Boolean.parseBoolean(
+        merged.getOrDefault(TopicKeys.SCHEMA_REGISTRY_ENABLE.name(), "").strip())) {
+      // The topic may have inherited this from a default, which a restart can change unchecked.
+      merged.put(TopicKeys.CLEANUP_POLICY.name(), "compact");
+    }
+    return Config.of(TABLE, merged);
+  }
+
+  private static Map<String, String> merged(Config broker, Map<String, String> settings) {
     TreeMap<String, String> merged = new TreeMap<>(brokerDefaults(broker));
     merged.putAll(Config.ofValid(TABLE, settings).given());
-    return Config.of(TABLE, merged);
+    return merged;
   }
 
   /// The topic defaults that come from a broker's settings, skipping values that are invalid for

@@ -88,6 +88,7 @@ final class ConfigRules {
       switch (resource.type()) {
         case TOPIC -> {
           TopicConfigs.check(relevant, brokers);
+          RegistryRules.check(image, resource.name(), before, after);
           TieringRules.check(
               resource.name(),
               TopicConfigs.effective(brokers, before),

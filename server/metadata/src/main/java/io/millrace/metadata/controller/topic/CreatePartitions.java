@@ -1,8 +1,10 @@
 package io.millrace.metadata.controller.topic;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.controller.config.RegistryRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -69,6 +71,11 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
         return Outcome.unknownTopic(wanted.topic());
       }
       Outcome outcome = check(topic.get(), wanted);
+      if (outcome.isDone()) {
+        outcome =
+            RegistryRules.checkPartitions(
+                wanted.topic(), image.config(ConfigResource.topic(wanted.topic())), wanted.count());
+      }
       return outcome.isDone() ? write(topic.get(), wanted) : outcome;
     }
 

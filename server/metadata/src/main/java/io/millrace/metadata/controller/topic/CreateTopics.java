@@ -9,6 +9,7 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.metadata.config.TopicConfigs;
+import io.millrace.metadata.controller.config.RegistryRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -116,7 +117,12 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
         return CreatedTopic.failed(wanted.name(), outcome);
       }
       List<List<Integer>> replicas = replicas(wanted);
-      outcome = limits.take(wanted.name(), replicas);
+      Map<String, String> settings = new TreeMap<>();
+      wanted.settings().forEach(each -> settings.put(each.name(), String.valueOf(each.value())));
+      outcome = RegistryRules.checkPartitions(wanted.name(), settings, replicas.size());
+      if (outcome.isDone()) {
+        outcome = limits.take(wanted.name(), replicas);
+      }
       return outcome.isDone()
           ? write(wanted, replicas)
           : CreatedTopic.failed(wanted.name(), outcome);

@@ -3,6 +3,7 @@ package io.millrace.metadata.controller.topic;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.controller.config.RegistryRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -49,7 +50,7 @@ public record DeleteTopics(List<TopicRef> topics)
       }
       Topic topic = found.get();
       if (answered.add(topic.id())) {
-        Outcome outcome = check(topic, isAllowed, repeated.contains(topic.id()));
+        Outcome outcome = check(image, topic, isAllowed, repeated.contains(topic.id()));
         if (outcome.isDone()) {
           deleted.add(topic);
         }
@@ -71,12 +72,15 @@ public record DeleteTopics(List<TopicRef> topics)
         : Outcome.unknownTopic(name);
   }
 
-  private static Outcome check(Topic topic, boolean isAllowed, boolean isRepeated) {
+  private static Outcome check(
+      ClusterImage image, Topic topic, boolean isAllowed, boolean isRepeated) {
     if (!isAllowed) {
       return Outcome.failed(
           ErrorCode.TOPIC_DELETION_DISABLED,
           "Topics cannot be deleted: delete.topic.enable is false");
     }
-    return isRepeated ? Outcome.repeatedTopic(topic.name()) : Outcome.DONE;
+    return isRepeated
+        ? Outcome.repeatedTopic(topic.name())
+        : RegistryRules.checkDeletion(image, topic.name());
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.Trash;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.controller.config.RegistryRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -36,6 +37,10 @@ public record PurgeTopic(String name, Uuid id) implements Command<Outcome> {
           Outcome.failed(
               ErrorCode.TOPIC_DELETION_DISABLED,
               "Topics cannot be purged: delete.topic.enable is false"));
+    }
+    Outcome allowed = live.isPresent() ? RegistryRules.checkDeletion(image, name) : Outcome.DONE;
+    if (!allowed.isDone()) {
+      return Decision.unchanged(allowed);
     }
     List<MetadataRecord> records = new ArrayList<>();
     records.add(
