@@ -88,7 +88,11 @@ final class Registration {
             () ->
                 new Version(
                     key,
-                    after(call.state().ids(subject.context()).highest(), "ID"),
+                    after(
+                        Math.max(
+                            call.state().ids(subject.context()).highest(),
+                            call.state().floor().id()),
+                        "ID"),
                     definition.guid(),
                     definition,
                     call.nowMs(),

@@ -216,6 +216,7 @@ public final class RegistryService {
     try {
       return reply(
           writer.write(
+              broker.metadata.committed(),
               own,
               state -> api.decide(request, state, SubjectAccess.ALL, clock.wallMs()),
               deadline));

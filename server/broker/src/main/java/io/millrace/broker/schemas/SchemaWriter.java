@@ -3,6 +3,7 @@ package io.millrace.broker.schemas;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.message.ErrorCode;
@@ -21,8 +22,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Decides and stores the changes of the registry, one at a time, on the broker that leads its
 /// topic. Each is decided on the whole log, and is answered when it is committed.
@@ -51,7 +54,8 @@ final class SchemaWriter {
   }
 
   /// Throws a plain `IOException` if nothing was written.
-  Outcome write(Topic topic, Function<RegistryState, Outcome> decision, Deadline deadline)
+  Outcome write(
+      ClusterImage image, Topic topic, Function<RegistryState, Outcome> decision, Deadline deadline)
       throws IOException, InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -67,10 +71,15 @@ final class SchemaWriter {
         throw new IOException(topic.name() + " has too few replicas in sync, or they are too slow");
       }
       SchemaReplica.Position position = replica.current(topic, deadline);
-      Outcome outcome = decision.apply(position.state());
+      Optional<StoreRecord> floor = RestoredIds.floorFor(position.state(), image, topic);
+      RegistryState state =
+          floor.isPresent() ? floor.get().applyTo(position.state()) : position.state();
+      Outcome outcome = decision.apply(state);
       if (!outcome.records().isEmpty()) {
-        checkRoom(position.state(), outcome.records());
-        append(partition, position.offset(), batches(outcome.records(), partition), deadline);
+        checkRoom(state, outcome.records());
+        List<StoreRecord> records =
+            Stream.concat(floor.stream(), outcome.records().stream()).toList();
+        append(partition, position.offset(), batches(records, partition), deadline);
       }
       return outcome;
     } finally {

@@ -14,9 +14,11 @@ public record RegistryState(
     Catalog catalog,
     TreePMap<Subject, JsonNode> configs,
     TreePMap<Subject, String> modes,
-    TreePMap<String, Ids> ids) {
+    TreePMap<String, Ids> ids,
+    IdFloor floor) {
   public static final RegistryState EMPTY =
-      new RegistryState(Catalog.EMPTY, TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+      new RegistryState(
+          Catalog.EMPTY, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), IdFloor.NONE);
 
   /// Settings are small, and subject names have a limit.
   private static final int SETTING_BYTES = 4000;
@@ -57,7 +59,7 @@ public record RegistryState(
   }
 
   RegistryState with(Catalog other) {
-    return new RegistryState(other, configs, modes, ids);
+    return new RegistryState(other, configs, modes, ids, floor);
   }
 
   RegistryState withConfig(Subject subject, @Nullable JsonNode config) {
@@ -65,17 +67,26 @@ public record RegistryState(
         catalog,
         config == null ? configs.minus(subject) : configs.plus(subject, config),
         modes,
-        ids);
+        ids,
+        floor);
   }
 
   RegistryState withMode(Subject subject, @Nullable String mode) {
     return new RegistryState(
-        catalog, configs, mode == null ? modes.minus(subject) : modes.plus(subject, mode), ids);
+        catalog,
+        configs,
+        mode == null ? modes.minus(subject) : modes.plus(subject, mode),
+        ids,
+        floor);
   }
 
   RegistryState withId(String context, int id, boolean isMarked) {
     Ids before = ids(context);
     Ids next = new Ids(Math.max(before.highest, id), Math.max(before.marked, isMarked ? id : 0));
-    return new RegistryState(catalog, configs, modes, ids.plus(context, next));
+    return new RegistryState(catalog, configs, modes, ids.plus(context, next), floor);
+  }
+
+  RegistryState withFloor(IdFloor other) {
+    return new RegistryState(catalog, configs, modes, ids, other);
   }
 }

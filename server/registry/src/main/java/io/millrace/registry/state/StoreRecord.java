@@ -17,6 +17,9 @@ public record StoreRecord(String key, @Nullable String value) {
   /// type is `NOOP`.
   private static final String HIGHEST_ID = "__highest_id";
 
+  /// Likewise for the [IdFloor].
+  private static final String ID_FLOOR = "__id_floor";
+
   public static StoreRecord of(Version version) {
     ObjectNode value = version.toJson();
     if (version.timeMs() > 0) {
@@ -56,6 +59,12 @@ public record StoreRecord(String key, @Nullable String value) {
   public static StoreRecord highestId(String context, int id) {
     return new StoreRecord(
         key("NOOP", new Subject(context, HIGHEST_ID)), object().put("id", id).toString());
+  }
+
+  public static StoreRecord floor(IdFloor floor) {
+    return new StoreRecord(
+        key("NOOP", new Subject(Subject.DEFAULT_CONTEXT, ID_FLOOR)),
+        object().put("id", floor.id()).put("restore", floor.restore()).toString());
   }
 
   private static String key(Version.Key version) {
@@ -103,10 +112,16 @@ public record StoreRecord(String key, @Nullable String value) {
           json == null
               ? state
               : state.withId(name.path("context").asText(Subject.DEFAULT_CONTEXT), 0, false);
-      case "NOOP" ->
-          json != null && subject.name().equals(HIGHEST_ID)
-              ? state.withId(subject.context(), json.path("id").asInt(), true)
-              : state;
+      case "NOOP" -> json == null ? state : applyOwn(state, subject, json);
+      default -> state;
+    };
+  }
+
+  private static RegistryState applyOwn(RegistryState state, Subject subject, JsonNode json) {
+    return switch (subject.name()) {
+      case HIGHEST_ID -> state.withId(subject.context(), json.path("id").asInt(), true);
+      case ID_FLOOR ->
+          state.withFloor(new IdFloor(json.path("restore").asLong(), json.path("id").asInt()));
       default -> state;
     };
   }

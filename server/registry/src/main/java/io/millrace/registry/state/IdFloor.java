@@ -1,0 +1,28 @@
+package io.millrace.registry.state;
+
+/// The ID above which all contexts give new IDs. A restore raises it: the cluster that was backed
+/// up may have given IDs after the restored time, and clients and records still have them.
+///
+/// @param restore identifies the restore that has raised it
+public record IdFloor(long restore, int id) {
+  public static final IdFloor NONE = new IdFloor(0, 0);
+
+  /// How many IDs a cluster is assumed to have given at most after the restored time.
+  private static final int SKIPPED_IDS = 100_000;
+
+  /// The highest floor, which leaves some millions of IDs below 2^31.
+  private static final int HIGHEST = 2_140_000_000;
+
+  /// Returns the floor after a restore. It is a round number, so that people recognize it.
+  ///
+  /// @param clusters how many clusters may have continued from `state`, each with IDs of its own
+  public static IdFloor after(RegistryState state, long restore, long clusters) {
+    int before = state.floor().id;
+    long highest =
+        state.ids().values().stream()
+            .mapToInt(RegistryState.Ids::highest)
+            .reduce(before, Math::max);
+    long raised = (highest / SKIPPED_IDS + 1 + clusters) * SKIPPED_IDS;
+    return new IdFloor(restore, (int) Math.min(raised, HIGHEST));
+  }
+}
