@@ -2,6 +2,7 @@ package io.millrace.client.fetch;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.record.CodecLibraries;
+import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.client.internal.record.StoredRecords;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
@@ -38,6 +39,7 @@ public final class ChunkReader implements AutoCloseable {
       new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
 
   private final Set<Long> abortedProducers = new HashSet<>();
+  private final @Nullable RecordAdmission admission = RecordAdmission.CURRENT.get();
   private @Nullable RecordCursor records;
   private @Nullable ClientException stuck;
 
@@ -69,7 +71,7 @@ public final class ChunkReader implements AutoCloseable {
           if (!nextBatch()) {
             return null;
           }
-        } else if (!open.next()) {
+        } else if (!(admission == null ? open.next() : admission.next(open, 0))) {
           close();
         } else if (open.offset() >= from) {
           return record(open);
@@ -81,6 +83,8 @@ public final class ChunkReader implements AutoCloseable {
         throw missingCodec();
       }
       throw unreadable("has a damaged batch: " + e.getMessage(), e);
+    } catch (RecordAdmission.Refused e) {
+      throw unreadable("has " + e.getMessage(), e);
     } catch (LinkageError e) {
       throw missingCodec();
     }

@@ -264,7 +264,9 @@ public final class PartitionFeed {
   /// stay buffered until that is confirmed.
   @GuardedBy("lock")
   private boolean checkSpace() {
-    return held == 0 || before != null || (held < maxFetchBytes() && ahead.hasRoom());
+    return (held == 0 && sink.isReadAlone())
+        || before != null
+        || (held < maxFetchBytes() && ahead.hasRoom());
   }
 
   void release(int bytes) {

@@ -148,6 +148,11 @@ public final class RecordStream implements AutoCloseable {
     }
 
     @Override
+    public boolean isReadAlone() {
+      return false;
+    }
+
+    @Override
     public void renewed(PartitionFeed feed) {
       gone(feed);
     }

@@ -19,6 +19,12 @@ public interface Sink {
   /// called several times.
   default void gone(PartitionFeed feed) {}
 
+  /// Whether the partition has a reader of its own, which must not wait for other partitions. It
+  /// then gets one batch at a time even if the buffer is full.
+  default boolean isReadAlone() {
+    return true;
+  }
+
   /// Fetching has failed permanently.
   void fail(ClientException reason);
 }

@@ -143,6 +143,19 @@ public final class RecordCursor implements AutoCloseable {
     return true;
   }
 
+  /// Returns the size that the next record claims, without decompressing it; 0 if there is none.
+  /// Like [#next], it invalidates the positions of the current record.
+  public int nextSize() {
+    if (index + 1 >= recordCount) {
+      return 0;
+    }
+    ensure(MAX_VARINT_BYTES);
+    int start = read;
+    int size = readVarint(limit);
+    read = start;
+    return size;
+  }
+
   private void readRecord() {
     if (read >= recordEnd) {
       throw invalid("size 0");

@@ -2,6 +2,7 @@ package io.millrace.client.internal.queue;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.record.CodecLibraries;
+import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.client.internal.record.StoredRecords;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ShareFetchResponse;
@@ -37,6 +38,9 @@ final class AcquiredReader {
   private long next;
 
   private @Nullable String damage;
+
+  private final @Nullable RecordAdmission admission = RecordAdmission.CURRENT.get();
+  private long heldBytes;
 
   private AcquiredReader(
       QueuePartition partition, List<ShareFetchResponse.AcquiredRecords> acquired) {
@@ -80,7 +84,8 @@ final class AcquiredReader {
   /// Returns what is wrong with the batch; null if nothing is.
   private @Nullable String readRecords(BatchCursor batch) {
     try (RecordCursor record = batch.records(DecompressionLimit.UNLIMITED)) {
-      while (range < ranges.size() && record.next()) {
+      while (range < ranges.size()
+          && (admission == null ? record.next() : admission.next(record, heldBytes))) {
         long offset = record.offset();
         skipTo(offset, null);
         if (offset == next && range < ranges.size() && offset >= ranges.get(range).firstOffset()) {
@@ -90,6 +95,7 @@ final class AcquiredReader {
                   StoredRecords.of(partition.name(), batch, record),
                   ranges.get(range).deliveryCount()));
           next = offset + 1;
+          heldBytes += RecordAdmission.bytesOf(record);
         }
       }
       return null;
@@ -99,6 +105,8 @@ final class AcquiredReader {
         throw missingCodec(batch);
       }
       return "a batch is damaged: " + e.getMessage();
+    } catch (RecordAdmission.Refused e) {
+      return "their batch has " + e.getMessage();
     } catch (LinkageError e) {
       throw missingCodec(batch);
     }

@@ -155,6 +155,7 @@ public final class SessionlessQueue {
     List<Received> received = new ArrayList<>();
     Map<Lock, AcknowledgeType> unreadable = new LinkedHashMap<>();
     Refusal problem = Refusal.NONE;
+    ClientException damage = null;
     for (var data :
         response.responses().stream().flatMap(each -> each.partitions().stream()).toList()) {
       problem = data.errorCode() == 0 ? problem : Refusal.of(data.errorCode(), data.errorMessage());
@@ -163,10 +164,20 @@ public final class SessionlessQueue {
           data.records() instanceof RecordData.Buffer(ByteBuffer bytes)
               ? bytes
               : ByteBuffer.allocate(0);
-      for (Held held :
+      AcquiredReader.Result result =
           AcquiredReader.read(
-                  new QueuePartition(topic.id(), partition), batches, data.acquiredRecords())
-              .held()) {
+              new QueuePartition(topic.id(), partition), batches, data.acquiredRecords());
+      if (result.damage() != null) {
+        long first = result.held().getFirst().first;
+        damage =
+            new ClientException.Unreadable(
+                partition,
+                first,
+                result.held().getLast().last + 1,
+                "cannot be received: " + result.damage(),
+                null);
+      }
+      for (Held held : result.held()) {
         for (long offset = held.first; offset <= held.last; offset++) {
           Lock lock = new Lock(partition, offset, String.valueOf(request.memberId()));
           if (held.record == null) {
@@ -189,6 +200,9 @@ public final class SessionlessQueue {
     }
     if (received.isEmpty()) {
       check(problem);
+      if (damage != null) {
+        throw damage;
+      }
     }
     return received;
   }
