@@ -191,6 +191,7 @@ public final class Schemas {
           SchemaSource.gather(
               type.get(),
               new SchemaSource.Linked(entry.text(), entry.references()),
+              false,
               reference -> {
                 Registry.Entry other = registry.referenced(reference);
                 return new SchemaSource.Linked(other.text(), other.references());

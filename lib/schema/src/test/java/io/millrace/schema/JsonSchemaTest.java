@@ -9,6 +9,7 @@ import io.millrace.schema.model.SchemaException;
 import io.millrace.schema.model.SchemaSource;
 import io.millrace.schema.model.SchemaType;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,8 @@ final class JsonSchemaTest {
       {'maximum':9,'if':{'minimum':5},'else':{'multipleOf':2}} | {'maximum':9,'if':{'minimum':5},'else':{'maximum':9}}
       {'$schema':'https://json-schema.org/draft/2020-12/schema','enum':[]} | {'enum':['a']}
       {'$ref':'count.json'} | {'type':'integer'}
+      {'oneOf':[{'allOf':[{'required':['a']},{'required':['b'],'maxProperties':2}]},{'type':'null'}]} | {'oneOf':[{'allOf':[{'required':['a']},{'required':['b']}]},{'type':'null'}]}
+      {'if':{'title':'a','minimum':1},'then':{'maximum':2}} | {'if':{'title':'b','minimum':1},'then':{'maximum':3}}
       {'properties':{'n':{'$ref':'#'},'v':{'type':'integer'}}} | {'properties':{'n':{'$ref':'#'},'v':{'type':'number'}}}
       """)
   void onlyTheWiderSchemaReadsTheOther(String narrow, String wide) throws SchemaException {
@@ -130,6 +133,13 @@ final class JsonSchemaTest {
       {'$schema':'http://json-schema.org/draft-04/schema#','additionalProperties':false} | {} | {'x':1} | x
       {} | {'a':1} | {'a':1,'a':2} | twice
       true | 1 | 1 2 | not JSON
+      {'additionalProperties':false,'properties':{'':{'type':'null'}}} | {'':null} | {'':1} | $['']
+      {'$ref':'http://json-schema.org/draft-07/schema#'} | {'minLength':1} | {'minLength':-1} | $.minLength
+      {'$ref':'https://json-schema.org/draft/2020-12/schema'} | {'not':{'type':'null'}} | {'not':{'type':1}} | $.not.type
+      {'$id':'file:///a/b.json','items':{'$ref':'#/definitions/n'},'definitions':{'n':{'type':'null'}}} | [null] | [1] | $[0]
+      {'$id':'http://a/x/','items':{'$id':'http://a/y/','$ref':'n'},'definitions':{'x':{'$id':'n','type':'null'},'y':{'$id':'../y/n','type':'integer'}}} | [null] | [1] | $[0]
+      {'$schema':'https://json-schema.org/draft/2020-12/schema','$ref':'list','$defs':{'n':{'$dynamicAnchor':'T','type':'null'},'l':{'$id':'list','items':{'$dynamicRef':'#T'},'$defs':{'any':{'$dynamicAnchor':'T'}}}}} | [null] | [1] | $[0]
+      {'$schema':'https://json-schema.org/draft/2019-09/schema','$recursiveAnchor':true,'maxItems':1,'$ref':'tree','$defs':{'t':{'$id':'tree','$recursiveAnchor':true,'items':{'$recursiveRef':'#'}}}} | [[1]] | [[1,2]] | $[0]
       """)
   void validatesData(String text, String valid, String invalid, String message)
       throws SchemaException {
@@ -153,9 +163,76 @@ final class JsonSchemaTest {
         .withMessageContaining("too many steps");
   }
 
-  @Test
-  void refusesALoopOfReferences() {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      {'$ref':'#'} | loop
+      {'anyOf':[{'type':'null'},{'not':{'$ref':'#'}}]} | loop
+      {'pattern':'(a'} | pattern
+      {'patternProperties':{'[b-a]':{}}} | pattern
+      """)
+  void whatCannotValidateIsNotRegisteredButStillLoads(String text, String reason)
+      throws SchemaException {
     assertThatExceptionOfType(SchemaException.class)
-        .isThrownBy(() -> validate(parse("{'$ref':'#'}"), "1"));
+        .isThrownBy(() -> parse(text))
+        .withMessageContaining(reason);
+    ParsedSchema stored =
+        SchemaParser.parseStored(SchemaSource.of(SchemaType.JSON, text.replace('\'', '"')));
+    assertThat(stored.problemsReading(stored, false)).isEmpty();
+    assertThatExceptionOfType(SchemaException.class)
+        .isThrownBy(() -> validate(stored, "{'a':'b'}"));
+  }
+
+  @Test
+  void aRandomSchemaIsCompatibleWithItselfWhateverItsAnnotations() throws SchemaException {
+    long seed = new SplittableRandom().nextLong();
+    for (int i = 0; i < 200; i++) {
+      SplittableRandom random = new SplittableRandom(seed + i);
+      String text =
+          "{'definitions':{'d':{'items':%s}},'allOf':[%s]}"
+              .formatted(schema(random, 2), schema(random, 3));
+      ParsedSchema one = parse(text.replace("NOTE", "one"));
+      assertThat(parse(text.replace("NOTE", "other")).problemsReading(one, i % 2 == 0))
+          .as("seed %d", seed + i)
+          .isEmpty();
+    }
+  }
+
+  private static String schema(SplittableRandom random, int depth) {
+    List<String> leaves =
+        List.of(
+            "'type':'string'",
+            "'type':['null','object']",
+            "'required':['a']",
+            "'enum':[1,'a']",
+            "'$ref':'#/definitions/d'");
+    List<String> forms =
+        List.of(
+            "'allOf':[%s,%s]",
+            "'anyOf':[%s,%s]",
+            "'oneOf':[%s,%s]",
+            "'if':%s,'then':%s",
+            "'properties':{'a':%s},'additionalProperties':%s",
+            "'not':%s,'contains':%s");
+    String leaf = leaves.get(random.nextInt(leaves.size()));
+    String form =
+        depth == 0
+            ? ""
+            : ","
+                + forms
+                    .get(random.nextInt(forms.size()))
+                    .formatted(schema(random, depth - 1), schema(random, depth - 1));
+    return "{'title':'NOTE'," + leaf + form + "}";
+  }
+
+  @Test
+  void aChangeBehindAReferenceInAConditionIsFound() throws SchemaException {
+    String text =
+        "{'definitions':{'c':{'minimum':N}},'if':{'$ref':'#/definitions/c'},'then':false}";
+    assertThat(parse(text.replace("N", "1")).problemsReading(parse(text.replace("N", "2")), false))
+        .isNotEmpty();
   }
 }

@@ -188,4 +188,22 @@ final class ProtobufSchemaTest {
         .isThrownBy(() -> parse(ORDER).select("").validate(payload, payload.length))
         .withMessageContaining(message);
   }
+
+  @Test
+  void anAnyOfAnUnknownTypeKeepsItsBytes() throws IOException {
+    RecordType type =
+        parse(
+                PROTO3
+                    + "import 'google/protobuf/any.proto'; message M {int32 id=1; map<string,google.protobuf.Any> parts=2;}")
+            .select("");
+    String json =
+        "{'id':1,'parts':{'a':{'@type':'t/M','id':2,'parts':{'b':{'@type':'t/x.Other','undecoded_base64':'CAc='}}}}}"
+            .replace('\'', '"');
+    byte[] payload = type.fromJson(json);
+    assertThat(payload)
+        .asHexString()
+        .as("the Any's value, and nothing around it")
+        .endsWith("12020807");
+    assertThat(type.toJson(payload)).isEqualTo(json);
+  }
 }

@@ -13,6 +13,7 @@ import io.millrace.registry.state.ParsedSchemas;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.Subject;
 import io.millrace.registry.state.Version;
+import io.millrace.schema.avro.AvroSchema;
 import io.millrace.schema.model.Json;
 import io.millrace.schema.model.ParsedSchema;
 import io.millrace.schema.model.SchemaException;
@@ -20,9 +21,12 @@ import io.millrace.schema.protobuf.ProtobufSchema;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// A call of the API, with the state that it is decided on.
@@ -186,21 +190,25 @@ record Call(
     return page;
   }
 
-  /// Whether Protobuf schemas are to be returned as descriptors in base64.
-  boolean wantsDescriptors() {
-    return target.text("format", "").equalsIgnoreCase("serialized");
-  }
-
   /// A version as the API shows it, in the requested `format`.
   ObjectNode show(Version version) {
     ObjectNode json = version.toJson();
     if (version.isDeleted()) {
       json.put("deleted", true);
     }
-    if (version.definition().type().equals("PROTOBUF") && wantsDescriptors()) {
-      json.put("schema", ((ProtobufSchema) parse(version)).serialized());
-    }
+    formatted(version, () -> parse(version)).ifPresent(text -> json.put("schema", text));
     return json;
+  }
+
+  /// The text of a version in the requested `format`; empty if that does not apply to its type.
+  Optional<String> formatted(Version version, Supplier<ParsedSchema> schema) {
+    return switch (version.definition().type()
+        + " "
+        + target.text("format", "").toLowerCase(Locale.ROOT)) {
+      case "PROTOBUF serialized" -> Optional.of(((ProtobufSchema) schema.get()).serialized());
+      case "AVRO resolved" -> Optional.of(((AvroSchema) schema.get()).resolved());
+      default -> Optional.empty();
+    };
   }
 
   ParsedSchema parse(Version version) {

@@ -58,14 +58,13 @@ record Candidate(
         new Definition(
             given.type(), given.text(), List.copyOf(references), given.metadata(), given.ruleSet());
     try {
-      SchemaSource source = ParsedSchemas.source(call.catalog(), subject.context(), linked);
+      SchemaSource source = ParsedSchemas.source(call.catalog(), subject.context(), linked, isNew);
       ParsedSchema schema =
           isNew ? SchemaParser.parseNew(source) : SchemaParser.parseStored(source);
       String text = isNormalized ? schema.normalized() : schema.canonical();
       if (schema instanceof ProtobufSchema) {
         // A descriptor can have what source text cannot, and only the text is stored.
-        var _ =
-            SchemaParser.parseStored(new SchemaSource(source.type(), text, source.dependencies()));
+        var _ = SchemaParser.parseStored(source.withText(text));
       }
       return new Candidate(
           subject,
@@ -100,16 +99,42 @@ record Candidate(
   /// Returns the newest version of the subject that is this schema. Metadata and rules that the
   /// candidate lacks do not count, because serializers know only the schema.
   Optional<Version> findIn(Call call, boolean withDeleted) {
-    List<Version> similar =
-        call.catalog().of(subject, withDeleted).reversed().stream()
-            .filter(
-                each ->
-                    inheriting(each).withText(each.definition().text()).equals(each.definition()))
-            .toList();
+    List<Version> similar = similar(call, withDeleted);
     return similar.stream()
         .filter(each -> each.definition().text().equals(definition.text()))
         .findFirst()
         .or(() -> similar.stream().filter(each -> isPrintedDifferently(call, each)).findFirst());
+  }
+
+  /// Returns the newest version that was registered as the source of this Protobuf descriptor,
+  /// which has its parts in another order. A registration does not use it: the indexes of nested
+  /// messages may differ, so the descriptor gets a version of its own.
+  Optional<Version> findSourceIn(Call call, boolean withDeleted) {
+    if (!(schema instanceof ProtobufSchema protobuf)
+        || !ProtobufSchema.isDescriptor(call.json().path("schema").asText())) {
+      return Optional.empty();
+    }
+    String wanted = protobuf.unordered();
+    for (Version version : similar(call, withDeleted)) {
+      try {
+        if (((ProtobufSchema) call.parsed().of(call.catalog(), version))
+            .unordered()
+            .equals(wanted)) {
+          return Optional.of(version);
+        }
+      } catch (SchemaException e) {
+        // A version that cannot be parsed is not the source of this one.
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The versions that differ from this one at most in their text, newest first.
+  private List<Version> similar(Call call, boolean withDeleted) {
+    return call.catalog().of(subject, withDeleted).reversed().stream()
+        .filter(
+            each -> inheriting(each).withText(each.definition().text()).equals(each.definition()))
+        .toList();
   }
 
   /// Whether a version is this schema as another registry printed it, or without normalization.

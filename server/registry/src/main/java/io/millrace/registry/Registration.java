@@ -22,8 +22,10 @@ final class Registration {
     Subject subject = call.subject(SubjectAccess.Action.READ);
     boolean withDeleted = call.target().flag("deleted");
     var _ = call.versions(subject, withDeleted);
-    return Candidate.of(call, subject, false)
+    Candidate candidate = Candidate.of(call, subject, false);
+    return candidate
         .findIn(call, withDeleted)
+        .or(() -> candidate.findSourceIn(call, withDeleted))
         .map(version -> Outcome.of(call.show(version)))
         .orElseThrow(() -> RegistryError.NO_SCHEMA.because("Schema not found"));
   }
@@ -52,9 +54,7 @@ final class Registration {
     }
     records.add(StoreRecord.of(version));
     ObjectNode response = version.toJson();
-    if (candidate.schema() instanceof ProtobufSchema protobuf && call.wantsDescriptors()) {
-      response.put("schema", protobuf.serialized());
-    }
+    call.formatted(version, candidate::schema).ifPresent(text -> response.put("schema", text));
     return Outcome.of(response, records);
   }
 

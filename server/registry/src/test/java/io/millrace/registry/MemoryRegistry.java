@@ -12,6 +12,7 @@ import io.millrace.registry.state.ParsedSchemas;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.StoreRecord;
 import io.millrace.schema.model.Json;
+import io.millrace.schema.model.ParsedSchema;
 import io.millrace.schema.model.SchemaException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,6 +67,14 @@ final class MemoryRegistry {
   @CanIgnoreReturnValue
   int register(String subject, ObjectNode schema) throws SchemaException {
     return call("POST /subjects/" + subject + "/versions", schema).path("id").asInt();
+  }
+
+  ParsedSchema parsed(int id) throws SchemaException {
+    return new ParsedSchemas(100_000).of(state.catalog(), state.catalog().withId(id).getFirst());
+  }
+
+  RegistryState state() {
+    return state;
   }
 
   void refuses(int code, String route, Object body) {

@@ -4,6 +4,7 @@ import static io.millrace.registry.MemoryRegistry.avro;
 import static io.millrace.registry.MemoryRegistry.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.registry.state.IdFloor;
 import io.millrace.registry.state.StoreRecord;
 import io.millrace.schema.model.SchemaException;
 import org.junit.jupiter.api.Test;
@@ -66,5 +67,18 @@ final class TopicTest {
     assertThat(registry.compacted().get("/subjects")).isEqualTo("[]");
     registry.register("s", avro("c").put("id", 1).put("version", 1));
     assertThat(registry.compacted().get("/subjects/s/versions")).isEqualTo("[1]");
+  }
+
+  @Test
+  void theFloorOfIdsSurvivesCompactionAndLeavesIds() throws SchemaException {
+    MemoryRegistry before = new MemoryRegistry();
+    before.register("a", MemoryRegistry.avro("a"));
+    before.append(StoreRecord.floor(IdFloor.after(before.state(), 7, 1)));
+
+    MemoryRegistry after = before.compacted();
+    assertThat(after.state().floor()).isEqualTo(new IdFloor(7, 200_000));
+    assertThat(after.register("b", MemoryRegistry.avro("b"))).isEqualTo(200_001);
+    after.append(StoreRecord.floor(IdFloor.after(after.state(), 8, 1_000_000)));
+    assertThat(after.register("c", MemoryRegistry.avro("c"))).isEqualTo(2_140_000_001);
   }
 }

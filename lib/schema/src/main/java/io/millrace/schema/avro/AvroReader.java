@@ -3,6 +3,7 @@ package io.millrace.schema.avro;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.millrace.schema.model.Json;
 import io.millrace.schema.model.JsonOutput;
+import io.millrace.schema.model.RecordMemory;
 import io.millrace.schema.model.SchemaException;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
@@ -32,11 +33,13 @@ final class AvroReader {
     this.in = DecoderFactory.get().directBinaryDecoder(rest, null);
   }
 
-  static String json(Schema schema, byte[] bytes, int start) throws IOException {
-    var rest = new ByteArrayInputStream(bytes, start, bytes.length - start);
+  static String json(Schema schema, byte[] bytes, RecordMemory memory) throws IOException {
+    var rest = new ByteArrayInputStream(bytes);
+    // A string is copied as bytes, as characters and as text before it is written.
+    memory.take(4L * bytes.length);
     String json;
     try {
-      json = JsonOutput.of(out -> new AvroReader(rest, out).value(schema, 0));
+      json = JsonOutput.of(memory, out -> new AvroReader(rest, out).value(schema, 0));
     } catch (EOFException e) {
       throw new SchemaException("it ends too early", e);
     } catch (InvalidNumberEncodingException e) {

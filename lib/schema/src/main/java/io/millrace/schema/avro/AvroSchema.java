@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.schema.model.Incompatibility;
 import io.millrace.schema.model.Json;
 import io.millrace.schema.model.ParsedSchema;
+import io.millrace.schema.model.RecordMemory;
 import io.millrace.schema.model.RecordType;
 import io.millrace.schema.model.SchemaException;
 import io.millrace.schema.model.SchemaSource;
@@ -39,8 +40,8 @@ public final class AvroSchema implements ParsedSchema, RecordType {
 
   /// Parses a schema.
   ///
-  /// @param isNew whether names and defaults are checked. A stored schema is taken as it is,
-  ///   because records were written with it
+  /// @param isNew whether names are checked. A stored schema is taken as it is, because records
+  ///   were written with it. As in Confluent's registry, a default need not match its type
   public static AvroSchema parse(SchemaSource source, boolean isNew) throws SchemaException {
     try {
       Schema.Parser lenient =
@@ -48,7 +49,11 @@ public final class AvroSchema implements ParsedSchema, RecordType {
       source.dependencies().forEach(each -> lenient.parse(each.text()));
       List<Schema> referenced = List.copyOf(lenient.getTypes().values());
       Schema.Parser parser =
-          isNew ? new Schema.Parser(NameValidator.STRICT_VALIDATOR).addTypes(referenced) : lenient;
+          isNew
+              ? new Schema.Parser(NameValidator.STRICT_VALIDATOR)
+                  .setValidateDefaults(false)
+                  .addTypes(referenced)
+              : lenient;
       return new AvroSchema(parser.parse(source.text()), referenced);
     } catch (RuntimeException | StackOverflowError e) {
       if (e.getCause() instanceof JsonProcessingException) {
@@ -67,6 +72,11 @@ public final class AvroSchema implements ParsedSchema, RecordType {
   @SuppressWarnings("deprecation") // its replacement cannot leave out referenced types
   public String canonical() {
     return schema.toString(referenced, false);
+  }
+
+  /// The text with the types of all references written out.
+  public String resolved() {
+    return schema.toString();
   }
 
   @Override
@@ -104,7 +114,7 @@ public final class AvroSchema implements ParsedSchema, RecordType {
   }
 
   @Override
-  public void validate(byte[] payload, int length) throws SchemaException {
+  public void validate(byte[] payload, int length, RecordMemory memory) throws SchemaException {
     AvroValidator compiled = validator;
     if (compiled == null) {
       compiled = new AvroValidator(schema);
@@ -116,13 +126,13 @@ public final class AvroSchema implements ParsedSchema, RecordType {
   }
 
   @Override
-  public String toJson(byte[] payload) throws IOException {
-    return AvroReader.json(schema, isBare() ? withLength(payload) : payload, 0);
+  public String toJson(byte[] payload, RecordMemory memory) throws IOException {
+    return AvroReader.json(schema, isBare() ? withLength(payload) : payload, memory);
   }
 
   @Override
-  public byte[] fromJson(String json) throws IOException {
-    byte[] payload = AvroWriter.bytes(schema, Json.tree(json));
+  public byte[] fromJson(String json, RecordMemory memory) throws IOException {
+    byte[] payload = AvroWriter.bytes(schema, Json.tree(json, memory), memory);
     return isBare() ? withoutLength(payload) : payload;
   }
 

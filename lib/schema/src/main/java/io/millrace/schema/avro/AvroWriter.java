@@ -3,6 +3,7 @@ package io.millrace.schema.avro;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.millrace.schema.model.Json;
+import io.millrace.schema.model.RecordMemory;
 import io.millrace.schema.model.SchemaException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -33,7 +34,11 @@ final class AvroWriter {
   private final Encoder out = EncoderFactory.get().directBinaryEncoder(bytes, null);
   private int steps;
 
-  private AvroWriter() {}
+  private final RecordMemory memory;
+
+  private AvroWriter(RecordMemory memory) {
+    this.memory = memory;
+  }
 
   /// Can discard the output of a branch that did not match.
   private static final class Bytes extends ByteArrayOutputStream {
@@ -56,8 +61,8 @@ final class AvroWriter {
     }
   }
 
-  static byte[] bytes(Schema schema, JsonNode value) throws IOException {
-    AvroWriter writer = new AvroWriter();
+  static byte[] bytes(Schema schema, JsonNode value, RecordMemory memory) throws IOException {
+    AvroWriter writer = new AvroWriter(memory);
     try {
       writer.value(schema, value, 0);
     } catch (Misfit e) {
@@ -71,6 +76,7 @@ final class AvroWriter {
     if (depth >= Json.MAX_DEPTH || ++steps > MAX_STEPS || bytes.size() > MAX_BYTES) {
       throw new SchemaException("it is too large, or nested too deep");
     }
+    memory.require(3L * bytes.size()); // the buffer doubles, and is copied
     if (!isOfKind(type, value)) {
       throw misfit(type, value);
     }

@@ -22,6 +22,7 @@ final class JsonCompatibility implements KeywordRules.Comparison {
   private final IdentityHashMap<JsonNode, IdentityHashMap<JsonNode, List<Incompatibility>>> known =
       new IdentityHashMap<>();
 
+  private final Sameness sameness = new Sameness();
   private int steps;
 
   private JsonCompatibility(boolean isLenient) {
@@ -43,6 +44,8 @@ final class JsonCompatibility implements KeywordRules.Comparison {
       throws SchemaException {
     if (++steps > MAX_STEPS) {
       throw new SchemaException("the comparison takes more than " + MAX_STEPS + " steps");
+    } else if (isSame(reader, writer)) {
+      return List.of();
     } else if (!reader.isReference() && !writer.isReference()) {
       return resolved(reader, writer, place);
     }
@@ -59,6 +62,11 @@ final class JsonCompatibility implements KeywordRules.Comparison {
   }
 
   @Override
+  public boolean isSame(Subschema one, Subschema other) throws SchemaException {
+    return sameness.test(one, other);
+  }
+
+  @Override
   public KeywordRules.Comparison strict() {
     return strict;
   }
@@ -70,7 +78,7 @@ final class JsonCompatibility implements KeywordRules.Comparison {
     }
     Subschema rest = schema.with(json -> json.remove("$ref"));
     if (!schema.mergesReferences() || rest.allowsEverything()) {
-      return schema.documents().target(schema);
+      return schema.target("$ref");
     }
     return rest.with(
         json -> {
@@ -95,7 +103,13 @@ final class JsonCompatibility implements KeywordRules.Comparison {
         problems.addAll(compare(part, writer, place));
       }
     } else if (given.size() > 1 || writer.has("allOf")) {
-      problems.addAll(closest(given, part -> compare(reader, part, place)));
+      List<Incompatibility> ofParts = closest(given, part -> compare(reader, part, place));
+      // A branch of the reader may need several parts of the writer together.
+      boolean fitsBranch =
+          !ofParts.isEmpty()
+              && isUnion(reader)
+              && closest(branches(reader), branch -> compare(branch, writer, place)).isEmpty();
+      problems.addAll(fitsBranch ? List.of() : ofParts);
     } else if (isUnion(writer)) {
       if (reader.has("oneOf") && writer.get("anyOf").size() > 1) {
         problems.add(

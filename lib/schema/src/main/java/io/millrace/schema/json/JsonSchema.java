@@ -3,6 +3,7 @@ package io.millrace.schema.json;
 import io.millrace.schema.model.Incompatibility;
 import io.millrace.schema.model.Json;
 import io.millrace.schema.model.ParsedSchema;
+import io.millrace.schema.model.RecordMemory;
 import io.millrace.schema.model.RecordType;
 import io.millrace.schema.model.SchemaException;
 import io.millrace.schema.model.SchemaSource;
@@ -23,12 +24,14 @@ public final class JsonSchema implements ParsedSchema, RecordType {
 
   /// Parses a schema.
   ///
-  /// @param isNew whether it is checked against its draft, and every `$ref` is resolved
+  /// @param isNew whether it is checked against its draft, and refused if it could not validate
+  ///   data
   public static JsonSchema parse(SchemaSource source, boolean isNew) throws SchemaException {
-    Documents documents = new Documents(source);
+    Documents documents = new Documents(source, isNew);
     if (isNew) {
       JsonValidator.checkAgainstDraft(documents.root());
       documents.checkReferences();
+      new Linker(documents.root()).checkUsable();
     }
     return new JsonSchema(documents);
   }
@@ -61,25 +64,26 @@ public final class JsonSchema implements ParsedSchema, RecordType {
   }
 
   @Override
-  public void validate(byte[] payload, int length) throws SchemaException {
+  public void validate(byte[] payload, int length, RecordMemory memory) throws SchemaException {
     JsonValidator compiled = validator;
     if (compiled == null) {
       compiled = new JsonValidator(documents);
       validator = compiled;
     }
-    compiled.validate(payload, length);
+    compiled.validate(payload, length, memory);
   }
 
   @Override
-  public String toJson(byte[] payload) throws IOException {
-    return Json.compact(Json.utf8(ByteBuffer.wrap(payload)));
+  public String toJson(byte[] payload, RecordMemory memory) throws IOException {
+    memory.take(4L * payload.length);
+    return Json.compact(Json.utf8(ByteBuffer.wrap(payload)), memory);
   }
 
   @Override
-  public byte[] fromJson(String json) throws IOException {
-    byte[] payload = Json.compact(json).getBytes(StandardCharsets.UTF_8);
+  public byte[] fromJson(String json, RecordMemory memory) throws IOException {
+    byte[] payload = Json.compact(json, memory).getBytes(StandardCharsets.UTF_8);
     try {
-      validate(payload, payload.length);
+      validate(payload, payload.length, memory);
     } catch (SchemaException.Unsupported e) {
       // Such a schema is valid, and other serializers write with it.
     }

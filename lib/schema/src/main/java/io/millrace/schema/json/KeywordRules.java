@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// may only be wider than the writer.
 final class KeywordRules {
   /// The keywords whose effect is not worked out, so the reader may only drop them.
-  private static final List<String> OPAQUE = List.of("if", "$dynamicRef", "$recursiveRef");
+  private static final List<String> OPAQUE = List.of("$dynamicRef", "$recursiveRef");
 
   /// The keywords whose effect depends on the outcome of an `if`.
   private static final List<String> CONDITIONAL =
@@ -30,6 +30,9 @@ final class KeywordRules {
   interface Comparison {
     List<Incompatibility> compare(Subschema reader, Subschema writer, String place)
         throws SchemaException;
+
+    /// Whether two schemas differ at most in their annotations.
+    boolean isSame(Subschema one, Subschema other) throws SchemaException;
 
     /// Returns a comparison that is not lenient.
     Comparison strict();
@@ -74,9 +77,13 @@ final class KeywordRules {
       pair.add("NOT_TYPE_EXTENDED", "the reader's 'not' excludes data that the writer allows");
     }
     OPAQUE.forEach(pair::requireSame);
-    if (reader.has("if") && reader.get("if").equals(writer.get("if"))) {
+    if (reader.has("if")
+        && writer.has("if")
+        && nested.isSame(reader.child("if"), writer.child("if"))) {
       branch(pair, "then");
       branch(pair, "else");
+    } else if (reader.has("if")) {
+      pair.addStricter("if");
     }
     return pair.problems();
   }

@@ -105,11 +105,11 @@ final class ObjectRules {
     return others(schema);
   }
 
-  /// A pattern that RE2 lacks the syntax for is assumed to match.
+  /// A pattern that cannot be run is assumed to match.
   private static boolean matches(String pattern, String name) {
     try {
-      return Patterns.compile(pattern).matcher(name).find();
-    } catch (IllegalArgumentException e) {
+      return Patterns.compile(pattern).test(name);
+    } catch (Patterns.Invalid | Patterns.TooSlow e) {
       return true;
     }
   }

@@ -3,6 +3,7 @@ package io.millrace.schema.json;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.schema.model.RecordMemory;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,6 +29,9 @@ final class Screen {
 
   /// Up to this size, a double holds every integer.
   private static final double EXACT = 0x1p53;
+
+  /// The heap for remembering the name of a property that is not declared.
+  private static final int NAME_BYTES = 100;
 
   private static final Screen OPEN = new Screen();
 
@@ -158,16 +162,16 @@ final class Screen {
 
   /// Reads the value at the parser's token, and returns whether it is certainly valid. If it is
   /// not, the parser may stand anywhere.
-  boolean passes(JsonParser parser) throws IOException {
+  boolean passes(JsonParser parser, RecordMemory memory) throws IOException {
     int kind = kindOf(parser.currentToken());
     if ((known & kind) == 0) {
       return false;
     } else if (!alternatives.isEmpty()) {
-      return onlyAlternativePasses(parser, kind);
+      return onlyAlternativePasses(parser, memory, kind);
     }
     return switch (kind) {
-      case OBJECT -> passesObject(parser);
-      case ARRAY -> passesArray(parser);
+      case OBJECT -> passesObject(parser, memory);
+      case ARRAY -> passesArray(parser, memory);
       case STRING -> passesString(parser);
       case INTEGER, FRACTION -> passesNumber(parser, kind);
       default -> true;
@@ -190,7 +194,8 @@ final class Screen {
   }
 
   /// The value is read once, so the types of the alternatives have to tell them apart.
-  private boolean onlyAlternativePasses(JsonParser parser, int kind) throws IOException {
+  private boolean onlyAlternativePasses(JsonParser parser, RecordMemory memory, int kind)
+      throws IOException {
     Screen only = null;
     for (Screen each : alternatives) {
       if ((each.possible & kind) != 0) {
@@ -201,10 +206,11 @@ final class Screen {
       }
     }
     // Alternatives of alternatives may form a loop.
-    return only != null && only.alternatives.isEmpty() && only.passes(parser);
+    return only != null && only.alternatives.isEmpty() && only.passes(parser, memory);
   }
 
-  private boolean passesObject(JsonParser parser) throws IOException {
+  private boolean passesObject(JsonParser parser, RecordMemory memory) throws IOException {
+    long before = memory.left();
     long seen = 0;
     Set<String> others = null;
     for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
@@ -212,6 +218,7 @@ final class Screen {
       boolean isRepeated;
       if (property == null) {
         others = others == null ? new HashSet<>() : others;
+        memory.take(NAME_BYTES + name.length());
         isRepeated = !others.add(name);
       } else {
         isRepeated = (seen & property.bit) != 0;
@@ -219,18 +226,19 @@ final class Screen {
       }
       Screen screen = property == null || property.screen == null ? additional : property.screen;
       parser.nextToken();
-      if (isRepeated || !Objects.requireNonNullElse(screen, OPEN).passes(parser)) {
+      if (isRepeated || !Objects.requireNonNullElse(screen, OPEN).passes(parser, memory)) {
         return false;
       }
     }
+    memory.restore(before);
     return (seen & required) == required;
   }
 
-  private boolean passesArray(JsonParser parser) throws IOException {
+  private boolean passesArray(JsonParser parser, RecordMemory memory) throws IOException {
     Screen screen = Objects.requireNonNullElse(items, OPEN);
     long count = 0;
     for (; parser.nextToken() != JsonToken.END_ARRAY; count++) {
-      if (!screen.passes(parser)) {
+      if (!screen.passes(parser, memory)) {
         return false;
       }
     }

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.networknt.schema.SpecificationVersion;
+import io.millrace.schema.model.Json;
+import io.millrace.schema.model.SchemaException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +17,10 @@ import java.util.function.Consumer;
 /// A schema inside a JSON Schema, or the whole of it.
 ///
 /// @param base the address that its `$ref` is relative to
+/// @param outerBase the same without its own `$id`
 /// @param json an object, `true` or `false`
-record Subschema(Documents documents, SpecificationVersion draft, URI base, JsonNode json) {
+record Subschema(
+    Document document, SpecificationVersion draft, URI base, URI outerBase, JsonNode json) {
   /// The keywords whose value is a schema or a list of them.
   static final List<String> WITH_SCHEMAS =
       List.of(
@@ -44,6 +49,8 @@ record Subschema(Documents documents, SpecificationVersion draft, URI base, Json
           "dependentSchemas",
           "definitions",
           "$defs");
+
+  static final List<String> REFERENCES = List.of("$ref", "$dynamicRef", "$recursiveRef");
 
   /// The other keywords that restrict data. `format` is an annotation for comparisons.
   private static final List<String> ASSERTIONS =
@@ -76,11 +83,15 @@ record Subschema(Documents documents, SpecificationVersion draft, URI base, Json
   Subschema child(JsonNode part) {
     Subschema inner =
         new Subschema(
-            documents, draft, base, part.isObject() || part.isBoolean() ? part : BooleanNode.TRUE);
+            document,
+            draft,
+            base,
+            base,
+            part.isObject() || part.isBoolean() ? part : BooleanNode.TRUE);
     String id = inner.id();
     return id.isEmpty() || id.startsWith("#")
         ? inner
-        : new Subschema(documents, draft, Documents.resolve(base, id), inner.json);
+        : new Subschema(document, draft, Addresses.resolve(base, id), base, inner.json);
   }
 
   Subschema child(String keyword) {
@@ -103,6 +114,23 @@ record Subschema(Documents documents, SpecificationVersion draft, URI base, Json
 
   String id() {
     return get(draft == SpecificationVersion.DRAFT_4 ? "id" : "$id").asText();
+  }
+
+  /// The address of the schema with an `$id` that this one is in, or else of its document.
+  String resource() {
+    return Addresses.withoutFragment(base);
+  }
+
+  /// Returns the schema that a keyword such as `$ref` names.
+  @CanIgnoreReturnValue
+  Subschema target(String keyword) throws SchemaException {
+    Subschema found = document.find(this, get(keyword).asText());
+    if (found == null) {
+      throw new SchemaException(
+          "the %s '%s' is neither in the schema nor the name of one of its references"
+              .formatted(keyword, Json.excerpt(get(keyword).asText())));
+    }
+    return found;
   }
 
   boolean isReference() {
@@ -138,7 +166,7 @@ record Subschema(Documents documents, SpecificationVersion draft, URI base, Json
     ObjectNode copy = JsonNodeFactory.instance.objectNode();
     json.properties().forEach(each -> copy.set(each.getKey(), each.getValue()));
     change.accept(copy);
-    return new Subschema(documents, draft, base, copy);
+    return new Subschema(document, draft, base, outerBase, copy);
   }
 
   /// This schema and all inside it, each before its parts.

@@ -60,7 +60,46 @@ public final class Json {
 
   /// The same value in one line, with every digit of its numbers.
   public static String compact(String text) throws IOException {
-    return read(text, json -> JsonOutput.of(out -> copy(json, out)));
+    return RecordMemory.within(memory -> compact(text, memory));
+  }
+
+  public static String compact(String text, RecordMemory memory) throws IOException {
+    return read(text, json -> JsonOutput.of(memory, out -> copy(json, out)));
+  }
+
+  /// Like [#tree], for a key or value.
+  public static JsonNode tree(String text, RecordMemory memory) throws IOException {
+    // These trees have big numbers, and share no names.
+    memory.take(2 * treeBytes(text));
+    return tree(text);
+  }
+
+  /// Estimates the heap of Jackson's tree for a text, without building it.
+  public static long treeBytes(String text) throws IOException {
+    return read(text, Json::treeBytes);
+  }
+
+  /// The same for the value at a parser's token.
+  public static long treeBytes(JsonParser json) throws IOException {
+    long bytes = 0;
+    int depth = 0;
+    for (JsonToken token = json.currentToken(); token != null; token = json.nextToken()) {
+      bytes +=
+          switch (token) {
+            case START_OBJECT -> 160;
+            case START_ARRAY -> 110;
+            case FIELD_NAME -> 56 + json.getTextLength();
+            case VALUE_STRING -> 64 + 2L * json.getTextLength();
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> 32 + json.getTextLength();
+            case END_OBJECT, END_ARRAY -> 0;
+            default -> 8;
+          };
+      depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      if (depth == 0) {
+        break;
+      }
+    }
+    return bytes;
   }
 
   public static JsonNode tree(String text) throws IOException {

@@ -9,13 +9,20 @@ import java.io.Writer;
 public final class JsonOutput extends Writer {
   private static final int MAX_CHARS = 16 << 20;
 
+  /// The builder grows by copying, and is copied into a string.
+  private static final int BYTES_PER_CHAR = 6;
+
   private final StringBuilder text = new StringBuilder();
 
-  private JsonOutput() {}
+  private final RecordMemory memory;
+
+  private JsonOutput(RecordMemory memory) {
+    this.memory = memory;
+  }
 
   /// Returns the JSON, or throws [SchemaException] as soon as it exceeds the limit.
-  public static String of(JsonText.Content content) throws IOException {
-    return collect(out -> JsonText.write(content, out));
+  public static String of(RecordMemory memory, JsonText.Content content) throws IOException {
+    return collect(memory, out -> JsonText.write(content, out));
   }
 
   /// Writes JSON text.
@@ -24,8 +31,8 @@ public final class JsonOutput extends Writer {
   }
 
   /// Like [#of], for a library that writes the text itself.
-  public static String collect(Source source) throws IOException {
-    JsonOutput out = new JsonOutput();
+  public static String collect(RecordMemory memory, Source source) throws IOException {
+    JsonOutput out = new JsonOutput(memory);
     source.writeTo(out);
     return out.text.toString();
   }
@@ -35,7 +42,16 @@ public final class JsonOutput extends Writer {
     if (length > MAX_CHARS - text.length()) {
       throw new SchemaException("its JSON would have more than " + MAX_CHARS + " characters");
     }
+    memory.require((long) BYTES_PER_CHAR * (text.length() + length));
     text.append(chars, offset, length);
+  }
+
+  /// `Writer` would copy the whole text first.
+  @Override
+  public void write(String part, int offset, int length) throws IOException {
+    for (int done = 0; done < length; done += 1024) {
+      super.write(part, offset + done, Math.min(1024, length - done));
+    }
   }
 
   @Override

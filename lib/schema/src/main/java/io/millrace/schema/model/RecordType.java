@@ -14,11 +14,27 @@ public interface RecordType {
   }
 
   /// Checks the first `length` bytes. The exception names the field, but shows no data.
-  void validate(byte[] payload, int length) throws SchemaException;
+  void validate(byte[] payload, int length, RecordMemory memory) throws SchemaException;
+
+  default void validate(byte[] payload, int length) throws SchemaException {
+    RecordMemory.within(
+        memory -> {
+          validate(payload, length, memory);
+          return true;
+        });
+  }
 
   /// Returns one line of JSON, without characters that a terminal would obey.
-  String toJson(byte[] payload) throws IOException;
+  String toJson(byte[] payload, RecordMemory memory) throws IOException;
+
+  default String toJson(byte[] payload) throws IOException {
+    return RecordMemory.within(memory -> toJson(payload, memory));
+  }
 
   /// Throws [SchemaException] if the JSON does not match the type.
-  byte[] fromJson(String json) throws IOException;
+  byte[] fromJson(String json, RecordMemory memory) throws IOException;
+
+  default byte[] fromJson(String json) throws IOException {
+    return RecordMemory.within(memory -> fromJson(json, memory));
+  }
 }

@@ -49,8 +49,12 @@ final class ProtoFiles {
     }
   }
 
+  static boolean isDescriptor(String text) {
+    return BASE64.matcher(text).matches();
+  }
+
   private static FileDescriptorProto.Builder read(String text) throws SchemaException {
-    if (!BASE64.matcher(text).matches()) {
+    if (!isDescriptor(text)) {
       return ProtoText.parse(text);
     }
     try {

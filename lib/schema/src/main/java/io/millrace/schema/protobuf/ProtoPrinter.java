@@ -28,12 +28,14 @@ final class ProtoPrinter {
   private final StringBuilder text = new StringBuilder();
   private final FileDescriptor file;
   private final boolean isNormalized;
+  private final boolean keepsIndexes;
   private final boolean isProto3;
   private final ProtoNames names;
   private final ProtoOptions options;
   private int depth;
 
-  private ProtoPrinter(FileDescriptor file, boolean isNormalized) {
+  private ProtoPrinter(FileDescriptor file, boolean isNormalized, boolean keepsIndexes) {
+    this.keepsIndexes = keepsIndexes;
     this.file = file;
     this.isNormalized = isNormalized;
     this.isProto3 = file.toProto().getSyntax().equals("proto3");
@@ -43,9 +45,17 @@ final class ProtoPrinter {
 
   /// @param isNormalized whether to sort what has no meaningful order, and to print full type names
   static String print(FileDescriptor file, boolean isNormalized) throws SchemaException {
-    ProtoPrinter printer = new ProtoPrinter(file, isNormalized);
-    printer.file();
-    return printer.text.toString();
+    return new ProtoPrinter(file, isNormalized, true).print();
+  }
+
+  /// Prints a normalized text with every map as `map`, even if that changes message indexes.
+  static String printUnordered(FileDescriptor file) throws SchemaException {
+    return new ProtoPrinter(file, true, false).print();
+  }
+
+  private String print() throws SchemaException {
+    file();
+    return text.toString();
   }
 
   private void file() throws SchemaException {
@@ -136,7 +146,7 @@ final class ProtoPrinter {
 
   /// The nested types that `map` and `group` declare. The entry type of a map stays a message of
   /// its own if other messages follow it, whose indexes would change otherwise.
-  private static Set<Descriptor> inlineTypes(Descriptor message) {
+  private Set<Descriptor> inlineTypes(Descriptor message) {
     Set<Descriptor> inline = new HashSet<>();
     Set<Descriptor> entries = new HashSet<>();
     for (FieldDescriptor field : message.getFields()) {
@@ -147,6 +157,9 @@ final class ProtoPrinter {
           && ProtobufCompatibility.isMap(field)) {
         entries.add(field.getMessageType());
       }
+    }
+    if (!keepsIndexes) {
+      inline.addAll(entries);
     }
     for (Descriptor nested : message.getNestedTypes().reversed()) {
       if (!inline.contains(nested) && !entries.contains(nested)) {

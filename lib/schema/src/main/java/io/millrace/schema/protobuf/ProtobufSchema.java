@@ -62,6 +62,21 @@ public final class ProtobufSchema implements ParsedSchema {
     }
   }
 
+  /// Like [#normalized], but it does not depend on where maps stand among nested messages either.
+  /// Source text and the descriptor that protoc makes of it differ in that.
+  public String unordered() {
+    try {
+      return ProtoPrinter.printUnordered(file);
+    } catch (SchemaException e) {
+      throw new UncheckedIOException("the same file was printed before", e);
+    }
+  }
+
+  /// Whether a schema is given as a `FileDescriptorProto` in base64, and not as source.
+  public static boolean isDescriptor(String text) {
+    return ProtoFiles.isDescriptor(text.strip());
+  }
+
   /// The `FileDescriptorProto` in base64.
   public String serialized() {
     return Base64.getEncoder().encodeToString(file.toProto().toByteArray());

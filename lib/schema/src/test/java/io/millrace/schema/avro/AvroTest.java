@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.schema.model.Json;
+import io.millrace.schema.model.RecordMemory;
 import io.millrace.schema.model.SchemaException;
 import io.millrace.schema.model.SchemaSource;
 import io.millrace.schema.model.SchemaType;
@@ -32,12 +33,13 @@ final class AvroTest {
   }
 
   private static String read(String schema, String hex) throws IOException {
-    return AvroReader.json(schema(schema), HexFormat.of().parseHex(hex), 0).replace('"', '\'');
+    return AvroReader.json(schema(schema), HexFormat.of().parseHex(hex), memory())
+        .replace('"', '\'');
   }
 
   private static String write(String schema, String json) throws IOException {
     return HexFormat.of()
-        .formatHex(AvroWriter.bytes(schema(schema), Json.tree(json.replace('\'', '"'))));
+        .formatHex(AvroWriter.bytes(schema(schema), Json.tree(json.replace('\'', '"')), memory()));
   }
 
   private static void both(String schema, String json, String hex) throws IOException {
@@ -156,7 +158,7 @@ final class AvroTest {
       random.nextBytes(bytes);
       bytes[0] = (byte) (2 * random.nextInt(10));
       try {
-        String json = AvroReader.json(schema, bytes, 0);
+        String json = AvroReader.json(schema, bytes, memory());
         assertThat(Json.compact(json)).as("seed %d", seed).isEqualTo(json);
       } catch (IOException | RuntimeException e) {
         assertThat(e).as("seed %d", seed).isInstanceOf(SchemaException.class);
@@ -171,5 +173,9 @@ final class AvroTest {
         .isInstanceOf(SchemaException.class)
         .hasMessageContaining("JSON")
         .hasMessageNotContaining("fasterxml");
+  }
+
+  private static RecordMemory memory() {
+    return new RecordMemory(256 << 20);
   }
 }

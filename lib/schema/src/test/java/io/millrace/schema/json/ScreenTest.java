@@ -3,6 +3,7 @@ package io.millrace.schema.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.millrace.schema.model.RecordMemory;
 import io.millrace.schema.model.SchemaException;
 import io.millrace.schema.model.SchemaSource;
 import io.millrace.schema.model.SchemaType;
@@ -75,9 +76,10 @@ final class ScreenTest {
       for (int i = 0; i < 20; i++) {
         String data = value(random, 2) + (random.nextInt(30) == 0 ? " 1" : "");
         byte[] payload = bytes(data);
-        if (validator.passesScreen(payload, payload.length)) {
+        if (validator.passesScreen(payload, payload.length, new RecordMemory(1 << 20))) {
           passed++;
-          assertThatCode(() -> validator.validateFully(payload, payload.length))
+          assertThatCode(
+                  () -> validator.validateFully(payload, payload.length, new RecordMemory(1 << 20)))
               .as("seed %d: %s against %s", seed, data, schema)
               .doesNotThrowAnyException();
         } else {
@@ -101,12 +103,13 @@ final class ScreenTest {
             """);
     byte[] payload = bytes("{'id':1,'lines':[{'size':'S'},{'more':[1.5]}],'note':null}");
 
-    assertThat(validator.passesScreen(payload, payload.length)).isTrue();
+    assertThat(validator.passesScreen(payload, payload.length, new RecordMemory(1 << 20))).isTrue();
   }
 
   private static JsonValidator validator(String schema) throws SchemaException {
     return new JsonValidator(
-        new Documents(new SchemaSource(SchemaType.JSON, schema.replace('\'', '"'), List.of())));
+        new Documents(
+            new SchemaSource(SchemaType.JSON, schema.replace('\'', '"'), List.of()), true));
   }
 
   private static byte[] bytes(String json) {

@@ -2,6 +2,7 @@ package io.millrace.broker.schemas;
 
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
@@ -11,6 +12,7 @@ import io.millrace.registry.state.ParsedSchemas;
 import io.millrace.registry.state.Version;
 import io.millrace.schema.SchemaId;
 import io.millrace.schema.model.Json;
+import io.millrace.schema.model.RecordMemory;
 import io.millrace.schema.model.RecordType;
 import io.millrace.schema.model.SchemaException;
 import java.nio.ByteBuffer;
@@ -26,13 +28,15 @@ final class BatchValidator {
   /// A response names at most this many records.
   private static final int MAX_REPORTED = 100;
 
-  /// A record is on the heap while it is checked.
   private static final DecompressionLimit LIMIT = new DecompressionLimit(256 << 20, 16 << 20);
+
+  /// The window for a decompressed record doubles until the record fits.
+  private static final int WINDOW_FACTOR = 3;
 
   private final ValidationPolicy policy;
   private final Catalog catalog;
   private final ParsedSchemas parsed;
-  private byte[] scratch = new byte[1024];
+
   private boolean hasMissedSchema;
 
   BatchValidator(ValidationPolicy policy, Catalog catalog, ParsedSchemas parsed) {
@@ -47,12 +51,32 @@ final class BatchValidator {
   }
 
   List<InvalidBatchException.BadRecord> badRecords(ByteBuffer batches) {
+    return RecordMemory.within(memory -> badRecords(batches, memory));
+  }
+
+  private List<InvalidBatchException.BadRecord> badRecords(
+      ByteBuffer batches, RecordMemory memory) {
     List<InvalidBatchException.BadRecord> bad = new ArrayList<>();
-    PartCheck keys = new PartCheck(policy.key());
-    PartCheck values = new PartCheck(policy.value());
+    PartCheck keys = new PartCheck(policy.key(), memory);
+    PartCheck values = new PartCheck(policy.value(), memory);
     for (BatchCursor batch = RecordBatches.over(batches); batch.next(); ) {
       try (RecordCursor record = batch.records(LIMIT)) {
-        while (bad.size() < MAX_REPORTED && record.next()) {
+        boolean isCompressed = batch.compression() != Compression.NONE;
+        for (int largest = 0; bad.size() < MAX_REPORTED; ) {
+          int size = isCompressed ? record.nextSize() : 0;
+          try {
+            memory.take((long) WINDOW_FACTOR * Math.max(0, size - largest));
+            largest = Math.max(largest, size);
+          } catch (RecordMemory.Exceeded e) {
+            bad.add(
+                new InvalidBatchException.BadRecord(
+                    record.index() + 1,
+                    "it has %d bytes when decompressed: %s".formatted(size, e.getMessage())));
+            break;
+          }
+          if (!record.next()) {
+            break;
+          }
           String problem = keys.problem(record, record.keyPosition(), record.keySize());
           problem =
               problem != null
@@ -85,6 +109,8 @@ final class BatchValidator {
   private final class PartCheck {
     private final ValidationPolicy.Part part;
     private final String header;
+    private final RecordMemory memory;
+    private byte[] scratch = new byte[1024];
 
     /// The schema ID and the message indexes that were accepted last.
     private byte[] prefix = new byte[0];
@@ -94,7 +120,8 @@ final class BatchValidator {
     /// Null if only the ID is checked.
     private @Nullable RecordType type;
 
-    PartCheck(ValidationPolicy.Part part) {
+    PartCheck(ValidationPolicy.Part part, RecordMemory memory) {
+      this.memory = memory;
       this.part = part;
       this.header = SchemaId.header(part.name().equals("value"));
     }
@@ -131,15 +158,22 @@ final class BatchValidator {
     }
 
     private @Nullable String payloadProblem(ByteBuffer bytes, int position, int size) {
-      if (scratch.length < size) {
-        scratch = new byte[Math.max(size, 2 * scratch.length)];
-      }
-      bytes.get(position, scratch, 0, size);
+      long before = memory.left();
       try {
-        Objects.requireNonNull(type).validate(scratch, size);
+        if (scratch.length < size) {
+          memory.take(size - scratch.length);
+          before = memory.left();
+          scratch = new byte[size];
+        }
+        bytes.get(position, scratch, 0, size);
+        Objects.requireNonNull(type).validate(scratch, size, memory);
         return null;
+      } catch (RecordMemory.Exceeded e) {
+        return "its %s cannot be validated: %s".formatted(part.name(), e.getMessage());
       } catch (SchemaException e) {
         return "its %s does not match schema %s: %s".formatted(part.name(), id, e.getMessage());
+      } finally {
+        memory.restore(before);
       }
     }
 

@@ -57,7 +57,10 @@ public final class ParsedSchemas {
   }
 
   /// Returns a definition with the texts of all that it refers to.
-  public static SchemaSource source(Catalog catalog, String context, Definition definition)
+  ///
+  /// @param isNew whether the checks for a new schema apply
+  public static SchemaSource source(
+      Catalog catalog, String context, Definition definition, boolean isNew)
       throws SchemaException {
     SchemaType type =
         SchemaType.named(definition.type())
@@ -70,6 +73,7 @@ public final class ParsedSchemas {
     return SchemaSource.gather(
         type,
         linked(definition, context),
+        isNew,
         reference -> {
           Version.Key key = Version.Key.of(reference, Subject.DEFAULT_CONTEXT);
           Version target =
@@ -106,7 +110,7 @@ public final class ParsedSchemas {
     } finally {
       lock.unlock();
     }
-    SchemaSource source = source(catalog, name.context, version.definition());
+    SchemaSource source = source(catalog, name.context, version.definition(), false);
     Entry parsed = new Entry(SchemaParser.parseStored(source), BASE_CHARS + source.chars());
     keep(name, parsed);
     return parsed.schema;
