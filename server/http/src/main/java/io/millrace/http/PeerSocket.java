@@ -10,6 +10,7 @@ import java.net.SocketAddress;
 import java.net.SocketImpl;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import org.apache.hc.core5.http.MessageConstraintException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,9 @@ final class PeerSocket extends Socket {
   private volatile boolean isWaiting = true;
 
   private volatile boolean isClosed;
+
+  /// Used by the connection's task only.
+  private long readableBytes = Long.MAX_VALUE;
 
   PeerSocket(Net.Connection connection, Clock clock) throws IOException {
     super((SocketImpl) null);
@@ -54,6 +58,11 @@ final class PeerSocket extends Socket {
     sinceNanos = clock.nanos();
   }
 
+  /// Makes reading fail after about this many bytes from now.
+  void limitReading(long bytes) {
+    readableBytes = bytes;
+  }
+
   /// Negative if the connection is not waiting for its client.
   long waitedNanos(long now) {
     return isWaiting && !isClosed ? Math.max(0, now - sinceNanos) : -1;
@@ -68,9 +77,14 @@ final class PeerSocket extends Socket {
     return new BlockInput() {
       @Override
       public int read(byte[] bytes, int from, int length) throws IOException {
+        if (readableBytes <= 0) {
+          throw new MessageConstraintException("the head of the request is too large");
+        }
         isWaiting = true;
         try {
-          return length == 0 ? 0 : connection.read(ByteBuffer.wrap(bytes, from, length));
+          int count = length == 0 ? 0 : connection.read(ByteBuffer.wrap(bytes, from, length));
+          readableBytes -= Math.max(0, count);
+          return count;
         } finally {
           isWaiting = false;
         }

@@ -17,6 +17,7 @@ import org.apache.hc.core5.http.HttpVersion;
 import org.apache.hc.core5.http.MalformedChunkCodingException;
 import org.apache.hc.core5.http.MessageConstraintException;
 import org.apache.hc.core5.http.ProtocolException;
+import org.apache.hc.core5.http.RequestHeaderFieldsTooLargeException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpServerConnection;
 import org.apache.hc.core5.http.impl.io.DefaultHttpRequestParserFactory;
@@ -30,6 +31,7 @@ import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.apache.hc.core5.http.protocol.HttpProcessorBuilder;
 import org.apache.hc.core5.http.protocol.ResponseConnControl;
 import org.apache.hc.core5.http.protocol.ResponseContent;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,7 +82,7 @@ final class WebConnection implements HttpServerRequestHandler {
 
   /// Serves requests until either side ends the connection.
   void run() throws IOException {
-    Connection connection = new Connection();
+    Connection connection = new Connection(socket);
     connection.bind(socket);
     HttpService service =
         new HttpService(
@@ -93,8 +95,11 @@ final class WebConnection implements HttpServerRequestHandler {
           protected void handleException(HttpException failure, ClassicHttpResponse response) {
             hasUnreadInput = true;
             String message =
-                "The request is not valid HTTP/1.1, or has more than %d headers or a line of more than %d bytes."
-                    .formatted(HttpLimits.MAX_HEADERS - 1, HttpLimits.MAX_LINE_BYTES);
+                "The request is not valid HTTP/1.1, or has more than %d headers, a line of more than %d bytes or a head of more than %d."
+                    .formatted(
+                        HttpLimits.MAX_HEADERS - 1,
+                        HttpLimits.MAX_LINE_BYTES,
+                        HttpLimits.MAX_HEAD_BYTES);
             fill(
                 response,
                 new HttpError(HttpReply.BAD_REQUEST, message).with("Connection", "close").reply());
@@ -117,19 +122,33 @@ final class WebConnection implements HttpServerRequestHandler {
 
   /// Leaves the socket open when the library ends the connection.
   private static final class Connection extends DefaultBHttpServerConnection {
+    private final PeerSocket socket;
     boolean hasEnded;
 
-    Connection() {
+    Connection(PeerSocket socket) {
       // The default parser would ignore the limit on headers.
       super(
           "http",
-          CONFIG,
+          Http1Config.copy(CONFIG).setMaxHeaderCount(HttpLimits.MAX_TRAILERS + 1).build(),
           null,
           null,
           null,
           null,
           new DefaultHttpRequestParserFactory(CONFIG),
           null);
+      this.socket = socket;
+    }
+
+    @Override
+    public @Nullable ClassicHttpRequest receiveRequestHeader() throws HttpException, IOException {
+      socket.limitReading(HttpLimits.MAX_HEAD_BYTES);
+      try {
+        return super.receiveRequestHeader();
+      } catch (MessageConstraintException e) {
+        throw new RequestHeaderFieldsTooLargeException(String.valueOf(e.getMessage()), e);
+      } finally {
+        socket.limitReading(Long.MAX_VALUE);
+      }
     }
 
     @Override

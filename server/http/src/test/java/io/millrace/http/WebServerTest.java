@@ -96,7 +96,11 @@ final class WebServerTest {
   void refusesHeadsAndBodiesThatAreTooLargeOrAmbiguous() throws IOException {
     start(new HttpLimits(10, 4, 1000, 1000));
 
-    assertThat(exchange(last("/" + "a".repeat(9000)))).startsWith("HTTP/1.1 400");
+    String longest = "a".repeat(HttpLimits.MAX_LINE_BYTES - 100);
+    assertThat(exchange(last("/" + longest))).startsWith("HTTP/1.1 200");
+    assertThat(exchange(last("/" + longest + "a".repeat(200)))).startsWith("HTTP/1.1 400");
+    assertThat(exchange(request("/", ("A: " + longest + "\r\n").repeat(3))))
+        .startsWith("HTTP/1.1 400");
     assertThat(exchange(request("/", "A: b\r\n".repeat(70)))).startsWith("HTTP/1.1 400");
     assertThat(exchange(request("/", "Content-Length: 1\r\nTransfer-Encoding: chunked\r\n")))
         .startsWith("HTTP/1.1 400");
