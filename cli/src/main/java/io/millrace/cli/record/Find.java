@@ -6,19 +6,18 @@ import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
 import io.millrace.client.Client;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.formats.ClusterRegistry;
+import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.record.NewestRecord;
 import io.millrace.ops.record.RecordPrinter;
-import io.millrace.schema.Decoded;
+import io.millrace.schema.Schemas;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,9 +55,13 @@ public final class Find extends ClientCommand {
     AtomicLong searched = new AtomicLong();
     try (var _ =
         new ProgressLine(terminal(), () -> "%,d records searched".formatted(searched.get()))) {
-      found = NewestRecord.find(client, topic, hasKey(decoder), searched);
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
+      found =
+          NewestRecord.find(
+              client,
+              Partitions.of(client.describe(topic)),
+              key,
+              keys(client, decoder),
+              searched::set);
     }
     if (found.isPresent()) {
       printer.print(decoder.decode(found.get()));
@@ -70,17 +73,21 @@ public final class Find extends ClientCommand {
     return NOT_FOUND;
   }
 
-  /// A key with a schema is matched by its decoded form.
-  private Predicate<StoredRecord<byte[], byte[]>> hasKey(RecordDecoder decoder) {
-    byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
+  /// The cluster's own registry decodes keys for the search even if the output is not decoded.
+  private NewestRecord.Keys keys(Client client, RecordDecoder decoder) {
+    if (decoding != null || !registry.usesBuiltIn(this, client)) {
+      return decoder::key;
+    }
+    NewestRecord.Keys keys = NewestRecord.Keys.of(new Schemas(ClusterRegistry.of(client)));
+    AtomicBoolean hasFailed = new AtomicBoolean();
     return record -> {
       try {
-        Decoded decoded = decoder.key(record);
-        return decoded == null
-            ? Arrays.equals(record.key(), wanted)
-            : key.equals(decoded.json()) || key.equals(decoded.text());
+        return hasFailed.get() ? null : keys.decode(record);
       } catch (IOException e) {
-        throw new UncheckedIOException(e);
+        // A binary key may only seem to have a schema.
+        hasFailed.set(true);
+        say("keys are compared without their schemas: " + e.getMessage());
+        return null;
       }
     };
   }

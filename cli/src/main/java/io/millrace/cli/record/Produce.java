@@ -375,9 +375,10 @@ public final class Produce extends ClientCommand {
 
     private NewRecord<byte[], byte[]> json(byte[] line) throws IOException {
       JsonRecords.Line parsed =
-          JsonRecords.parseWithSchemas(
+          JsonRecords.parse(
               Printable.utf8(ByteBuffer.wrap(line))
-                  .orElseThrow(() -> new IOException("it is not in UTF-8, as JSON is")));
+                  .orElseThrow(() -> new IOException("it is not in UTF-8, as JSON is")),
+              ZoneId.systemDefault());
       NewRecord<byte[], byte[]> record = parsed.record();
       List<Header> all = new ArrayList<>(record.headers());
       if (key != null) {

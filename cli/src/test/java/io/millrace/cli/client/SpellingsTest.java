@@ -9,6 +9,7 @@ import io.millrace.ops.text.SettingUnits;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,7 +35,11 @@ final class SpellingsTest {
         "'Wed, 17 Dec 2025 19:33:20 GMT'"
       })
   void timesOfJsonLines(String time) throws IOException {
-    assertThat(JsonRecords.parse("{\"value\":1,\"time\":" + time.replace('\'', '"') + "}").time())
+    assertThat(
+            JsonRecords.parse(
+                    "{\"value\":1,\"time\":" + time.replace('\'', '"') + "}", ZoneOffset.UTC)
+                .record()
+                .time())
         .isEqualTo(Instant.parse("2025-12-17T19:33:20Z"));
   }
 

@@ -4,6 +4,7 @@ import io.millrace.client.Client;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.rest.UserClients;
 import io.millrace.schema.Registry;
+import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 
 /// Routes the requests under `/api/`. Each responds with lines of JSON.
@@ -17,11 +18,15 @@ final class Data {
       case "overview" -> new Overview(cluster, lines).write();
       case "chart" -> Charts.write(cluster, given, lines);
       case "topics" -> TopicPages.list(cluster, lines);
+      case "deletion" ->
+          lines.add(
+              new JsonLine()
+                  .put("finalBecause", cluster.admin().topics().whyDeletionIsFinal().orElse(null)));
       case "deleted-topics" -> TopicPages.listDeleted(cluster, lines);
       case "partitions" -> TopicPages.partitions(cluster, given.text("topic"), lines);
       case "settings" -> TopicPages.settings(cluster, SettingsOf.TOPIC, given.text("topic"), lines);
       case "records" -> RecordPages.read(lease.reader(), given, lines);
-      case "newest" -> RecordPages.newest(lease.reader(), given, lines);
+      case "newest" -> RecordPages.newest(lease, given, lines);
       case "node-settings" ->
           TopicPages.settings(cluster, SettingsOf.BROKER, given.text("node"), lines);
       case "nodes" -> ClusterPages.list(cluster, lines);

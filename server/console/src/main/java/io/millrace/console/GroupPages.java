@@ -15,7 +15,6 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -110,8 +109,7 @@ final class GroupPages {
       throw new IllegalArgumentException("the group has no offsets yet; name a topic");
     }
     Map<TopicPartition, Long> wanted =
-        Position.parse(given.text("to"), Instant.now(), ZoneId.systemDefault())
-            .in(client, client.admin().offsets(), partitions);
+        Position.ofWeb(given.text("to")).in(client, client.admin().offsets(), partitions);
     group.seek(wanted);
     lines.add(new JsonLine().put("partitions", wanted.size()));
   }

@@ -16,13 +16,13 @@ import io.millrace.ops.record.RecordFilter;
 import io.millrace.ops.record.RecordPrinter;
 import io.millrace.ops.record.RetentionWarning;
 import io.millrace.ops.record.SchemaCoding;
+import io.millrace.ops.text.Times;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.rest.UserClients;
 import io.millrace.schema.Schemas;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,8 +50,7 @@ final class RecordPages {
         index < 0 ? Partitions.of(topic) : List.of(topic.named(index));
     Offsets offsets = client.offsets();
     Map<TopicPartition, Long> from =
-        Position.parse(given.text("from", "-100"), Instant.now(), ZoneId.systemDefault())
-            .in(client, offsets, partitions);
+        Position.ofWeb(given.text("from", "-100")).in(client, offsets, partitions);
     boolean follows = given.text("follow", "no").equals("yes");
     Map<TopicPartition, Long> ends = follows ? Map.of() : offsets.end(partitions);
     RecordFilter wanted = new RecordFilter(given.text("find", ""), "");
@@ -93,9 +92,15 @@ final class RecordPages {
   }
 
   /// Sends the newest record of a key, if there is one.
-  static void newest(Client client, Parameters given, Lines lines) throws IOException {
+  static void newest(UserClients.Lease lease, Parameters given, Lines lines) throws IOException {
+    Client client = lease.reader();
     Optional<StoredRecord<byte[], byte[]>> found =
-        NewestRecord.find(client, given.text("topic"), given.text("key"));
+        NewestRecord.find(
+            client,
+            Partitions.of(client.describe(given.text("topic"))),
+            given.text("key"),
+            NewestRecord.Keys.of(lease.schemas()),
+            _ -> lease.checkUser());
     if (found.isPresent()) {
       new RecordPrinter(lines.out(), "jsonl", false).print(found.get());
     }
@@ -113,8 +118,7 @@ final class RecordPages {
     Offsets offsets = client.offsets();
     List<TopicPartition> partitions = Partitions.of(client.describe(source));
     Map<TopicPartition, Long> from =
-        Position.parse(given.text("from", "start"), Instant.now(), ZoneId.systemDefault())
-            .in(client, offsets, partitions);
+        Position.ofWeb(given.text("from", "start")).in(client, offsets, partitions);
     RecordFilter wanted = new RecordFilter(given.text("find", ""), "");
     try (RecordStream records = client.stream(from, offsets.end(partitions))) {
       JsonLine answer = new JsonLine();
@@ -137,7 +141,7 @@ final class RecordPages {
     String topic = client.describe(given.text("topic")).name();
     JsonRecords.Line line;
     try {
-      line = JsonRecords.parseWithSchemas(json);
+      line = JsonRecords.parse(json, Times.WEB_ZONE);
     } catch (IOException e) {
       throw new IllegalArgumentException("the record cannot be read: " + e.getMessage(), e);
     }

@@ -20,8 +20,6 @@ import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +58,7 @@ final class RecordSearch {
   }
 
   private Map<TopicPartition, Long> position(String parameter, String otherwise) {
-    return Position.parse(given.text(parameter, otherwise), Instant.now(), ZoneOffset.UTC)
+    return Position.ofWeb(given.text(parameter, otherwise))
         .in(client, client.offsets(), partitions);
   }
 
@@ -129,6 +127,7 @@ final class RecordSearch {
         lease.checkUser();
         lines.add(new JsonLine().put("isFollowing", true));
         lines.flush();
+        lease.releaseRecords();
         Deadline end = client.in(Duration.ofMillis(300));
         for (StoredRecord<byte[], byte[]> record = records.next(end);
             record != null;
@@ -153,6 +152,7 @@ final class RecordSearch {
         client.stream(position("since", "start"), position("before", "end"))) {
       while (!records.isAtEnd()) {
         lease.checkUser();
+        lease.releaseRecords();
         StoredRecord<byte[], byte[]> record = records.next(client.in(Duration.ofSeconds(1)));
         DecodedRecord decoded =
             record == null ? null : SchemaCoding.decode(lease.schemas(), record);

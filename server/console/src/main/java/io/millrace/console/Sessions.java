@@ -124,6 +124,8 @@ final class Sessions {
     return hasEnded ? error.with("Set-Cookie", close(request)) : error;
   }
 
+  /// The cookie names no path. A browser then uses the directory of the request, `api`, wherever a
+  /// proxy has put that.
   private static String cookie(HttpRequest request, String secret) {
     boolean isEncrypted =
         request.sender().entrance().isEncrypted()
@@ -131,7 +133,7 @@ final class Sessions {
     return name(request)
         + "="
         + secret
-        + "; Path=/api; HttpOnly; SameSite=Strict"
+        + "; HttpOnly; SameSite=Strict"
         + (isEncrypted ? "; Secure" : "");
   }
 

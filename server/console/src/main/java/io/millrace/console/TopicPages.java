@@ -1,5 +1,7 @@
 package io.millrace.console;
 
+import static io.millrace.ops.offset.Partitions.UNKNOWN;
+
 import io.millrace.client.Client;
 import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.NewTopic;
@@ -14,8 +16,6 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,8 +23,6 @@ import java.util.Optional;
 
 /// Topics, their partitions and their settings.
 final class TopicPages {
-  /// Brokers that are down report nothing, and sizes need `DESCRIBE` on the cluster.
-  private static final long UNKNOWN = -1;
 
   private TopicPages() {}
 
@@ -41,11 +39,7 @@ final class TopicPages {
               .put("replicas", topic.partition(0).replicas().size())
               .put("records", Partitions.sum(topic, records))
               .put("offline", topic.partitions().stream().filter(each -> each.leader() < 0).count())
-              .put(
-                  "bytes",
-                  Partitions.of(topic).stream().anyMatch(sizes::containsKey)
-                      ? Partitions.sum(topic, sizes)
-                      : UNKNOWN));
+              .put("bytes", Partitions.bytes(topic, sizes)));
     }
   }
 
@@ -123,8 +117,7 @@ final class TopicPages {
     List<TopicPartition> partitions = Partitions.of(client.describe(given.text("topic")));
     Map<TopicPartition, Long> starts = client.admin().offsets().start(partitions);
     Map<TopicPartition, Long> to =
-        Position.parse(given.text("before"), Instant.now(), ZoneId.systemDefault())
-            .in(client, client.admin().offsets(), partitions);
+        Position.ofWeb(given.text("before")).in(client, client.admin().offsets(), partitions);
     client.admin().topics().trim(to);
     lines.add(
         new JsonLine()

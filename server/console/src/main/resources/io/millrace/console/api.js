@@ -27,7 +27,7 @@ export class HttpError extends Error {
 
 export async function* lines(path, parameters = {}, body = undefined, signal = visit.signal) {
   const query = new URLSearchParams(parameters);
-  const response = await fetch(`/api/${path}?${query}`, {
+  const response = await fetch(`api/${path}?${query}`, {
     method: body === undefined ? 'GET' : 'POST',
     headers: body === undefined ? {} : { 'X-Millrace-Console': '1' },
     body,

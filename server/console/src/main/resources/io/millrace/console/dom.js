@@ -29,6 +29,12 @@ export function showCommand(...words) {
   document.getElementById('command').textContent = words.length ? `bin/millrace ${words.map(shellWord).join(' ')}` : '';
 }
 
+/** Adds the zone to a time that names none: the console reads it as UTC, and a command as local time. */
+export function inUtc(position) {
+  const [, date, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.,]+))?$/i.exec(position.trim()) ?? [];
+  return date ? `${date}T${time}Z` : position;
+}
+
 /** One word for bash and zsh, without characters that a terminal would obey when it is pasted. */
 function shellWord(word) {
   if (/^[\w.,:=@%+/-]+$/.test(word)) {

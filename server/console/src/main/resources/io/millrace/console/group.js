@@ -1,7 +1,7 @@
 // The page of one group.
 import { all, change } from './api.js';
 import { LAG, charts } from './charts.js';
-import { attempt, element, field, form, main, number, orUnknown, say, showCommand, table } from './dom.js';
+import { attempt, element, field, form, inUtc, main, number, orUnknown, say, showCommand, table } from './dom.js';
 import { deadLetters, queueLag } from './queue.js';
 
 export async function showGroup(group) {
@@ -59,7 +59,7 @@ export async function showGroup(group) {
     element('details', {}, element('summary', {}, 'Members and rebalances'), members.node, rebalances, departures.node),
     form(async () => {
       if (confirm(`Reset the offsets of ${group} to ${to.value}?`)) {
-        showCommand('group', 'seek', group, `--to=${to.value}`, ...(topic.value ? ['--topics', topic.value] : []));
+        showCommand('group', 'seek', group, `--to=${inUtc(to.value)}`, ...(topic.value ? ['--topics', topic.value] : []));
         await change('seek', { group, to: to.value, topic: topic.value });
         await load();
         say('The offsets were reset.');

@@ -1,6 +1,6 @@
 // The part of a topic page that reads, finds and exports records.
 import { all, lines, pageSignal } from './api.js';
-import { MAX_ROWS, attempt, badge, button, element, field, form, number, showCommand, size, table } from './dom.js';
+import { MAX_ROWS, attempt, badge, button, element, field, form, inUtc, number, showCommand, size, table } from './dom.js';
 import { jsonTree } from './json-tree.js';
 import { headerLines, sendForm } from './send.js';
 
@@ -101,7 +101,7 @@ export function showRecords(topic, section) {
     newer.disabled = path.length === 1;
     older.disabled = true;
     stop.hidden = false;
-    exports.forEach(([format, node]) => node.setAttribute('href', `/api/export?${new URLSearchParams({ ...selection, format })}`));
+    exports.forEach(([format, node]) => node.setAttribute('href', `api/export?${new URLSearchParams({ ...selection, format })}`));
     try {
       const signal = AbortSignal.any([mine.signal, pageSignal()]);
       for await (const line of lines('page', { ...selection, follow: follows ? 'yes' : 'no' }, path.at(-1), signal)) {
@@ -121,7 +121,7 @@ export function showRecords(topic, section) {
   };
   const search = () => {
     selection = { topic, find: find.value, where: where.value, since: since.value, before: before.value, partition: partition.value };
-    showCommand('consume', topic, `--from=${since.value || 'start'}`, '-o', 'jsonl',
+    showCommand('consume', topic, `--from=${inUtc(since.value || 'start')}`, '-o', 'jsonl',
       ...(live.checked ? ['-f'] : []), ...(partition.value ? ['-p', partition.value] : []));
     return read(['']);
   };

@@ -1,7 +1,7 @@
 // The page of one topic.
 import { all, change } from './api.js';
 import { OF_TOPIC, charts } from './charts.js';
-import { button, element, field, form, main, number, orUnknown, say, showCommand, size, table } from './dom.js';
+import { button, element, field, form, inUtc, main, number, orUnknown, say, showCommand, size, table } from './dom.js';
 import { moves } from './moves.js';
 import { showRecords } from './records.js';
 import { showSettings } from './settings.js';
@@ -22,13 +22,13 @@ function showWork(topic, section) {
     form(async () => {
       // The command searches values only, and treats the text as a regular expression.
       const pattern = wanted.value.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-      showCommand('copy', topic, to.value, `--from=${since.value}`, ...(pattern ? ['--grep', `(?i)${pattern}`] : []));
+      showCommand('copy', topic, to.value, `--from=${inUtc(since.value)}`, ...(pattern ? ['--grep', `(?i)${pattern}`] : []));
       const answer = await change('copy', { topic, to: to.value, from: since.value, find: wanted.value });
       say(`${number.format(answer.records)} records were copied to ${to.value}.${answer.warning ? ` But ${answer.warning}.` : ''}`);
     }, toLabel, sinceLabel, withLabel, element('button', {}, 'Copy records')),
     form(async () => {
-      if (confirm(`Delete the records of ${topic} before ${before.value}?`)) {
-        showCommand('topic', 'trim', topic, `--before=${before.value}`);
+      if (confirm(`Delete the records of ${topic} before ${inUtc(before.value)}?`)) {
+        showCommand('topic', 'trim', topic, `--before=${inUtc(before.value)}`);
         const answer = await change('trim', { topic, before: before.value });
         say(`${number.format(answer.records)} records were deleted.`);
       }
@@ -59,7 +59,8 @@ export async function showTopic(topic, tab) {
 }
 
 async function deleteTopic(topic) {
-  if (confirm(`Delete topic ${topic} with all its records?`)) {
+  const [{ finalBecause }] = await all('deletion');
+  if (confirm(`Delete topic ${topic} with all its records?${finalBecause ? ` It cannot be undeleted: ${finalBecause}.` : ''}`)) {
     showCommand('topic', 'delete', topic);
     await change('delete-topic', { topic });
     location.hash = '#/topics';

@@ -30,6 +30,11 @@ final class SessionsTest {
   }
 
   @Test
+  void theCookieLeavesItsPathToTheBrowser() {
+    assertThat(sessions.open(request(""), identity("ann"))).doesNotContainIgnoringCase("path");
+  }
+
+  @Test
   void aSessionInUseEndsAfterTwelveHours() {
     HttpRequest ann = signIn("ann");
     for (int hour = 1; hour < 12; hour++) {

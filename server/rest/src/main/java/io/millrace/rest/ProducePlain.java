@@ -7,12 +7,14 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
 import io.millrace.ops.record.JsonRecords;
 import io.millrace.ops.record.SchemaCoding;
+import io.millrace.ops.text.Times;
 import io.millrace.schema.SchemaId;
 import io.millrace.schema.model.SchemaException;
 import java.io.IOException;
@@ -27,7 +29,7 @@ final class ProducePlain {
 
   static HttpReply produce(RestCall call) throws IOException, InterruptedException {
     call.allowParameters("schema");
-    List<JsonRecords.Line> lines = read(call.request().text());
+    List<JsonRecords.Line> lines = read(call.request().text(), call.lease());
     TopicView topic = call.topicToWrite();
     SchemaCoding.Choice chosen = chosen(call, topic);
     List<NewRecord<byte[], byte[]>> records = new ArrayList<>(lines.size());
@@ -37,6 +39,7 @@ final class ProducePlain {
         records.add(
             SchemaCoding.encode(
                 call.lease().schemas(), topic.name(), line.record(), line.keySchema(), value));
+        call.lease().addRecordBytes(Sending.size(records.getLast()) - Sending.size(line.record()));
       } catch (SchemaException e) {
         throw new SchemaException("Record " + records.size() + ": " + e.getMessage(), e);
       }
@@ -44,7 +47,8 @@ final class ProducePlain {
     return reply(Sending.all(call.client(), topic, records));
   }
 
-  private static List<JsonRecords.Line> read(String body) throws IOException {
+  private static List<JsonRecords.Line> read(String body, UserClients.Lease lease)
+      throws IOException {
     List<JsonRecords.Line> lines = new ArrayList<>();
     char[] chars = (body.startsWith("\uFEFF") ? body.substring(1) : body).toCharArray();
     try (JsonParser json = JsonInput.FACTORY.createParser(chars)) {
@@ -61,6 +65,8 @@ final class ProducePlain {
               line(
                   new String(chars, start, (int) json.currentLocation().getCharOffset() - start),
                   lines.size()));
+          lease.addRecordBytes(
+              (long) RecordAdmission.HEADER_BYTES * lines.getLast().record().headers().size());
         }
       }
     } catch (JsonProcessingException e) {
@@ -74,7 +80,7 @@ final class ProducePlain {
 
   private static JsonRecords.Line line(String text, int index) {
     try {
-      return JsonRecords.parseWithSchemas(text);
+      return JsonRecords.parse(text, Times.WEB_ZONE);
     } catch (IOException e) {
       throw JsonInput.invalid("record " + index + ": " + e.getMessage());
     }

@@ -152,6 +152,7 @@ final class ProduceV2 {
               List.of(),
               partition,
               null));
+      call.lease().addRecordBytes(Sending.size(encoded.getLast()) - Sending.size(record));
     }
     return reply(Sending.all(call.client(), topic, encoded));
   }

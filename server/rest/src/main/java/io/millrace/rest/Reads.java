@@ -11,21 +11,16 @@ import io.millrace.http.HttpReply;
 import io.millrace.ops.offset.Position;
 import io.millrace.ops.record.Cursor;
 import io.millrace.ops.record.DecodedRecord;
-import io.millrace.ops.record.NewestFirst;
+import io.millrace.ops.record.NewestRecord;
 import io.millrace.ops.record.RecordFilter;
-import io.millrace.ops.record.SchemaCoding;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.schema.Decoded;
 import io.millrace.schema.Schemas;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,7 +57,7 @@ final class Reads {
     if (cursor.isEmpty()) {
       next =
           new TreeMap<>(
-              Position.parse(call.target().text("from", defaultFrom), Instant.now(), ZoneOffset.UTC)
+              Position.ofWeb(call.target().text("from", defaultFrom))
                   .in(client, client.offsets(), partitions));
       return;
     }
@@ -205,6 +200,7 @@ final class Reads {
         write(out, "id: " + Cursor.format(next) + (last == null ? "" : "\ndata: " + last));
         out.flush();
         last = null;
+        lease.releaseRecords();
         StoredRecord<byte[], byte[]> record = records.next(client.in(HEARTBEAT));
         for (int count = 1;
             record != null;
@@ -223,44 +219,28 @@ final class Reads {
     out.write((event + "\n\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /// `GET /topics/{topic}/keys/{key}`. All partitions are searched, because clients differ in where
-  /// they put a key.
+  /// `GET /topics/{topic}/keys/{key}`
   static HttpReply newest(RestCall call) throws IOException {
     call.allowParameters("partition", "decode");
     RecordJson json = RecordJson.of(call.target());
-    String key = call.variable("key");
-    byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
+
     Client client = call.lease().reader();
     Schemas schemas = call.lease().schemas();
     List<TopicPartition> partitions = call.partitions(call.topic());
     Deadline deadline = client.in(SEARCH_LIMIT);
-    NewestFirst.Search search =
-        new NewestFirst.Search() {
-          @Override
-          public boolean matches(StoredRecord<byte[], byte[]> record) throws IOException {
-            Decoded decoded = SchemaCoding.tryDecode(schemas, record, false);
-            return Arrays.equals(record.key(), wanted)
-                || (decoded != null && decoded.text().equals(key));
-          }
-
-          @Override
-          public void progress(long seen) {
-            if (deadline.hasPassed(System.nanoTime())) {
-              throw new HttpError(
-                  HttpReply.UNAVAILABLE,
-                  "The key is not among the newest %d records, and a search ends after %d s. Name the partition, or compact the topic."
-                      .formatted(seen, SEARCH_LIMIT.toSeconds()));
-            }
+    NewestRecord.Progress limit =
+        seen -> {
+          if (deadline.hasPassed(System.nanoTime())) {
+            throw new HttpError(
+                HttpReply.UNAVAILABLE,
+                "The key is not among the newest %d records, and a search ends after %d s. Name the partition, or compact the topic."
+                    .formatted(seen, SEARCH_LIMIT.toSeconds()));
           }
         };
     StoredRecord<byte[], byte[]> found =
-        new NewestFirst(
-                client,
-                client.offsets().start(partitions),
-                client.offsets().end(partitions),
-                200,
-                search)
-            .next();
+        NewestRecord.find(
+                client, partitions, call.variable("key"), NewestRecord.Keys.of(schemas), limit)
+            .orElse(null);
     if (found == null || found.value() == null) {
       throw found == null
           ? new HttpError(40403, "No record has this key.")

@@ -10,7 +10,6 @@ import io.millrace.schema.model.SchemaSource;
 import io.millrace.schema.model.SchemaType;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +45,7 @@ final class RecordV3 {
       case "value" -> JsonInput.fields(json, "\"value\"", field -> value.read(json, field));
       case "timestamp" ->
           time =
-              Times.parse(json.getText(), time, ZoneOffset.UTC)
+              Times.parse(json.getText(), time, Times.WEB_ZONE)
                   .orElseThrow(
                       () ->
                           JsonInput.invalid(

@@ -45,6 +45,13 @@ final class Sending {
     records.add(record);
   }
 
+  /// The bytes of a record's key and value.
+  static long size(NewRecord<byte[], byte[]> record) {
+    byte[] key = record.key();
+    byte[] value = record.value();
+    return (key == null ? 0L : key.length) + (value == null ? 0 : value.length);
+  }
+
   static List<Result> all(Client client, TopicView topic, List<NewRecord<byte[], byte[]>> records)
       throws InterruptedException {
     Sending sending = new Sending(client, topic);

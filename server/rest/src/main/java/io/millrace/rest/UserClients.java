@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.cluster.Cluster;
+import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.formats.ClusterRegistry;
 import io.millrace.host.Host;
@@ -51,6 +52,7 @@ public final class UserClients {
   private final int maxReaders =
       Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_PER_READER, 16, 10_000);
   private final Semaphore readers = new Semaphore(maxReaders);
+  private final ReaderMemory memory = new ReaderMemory(Runtime.getRuntime().maxMemory());
   private final ReentrantLock lock = new ReentrantLock();
 
   /// Least recently used first.
@@ -112,15 +114,19 @@ public final class UserClients {
     }
   }
 
-  /// The use of a user's clients by one request.
+  /// The use of a user's clients by one request. One thread takes, uses and closes it.
   public final class Lease implements AutoCloseable {
     private final Entry entry;
     private final Authenticator.Identity user;
+    private final ReaderMemory.Share share = memory.new Share();
+    private final @Nullable RecordAdmission outer = RecordAdmission.CURRENT.get();
+    private long addedBytes;
     private boolean isReading;
 
     private Lease(Entry entry, Authenticator.Identity user) {
       this.entry = entry;
       this.user = user;
+      RecordAdmission.CURRENT.set(share);
     }
 
     public Client client() {
@@ -167,6 +173,23 @@ public final class UserClients {
       return entry.subscribed;
     }
 
+    /// Accounts for heap that the records of a request take beyond their size in its body, for
+    /// headers and for defaults that a schema fills in. Throws [HttpError] if there is too much.
+    void addRecordBytes(long bytes) {
+      addedBytes += Math.max(0, bytes);
+      // A share is measured in records that are read, which take several times their size.
+      if (share.admit(addedBytes / 8) != null) {
+        throw new HttpError(
+            HttpReply.TOO_LARGE,
+            "The records of the request take too much memory for the heap of this node. Send fewer at a time.");
+      }
+    }
+
+    /// Gives back the memory of the records that a long response has written.
+    public void releaseRecords() {
+      share.release();
+    }
+
     /// Ends a long response of a user that was deleted, or whose password has changed.
     public void checkUser() throws IOException {
       if (!user.isValid()) {
@@ -176,6 +199,8 @@ public final class UserClients {
 
     @Override
     public void close() {
+      share.release();
+      RecordAdmission.CURRENT.set(outer);
       if (isReading) {
         readers.release();
       }

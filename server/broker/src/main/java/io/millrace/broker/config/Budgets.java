@@ -89,7 +89,9 @@ public record Budgets(
   public HttpLimits http(Config config) {
     return new HttpLimits(
         Math.min(config.get(BrokerKeys.HTTP_MAX_CONNECTIONS), Math.max(64, descriptors.shared / 8)),
-        config.get(BrokerKeys.HTTP_MAX_REQUEST_BYTES),
+        config.isGiven(BrokerKeys.HTTP_MAX_REQUEST_BYTES)
+            ? config.get(BrokerKeys.HTTP_MAX_REQUEST_BYTES)
+            : (int) Math.min(config.get(BrokerKeys.HTTP_MAX_REQUEST_BYTES), connectionBytes / 2),
         connectionBytes / 4,
         config.get(BrokerKeys.HTTP_MAX_REQUEST_RATE));
   }

@@ -47,6 +47,11 @@ public sealed interface Position {
   /// No partition has so many records, but milliseconds since 1970 have as many digits.
   long FIRST_MILLISECONDS = 100_000_000_000L;
 
+  /// Reads a position that was typed into the console, or sent over HTTP.
+  static Position ofWeb(String text) {
+    return parse(text, Instant.now(), Times.WEB_ZONE);
+  }
+
   /// Throws `IllegalArgumentException` for anything else.
   static Position parse(String text, Instant now, ZoneId zone) {
     if (List.of("start", "earliest", "beginning").contains(text)) {

@@ -29,11 +29,23 @@ public final class JsonRecords {
   /// A value may be as long as a record, which Jackson would limit to 20 million characters.
   private static final JsonFactory JSON =
       JsonFactory.builder()
+          // The table of names would keep those of all records.
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
 
+  /// A header takes twenty times its JSON on the heap.
+  private static final int MAX_HEADERS = 50_000;
+
   private JsonRecords() {}
+
+  private static void addHeader(List<Header> headers, Header header) throws IOException {
+    if (headers.size() == MAX_HEADERS) {
+      throw new IOException("it has more than " + MAX_HEADERS + " headers");
+    }
+    headers.add(header);
+  }
 
   /// Fields of other tools that do not apply to a new record.
   private static final Set<String> NOT_NEEDED =
@@ -51,21 +63,14 @@ public final class JsonRecords {
       boolean wasStored) {}
 
   /// Throws `IOException` if the line is invalid.
-  public static NewRecord<byte[], byte[]> parse(String line) throws IOException {
-    Line parsed = parseWithSchemas(line);
-    if (parsed.keySchema != null || parsed.valueSchema != null) {
-      throw new IOException("it names a schema, which only 'millrace produce' encodes with");
-    }
-    return parsed.record;
-  }
-
-  /// Throws `IOException` if the line is invalid.
-  public static Line parseWithSchemas(String line) throws IOException {
+  ///
+  /// @param zone for a time that names none
+  public static Line parse(String line, ZoneId zone) throws IOException {
     try (JsonParser json = JSON.createParser(line)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw new IOException("it is not an object of JSON");
       }
-      Line record = parse(json, line);
+      Line record = parse(json, line, zone);
       if (json.nextToken() != null) {
         throw new IOException("there is more after the object");
       }
@@ -75,7 +80,7 @@ public final class JsonRecords {
     }
   }
 
-  private static Line parse(JsonParser json, String line) throws IOException {
+  private static Line parse(JsonParser json, String line, ZoneId zone) throws IOException {
     byte[] key = null;
     byte[] value = null;
     CharBuffer keyJson = null;
@@ -107,7 +112,7 @@ public final class JsonRecords {
         case "valueMessage" -> valueMessage = json.getText();
         case "headers" -> headers = headers(json);
         case "partition" -> partition = partition(json);
-        case "time", "ts", "timestamp" -> time = time(json);
+        case "time", "ts", "timestamp" -> time = time(json, zone);
         default -> {
           if (!NOT_NEEDED.contains(name)) {
             throw new IOException(
@@ -181,12 +186,12 @@ public final class JsonRecords {
         while (json.nextToken() == JsonToken.FIELD_NAME) {
           String name = json.currentName();
           json.nextToken();
-          headers.add(new Header(name, bytes(json)));
+          addHeader(headers, new Header(name, bytes(json)));
         }
       }
       case START_ARRAY -> {
         while (json.nextToken() != JsonToken.END_ARRAY) {
-          headers.add(header(json));
+          addHeader(headers, header(json));
         }
       }
       default -> throw notHeaders();
@@ -250,12 +255,12 @@ public final class JsonRecords {
     return index;
   }
 
-  private static @Nullable Instant time(JsonParser json) throws IOException {
+  private static @Nullable Instant time(JsonParser json, ZoneId zone) throws IOException {
     if (json.currentToken() == JsonToken.VALUE_NULL) {
       return null;
     }
     String text = json.getText();
-    Optional<Instant> time = Times.parse(text.strip(), Instant.now(), ZoneId.systemDefault());
+    Optional<Instant> time = Times.parse(text.strip(), Instant.now(), zone);
     if (time.isEmpty() && json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
       return Instant.ofEpochMilli(json.getLongValue());
     }

@@ -2,80 +2,77 @@ package io.millrace.ops.record;
 
 import io.millrace.client.Client;
 import io.millrace.client.fetch.Offsets;
-import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.StoredRecord;
-import io.millrace.host.Deadline;
-import io.millrace.ops.offset.Partitions;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.schema.Decoded;
+import io.millrace.schema.Schemas;
+import io.millrace.schema.model.Json;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the newest record of a key, from the end backwards.
+/// Finds the newest record of a key, for the commands, the console and HTTP alike. All given
+/// partitions are searched, because clients differ in where they put a key.
 public final class NewestRecord {
-  private static final long FIRST_WINDOW = 10_000;
+  /// How many records are read at first.
+  private static final int FIRST_RECORDS = 200;
 
   private NewestRecord() {}
 
-  public static Optional<StoredRecord<byte[], byte[]>> find(
-      Client client, String topic, String key) {
-    byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
-    return find(client, topic, record -> Arrays.equals(record.key(), wanted), new AtomicLong());
+  /// Decodes keys that have a schema.
+  public interface Keys {
+    /// Returns null if the key has no schema, or cannot be decoded.
+    @Nullable Decoded decode(StoredRecord<byte[], byte[]> record) throws IOException;
+
+    static Keys of(Schemas schemas) {
+      return record -> SchemaCoding.tryDecode(schemas, record, false);
+    }
   }
 
-  /// Returns the newest matching record.
-  ///
-  /// @param searched counts the records that are read
+  /// Learns at least once a second how many offsets have been searched. It may end the search with
+  /// an exception.
+  public interface Progress {
+    void report(long seen) throws IOException;
+  }
+
+  /// Returns the newest record whose key is this text, or is decoded as this text or JSON.
   public static Optional<StoredRecord<byte[], byte[]>> find(
-      Client client,
-      String topic,
-      Predicate<StoredRecord<byte[], byte[]>> wanted,
-      AtomicLong searched) {
-    List<TopicPartition> partitions = Partitions.of(client.describe(topic));
+      Client client, List<TopicPartition> partitions, String key, Keys keys, Progress progress)
+      throws IOException {
+    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+    String json = compact(key);
+    NewestFirst.Search search =
+        new NewestFirst.Search() {
+          @Override
+          public boolean matches(StoredRecord<byte[], byte[]> record) throws IOException {
+            if (Arrays.equals(record.key(), bytes)) {
+              return true;
+            }
+            Decoded decoded = keys.decode(record);
+            return decoded != null && (decoded.json().equals(json) || decoded.text().equals(key));
+          }
+
+          @Override
+          public void progress(long seen) throws IOException {
+            progress.report(seen);
+          }
+        };
     Offsets offsets = client.offsets();
-    Map<TopicPartition, Long> starts = offsets.start(partitions);
-    Map<TopicPartition, Long> ends = offsets.end(partitions);
-    for (long window = FIRST_WINDOW; !ends.isEmpty(); window *= 4) {
-      Map<TopicPartition, Long> from = new TreeMap<>();
-      for (var end : ends.entrySet()) {
-        long start = starts.getOrDefault(end.getKey(), 0L);
-        from.put(end.getKey(), Math.max(start, end.getValue() - window));
-      }
-      StoredRecord<byte[], byte[]> found = newest(client, from, ends, wanted, searched);
-      if (found != null) {
-        return Optional.of(found);
-      }
-      ends = from;
-      ends.entrySet().removeIf(each -> each.getValue() <= starts.getOrDefault(each.getKey(), 0L));
-    }
-    return Optional.empty();
+    return Optional.ofNullable(
+        new NewestFirst(
+                client, offsets.start(partitions), offsets.end(partitions), FIRST_RECORDS, search)
+            .next());
   }
 
-  private static @Nullable StoredRecord<byte[], byte[]> newest(
-      Client client,
-      Map<TopicPartition, Long> from,
-      Map<TopicPartition, Long> to,
-      Predicate<StoredRecord<byte[], byte[]>> wanted,
-      AtomicLong searched) {
-    // Within a partition, the higher offset is newer, whatever the producers' clocks said.
-    Map<Integer, StoredRecord<byte[], byte[]>> last = new TreeMap<>();
-    try (RecordStream records = client.stream(from, to)) {
-      StoredRecord<byte[], byte[]> record = records.next(Deadline.NEVER);
-      while (record != null) {
-        searched.incrementAndGet();
-        if (wanted.test(record)) {
-          last.put(record.partition(), record);
-        }
-        record = records.next(Deadline.NEVER);
-      }
+  /// Decoded JSON has no spaces.
+  private static String compact(String key) {
+    try {
+      return Json.compact(key);
+    } catch (IOException e) {
+      return key;
     }
-    return last.values().stream().max(Comparator.comparingLong(StoredRecord::timeMs)).orElse(null);
   }
 }

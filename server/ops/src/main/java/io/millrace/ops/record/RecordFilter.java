@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.schema.model.Json;
+import io.millrace.schema.model.RecordMemory;
 import io.millrace.schema.model.SchemaException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -77,9 +78,23 @@ public final class RecordFilter {
     if (!containsText(record)) {
       return false;
     }
+    try {
+      return conditions.isEmpty() || RecordMemory.within(memory -> meetsConditions(record, memory));
+    } catch (RecordMemory.Exceeded e) {
+      throw new SchemaException(
+          "the fields of " + record.place() + " cannot be searched: " + e.getMessage(), e);
+    }
+  }
+
+  private boolean meetsConditions(StoredRecord<byte[], byte[]> record, RecordMemory memory)
+      throws RecordMemory.Exceeded {
     Map<String, JsonNode> parts = new HashMap<>();
     for (Condition condition : conditions) {
-      JsonNode part = parts.computeIfAbsent(condition.part, name -> part(record, name));
+      JsonNode part = parts.get(condition.part);
+      if (part == null) {
+        part = part(record, condition.part, memory);
+        parts.put(condition.part, part);
+      }
       boolean isNegated = condition.operator.equals("!=");
       if (matches(part, condition, 0) == isNegated) {
         return false;
@@ -105,12 +120,14 @@ public final class RecordFilter {
         && new String(bytes, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT).contains(text);
   }
 
-  private static JsonNode part(StoredRecord<byte[], byte[]> record, String name) {
+  private static JsonNode part(
+      StoredRecord<byte[], byte[]> record, String name, RecordMemory memory)
+      throws RecordMemory.Exceeded {
     if (!name.equals("header")) {
       byte[] bytes = name.equals("key") ? record.key() : record.value();
       return bytes == null
           ? NullNode.getInstance()
-          : json(new String(bytes, StandardCharsets.UTF_8));
+          : json(new String(bytes, StandardCharsets.UTF_8), memory);
     }
     ObjectNode headers = JsonNodeFactory.instance.objectNode();
     record.headers().forEach(header -> headers.withArrayProperty(header.name()).add(header.text()));
@@ -118,12 +135,23 @@ public final class RecordFilter {
   }
 
   /// Parses the text as JSON, or returns it as a string node if it is not valid JSON.
-  private static JsonNode json(String text) {
+  private static JsonNode json(String text, RecordMemory memory) throws RecordMemory.Exceeded {
     try {
       return text.isEmpty() || "{[\"-0123456789tfn ".indexOf(text.charAt(0)) < 0
           ? TextNode.valueOf(text)
-          : Json.parse(text);
-    } catch (SchemaException e) {
+          : Json.tree(text, memory);
+    } catch (RecordMemory.Exceeded e) {
+      throw e;
+    } catch (IOException e) {
+      return TextNode.valueOf(text);
+    }
+  }
+
+  /// The same for an operand or a number. A longer text is neither.
+  private static JsonNode json(String text) {
+    try {
+      return json(text, new RecordMemory(1 << 20));
+    } catch (RecordMemory.Exceeded e) {
       return TextNode.valueOf(text);
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.ops.record;
 
+import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decodes and encodes the keys and values of records, wherever they have their schema IDs.
 public final class SchemaCoding {
+  private static final int SMALL_JSON_CHARS = 256 << 10;
+
   private SchemaCoding() {}
 
   /// A schema to encode with.
@@ -74,12 +77,27 @@ public final class SchemaCoding {
   public static @Nullable Decoded tryDecode(
       Schemas schemas, StoredRecord<byte[], byte[]> record, boolean isValue) throws IOException {
     try {
-      return idOf(record, isValue).isEmpty()
-          ? null
-          : decode(schemas, subject(record.topic(), isValue), record, isValue);
+      return idOf(record, isValue).isEmpty() ? null : decodeAdmitted(schemas, record, isValue);
     } catch (SchemaException e) {
       return null;
     }
+  }
+
+  /// A few bytes can stand for megabytes of JSON. A reader in a broker waits for that memory, and
+  /// holds no JSON meanwhile.
+  private static @Nullable Decoded decodeAdmitted(
+      Schemas schemas, StoredRecord<byte[], byte[]> record, boolean isValue) throws IOException {
+    String subject = subject(record.topic(), isValue);
+    RecordAdmission admission = RecordAdmission.CURRENT.get();
+    Decoded decoded = decode(schemas, subject, record, isValue);
+    int length = decoded.json().length();
+    if (admission == null || length <= Math.max(SMALL_JSON_CHARS, 2 * NewestFirst.size(record))) {
+      return decoded;
+    }
+    decoded = null;
+    return admission.admit(length / 2) == null
+        ? decode(schemas, subject, record, isValue)
+        : decoded;
   }
 
   /// Returns the record with its key and value, which are JSON, encoded where they have a schema.

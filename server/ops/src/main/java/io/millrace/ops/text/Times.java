@@ -8,6 +8,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -26,6 +27,10 @@ public final class Times {
   private static final Pattern WRITTEN =
       Pattern.compile(
           "(\\d{4}-\\d\\d-\\d\\d)[T ](\\d\\d:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?) ?(Z|UTC|GMT|[+-]\\d\\d(?::?\\d\\d)?)?");
+
+  /// The zone of times that name none, in the console and over HTTP. The caller's zone is unknown
+  /// there, and brokers may differ in theirs. Commands use the zone of their machine.
+  public static final ZoneId WEB_ZONE = ZoneOffset.UTC;
 
   private Times() {}
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.io.IOException;
+import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,7 +14,7 @@ final class JsonRecordsTest {
   void aValueMayBeAsLongAsARecord() throws Exception {
     int length = 21_000_000;
     assertThat(
-            JsonRecords.parseWithSchemas("{\"value\":\"" + "x".repeat(length) + "\"}")
+            JsonRecords.parse("{\"value\":\"" + "x".repeat(length) + "\"}", ZoneOffset.UTC)
                 .record()
                 .value())
         .hasSize(length);
@@ -22,7 +23,8 @@ final class JsonRecordsTest {
   @Test
   void whatIsNullIsLeftToTheClient() throws Exception {
     var record =
-        JsonRecords.parseWithSchemas("{\"value\":null,\"partition\":null,\"ts\":null,\"key\":null}")
+        JsonRecords.parse(
+                "{\"value\":null,\"partition\":null,\"ts\":null,\"key\":null}", ZoneOffset.UTC)
             .record();
     assertThat(record.partition()).isNull();
     assertThat(record.time()).isNull();
@@ -40,7 +42,7 @@ final class JsonRecordsTest {
       })
   void whatCannotBeMeantIsRefused(String line) {
     assertThatExceptionOfType(IOException.class)
-        .isThrownBy(() -> JsonRecords.parseWithSchemas(line).record())
+        .isThrownBy(() -> JsonRecords.parse(line, ZoneOffset.UTC).record())
         .withMessageContaining("' is not a ");
   }
 }

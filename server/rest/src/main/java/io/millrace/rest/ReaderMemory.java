@@ -1,0 +1,75 @@
+package io.millrace.rest;
+
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.record.RecordAdmission;
+import io.millrace.http.HttpError;
+import io.millrace.http.HttpReply;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The heap for large records that the console and HTTP read. A request has room for small ones of
+/// its own. For a larger one it takes a share of this memory, before the record is decompressed.
+final class ReaderMemory {
+  /// A record is decompressed, copied and written as JSON, which may take six characters a byte.
+  private static final int HEAP_PER_BYTE = 16;
+
+  /// Up to this size, a record fits into the heap that each reader has.
+  private static final int SMALL_BYTES = 128 << 10;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private final long maxRecordBytes;
+
+  /// Counts kibibytes of records.
+  private final Semaphore free;
+
+  ReaderMemory(long heapBytes) {
+    // One record may take half of the heap for a moment, as it hardly ever needs the worst case.
+    maxRecordBytes = heapBytes / 2 / HEAP_PER_BYTE;
+    free = new Semaphore(permits(maxRecordBytes), true);
+  }
+
+  private static int permits(long bytes) {
+    return (int) Math.ceilDiv(bytes, 1024);
+  }
+
+  /// The share of one request, which is that of the largest record since its last release.
+  final class Share implements RecordAdmission {
+    private int held;
+
+    @Override
+    public @Nullable String admit(long bytes) {
+      if (bytes > maxRecordBytes) {
+        return "a record that takes %d bytes when decompressed. With its heap, this node reads up to %d for the console and HTTP: use 'millrace consume'"
+            .formatted(bytes, maxRecordBytes);
+      }
+      if (bytes > SMALL_BYTES && permits(bytes) > held) {
+        release(); // two requests must not wait for each other's share
+        acquire(permits(bytes));
+      }
+      return null;
+    }
+
+    private void acquire(int permits) {
+      try {
+        if (!free.tryAcquire(permits, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+          throw HttpError.temporary(
+              HttpReply.UNAVAILABLE,
+              "This node reads as many large records over HTTP as its heap allows.");
+        }
+        held = permits;
+      } catch (InterruptedException e) {
+        throw new ClientException.Interrupted("waiting for memory");
+      }
+    }
+
+    void release() {
+      if (held > 0) {
+        free.release(held);
+        held = 0;
+      }
+    }
+  }
+}
