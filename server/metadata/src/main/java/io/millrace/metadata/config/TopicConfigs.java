@@ -94,18 +94,24 @@ public final class TopicConfigs {
   }
 
   /// The effective settings of a topic on a broker, skipping invalid ones: another version may have
-  /// accepted them. A tiered topic is never compacted, whatever the default is.
+  /// accepted them. A tiered topic is never compacted, and the registry's always, whatever the
+  /// default is.
   public static Config effective(Config broker, Map<String, String> settings) {
     Map<String, String> merged = merged(broker, settings);
-    Config config = Config.of(TABLE, merged);
     // No rule can refuse a default in server.properties, or one that changed while the topic was
     // deleted.
-    if (config.get(TopicKeys.REMOTE_STORAGE_ENABLE)
-        && config.get(TopicKeys.CLEANUP_POLICY).contains("compact")) {
-      merged.put(TopicKeys.CLEANUP_POLICY.name(), "delete");
-      return Config.of(TABLE, merged);
+    if (isTrue(merged, TopicKeys.SCHEMA_REGISTRY_ENABLE)) {
+      merged.put(TopicKeys.CLEANUP_POLICY.name(), "compact");
+    } else if (isTrue(merged, TopicKeys.REMOTE_STORAGE_ENABLE)) {
+      merged.computeIfPresent(
+          TopicKeys.CLEANUP_POLICY.name(),
+          (_, policy) -> policy.contains("compact") ? "delete" : policy);
     }
-    return config;
+    return Config.of(TABLE, merged);
+  }
+
+  private static boolean isTrue(Map<String, String> settings, ConfigKey<Boolean> key) {
+    return Boolean.parseBoolean(settings.getOrDefault(key.name(), "").strip());
   }
 
   private static Map<String, String> merged(Config broker, Map<String, String> settings) {
