@@ -66,6 +66,13 @@ final class BackupFeature implements Feature {
 
   private boolean loseCluster(boolean hasTime, boolean isOneTopic) {
     Site old = world.site();
+    if (world.counts().containsKey("damaged file")) {
+      // Only the old cluster can report what it had lost before the backup copied it.
+      if (!old.cluster().node(1).isServing()) {
+        return false;
+      }
+      world.attend();
+    }
     ArchiveRecord state = old.image().archive().state();
     long promisedNanos = nanosOf(state.savedMs(), old);
     List<String> settled =

@@ -122,6 +122,12 @@ final class DamageFeature implements Feature {
         .isPresent();
   }
 
+  /// An undelete may bring a partition back from one replica.
+  private boolean mayBeOnlyCopy(String topic) {
+    return world.counts().containsKey("undeleted")
+        || world.image().topic(topic).filter(each -> each.replicationFactor() == 1).isPresent();
+  }
+
   /// Takes what `cluster status` lists. With other replicas, a loss is no excuse.
   private void readLosses(Client client, SimulatedCluster.Node node) {
     DescribeLogDirsResponse response;
@@ -152,11 +158,7 @@ final class DamageFeature implements Feature {
         for (Matcher range = RANGE.matcher(missing); range.find(); ) {
           long first = Long.parseLong(range.group(1));
           long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
-          if (world
-              .image()
-              .topic(topic.name())
-              .filter(each -> each.replicationFactor() == 1)
-              .isPresent()) {
+          if (mayBeOnlyCopy(topic.name())) {
             world.reportLoss(
                 new TopicPartition(topic.name(), partition.partitionIndex()), first, last);
           }
