@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The objects at one address, in memory. Hosts reach them through [SimulatedHost#stores]. The
@@ -35,6 +36,7 @@ public final class SimulatedStore {
   private long bytesPerSecond = 100_000_000;
   private long uplinkBytesPerSecond;
   private int uploads;
+  private Predicate<String> unlisted = _ -> false;
 
   /// The kinds of request.
   public enum Request {
@@ -74,6 +76,11 @@ public final class SimulatedStore {
   /// Makes all uploads share a link of this speed, as evenly as TCP does.
   public void setUplink(long bytesPerSecond) {
     uplinkBytesPerSecond = bytesPerSecond;
+  }
+
+  /// Makes listings leave keys out, as those of some stores do in a versioned bucket.
+  public void setUnlisted(Predicate<String> keys) {
+    unlisted = keys;
   }
 
   /// The number of requests of a kind so far, failed ones included.
@@ -193,7 +200,9 @@ public final class SimulatedStore {
         break;
       }
       last = object.getKey();
-      entries.add(new Store.Entry(last, object.getValue().length));
+      if (!unlisted.test(last)) {
+        entries.add(new Store.Entry(last, object.getValue().length));
+      }
     }
     if (isOdd) {
       Collections.shuffle(entries, random);

@@ -281,6 +281,29 @@ final class StoreWithOtherFeaturesTest {
   }
 
   @Test
+  void aManifestThatTheStoreDoesNotListIsNotCalledRestorable() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create("a", 1, 1, Map.of());
+      site.write("a", 0, 10);
+      site.awaitBackup();
+      List<String> listed = site.store.keys();
+      long promisedMs = site.cluster.image().archive().state().savedMs();
+      site.store.setUnlisted(key -> !listed.contains(key));
+      site.write("a", 10, 20);
+      site.pass(Duration.ofSeconds(30));
+
+      assertThat(site.cluster.image().archive().state().savedMs()).isEqualTo(promisedMs);
+      assertThat(site.status().problems()).singleElement().asString().contains("does not list it");
+
+      site.store.setUnlisted(key -> key.startsWith("data/"));
+      site.awaitBackup();
+      site.replace(1);
+      assertThat(site.restore(-1).hasLosses()).isFalse();
+      assertThat(site.read("a")).isEqualTo(StoreCluster.values(0, 20));
+    }
+  }
+
+  @Test
   void anIdleClusterUploadsOnlyItsChanges() {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("wide", 400, 1, Map.of());

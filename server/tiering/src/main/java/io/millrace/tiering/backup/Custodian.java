@@ -9,6 +9,7 @@ import io.millrace.metadata.record.ArchiveWriterRecord;
 import io.millrace.tiering.Catalog;
 import io.millrace.tiering.TieringSettings;
 import io.millrace.tiering.bucket.Buckets;
+import io.millrace.tiering.bucket.Keys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -48,6 +49,13 @@ public final class Custodian {
   private long savedAtNanos;
   private Deadline nextSweep;
   private long sweptPurge = -1;
+
+  /// The key of a manifest that no listing has shown yet; empty if there is none.
+  private String unlisted = "";
+
+  /// Stops the sweep, which would keep nothing for the manifests that it cannot see.
+  private volatile boolean hasIncompleteListings;
+
   private volatile String manifestProblem = "";
   private volatile String sweepProblem = "";
 
@@ -125,6 +133,9 @@ public final class Custodian {
     if (listing.isEmpty()) {
       return;
     }
+    if (unlisted.startsWith(Keys.manifests(state.id()))) {
+      var _ = confirmListed(listing.get());
+    }
     Ticket ticket =
         ownership.isInForce()
             ? ownership.take(state, TopicDefaults.of(settings.broker().get()))
@@ -133,8 +144,13 @@ public final class Custodian {
     if (!image.archive().state().id().equals(state.id())) {
       return;
     } else if (settings.hasBackup()) {
-      long savedMs = writer.write(buckets.own(), listing.get(), image, ticket, clock.wallMs());
-      catalog.commit(clock, List.of(StateChange.saved(state.id(), savedMs)), false);
+      Manifest.Name name =
+          writer.write(buckets.own(), listing.get(), image, ticket, clock.wallMs());
+      unlisted = name.key(state.id());
+      if (!confirmListed(ManifestListing.of(buckets.own(), state.id()))) {
+        return;
+      }
+      catalog.commit(clock, List.of(StateChange.saved(state.id(), name.restorableMs())), false);
     } else {
       buckets.own().put(ManifestListing.ticketKey(state.id(), ticket), ByteBuffer.allocate(1));
     }
@@ -145,12 +161,27 @@ public final class Custodian {
     }
   }
 
+  /// Returns whether a listing has the last manifest, since a restore finds it in no other way.
+  /// Throws if the store has that manifest and does not list it.
+  private boolean confirmListed(ManifestListing listing) throws IOException, InterruptedException {
+    String key = unlisted;
+    boolean isListed = listing.has(key);
+    hasIncompleteListings = !isListed && buckets.own().has(key);
+    if (hasIncompleteListings) {
+      throw new IOException(
+          "%s has %s but does not list it, so a restore would not find it. In a versioned bucket, remove old versions and delete markers"
+              .formatted(buckets.own().address(), key));
+    }
+    unlisted = "";
+    return isListed;
+  }
+
   /// Runs a sweep if one is due. Returns when to look again.
   public Deadline sweep() throws InterruptedException {
     ClusterImage image = catalog.committed();
     Duration interval = settings.interval();
     long purged = image.archive().state().purgedOffset();
-    if (!isResponsible(image)) {
+    if (!isResponsible(image) || hasIncompleteListings) {
       sweepProblem = "";
     } else if ((tickets.get() >= TICKETS_BEFORE_SWEEP || !ownership.isInForce())
         && (clock.isPast(nextSweep) || (purged != sweptPurge && Sweep.isPurged(image, purged)))) {

@@ -16,10 +16,11 @@ final class ManifestWriter {
 
   private record Written(Base base, Manifest.Name name, long bytes) {}
 
-  /// Stores an image, and returns the time up to which it restores everything.
+  /// Stores an image, and returns its name.
   ///
   /// @param listing shows whether the base is still there
-  long write(Bucket bucket, ManifestListing listing, ClusterImage image, Ticket ticket, long nowMs)
+  Manifest.Name write(
+      Bucket bucket, ManifestListing listing, ClusterImage image, Ticket ticket, long nowMs)
       throws IOException, InterruptedException {
     Uuid archive = image.archive().state().id();
     long restorableMs = image.archive().restorableMs();
@@ -28,12 +29,11 @@ final class ManifestWriter {
       ByteBuffer changes = ManifestFormat.encodePartial(image, last.base.stepsTo(image));
       partialBytes += changes.remaining();
       if (partialBytes < 2 * last.bytes) {
-        bucket.put(
+        Manifest.Name name =
             new Manifest.Name(
-                    image.offset(), nowMs, restorableMs, ticket, last.name.ticket().sequence())
-                .key(archive),
-            changes);
-        return restorableMs;
+                image.offset(), nowMs, restorableMs, ticket, last.name.ticket().sequence());
+        bucket.put(name.key(archive), changes);
+        return name;
       }
     }
     ManifestFormat.Content content = ManifestFormat.Content.of(image);
@@ -45,7 +45,7 @@ final class ManifestWriter {
       base = new Written(new Base(image.archive(), content.records()), name, whole.remaining());
       partialBytes = 0;
     }
-    return restorableMs;
+    return name;
   }
 
   /// A base from before a purge would keep the names and settings of the purged topic.

@@ -87,6 +87,16 @@ public final class Bucket implements Closeable {
     return bytes.slice();
   }
 
+  /// Whether an object exists, without a listing.
+  public boolean has(String key) throws IOException, InterruptedException {
+    try {
+      get(key, 0, 1);
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
   /// Visits all keys that begin with `prefix`.
   public void list(String prefix, Visitor visitor) throws IOException, InterruptedException {
     String token = "";

@@ -12,11 +12,17 @@ import java.util.Optional;
 /// What the stores list of the objects of archives. Each archive is listed at its first use, so an
 /// instance is used briefly, by one task.
 public final class Inventory {
-  /// After so many readable objects in an archive class, the others count as restored too.
+  /// After so many readable objects in an archive class, the others count as restored too. After so
+  /// many missing ones, the listing is believed.
   private static final int PROBES = 100;
 
   private final Buckets buckets;
   private final Map<Uuid, Map<String, Store.Entry>> listings = new HashMap<>();
+
+  /// For keys that a listing lacks, whether their objects exist.
+  private final Map<String, Boolean> unlisted = new HashMap<>();
+
+  private boolean hasUnlisted;
   private int pages;
   private int probes;
   private boolean areArchived;
@@ -48,8 +54,10 @@ public final class Inventory {
       Store.Entry entry = listed.get(key);
       long expected = Math.min(object.partBytes(), object.bytes() - part * object.partBytes());
       if (entry == null) {
-        return Optional.of(
-            new Problem("%s is missing in %s".formatted(key, bucket.address()), false));
+        if (!isUnlisted(bucket, key)) {
+          return Optional.of(
+              new Problem("%s is missing in %s".formatted(key, bucket.address()), false));
+        }
       } else if (entry.bytes() != expected) {
         return Optional.of(
             new Problem(
@@ -82,6 +90,17 @@ public final class Inventory {
         });
     listings.put(archive, listed);
     return listed;
+  }
+
+  /// Whether the store has an object that its listing lacks. Some end their listings early.
+  private boolean isUnlisted(Bucket bucket, String key) throws IOException, InterruptedException {
+    Boolean exists = unlisted.get(key);
+    if (exists == null && (unlisted.size() < PROBES || hasUnlisted)) {
+      exists = bucket.has(key);
+      unlisted.put(key, exists);
+      hasUnlisted |= exists;
+    }
+    return exists != null && exists;
   }
 
   /// An object keeps its class while a restored copy of it can be read.
