@@ -205,12 +205,23 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
           -1);
     }
     reports.propose();
+    // A process that is restarted at once registers before anybody has missed it.
+    boolean hasFailed =
+        controller
+            .image()
+            .broker(command.brokerId())
+            .filter(
+                last -> last.isActive() && !last.incarnationId().equals(command.incarnationId()))
+            .isPresent();
     RegisterBroker.Registration answer = controller.submit(command, deadline);
     if (answer.outcome().isDone()) {
       lock.lock();
       try {
         if (term != null) {
           session(term, command.brokerId(), answer.brokerEpoch());
+          if (hasFailed) {
+            term.elections.noteFailure(command.brokerId());
+          }
         }
       } finally {
         lock.unlock();
@@ -400,7 +411,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
             "Broker {} sent no heartbeat for {} ms: it is fenced",
             session.brokerId,
             settings.sessionTimeout().toMillis());
-        fence(session);
+        fence(watched, session);
       }
       for (BrokerSession session : due.suspects()) {
         controller
@@ -455,7 +466,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
       lock.unlock();
     }
     LOG.warn("Broker {} is gone: its address refuses connections; it is fenced", session.brokerId);
-    fence(session);
+    fence(watched, session);
   }
 
   private long beatCount(BrokerSession session) {
@@ -469,7 +480,8 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
 
   /// Fences an announced broker asynchronously. If that fails, the broker gets a new session, which
   /// will expire again.
-  private void fence(BrokerSession session) {
+  private void fence(Term watched, BrokerSession session) {
+    watched.elections.noteFailure(session.brokerId);
     fencing.fence(
         session.brokerId,
         session.brokerEpoch,

@@ -11,13 +11,14 @@ import io.millrace.metadata.controller.partition.BalanceLeaders;
 import io.millrace.metadata.controller.partition.Moved;
 import io.millrace.metadata.controller.partition.RetryElections;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs periodic elections while this node is the active controller: restores preferred leaders,
-/// and retries elections for partitions without a leader. One task runs for as long as the node
-/// leads.
+/// soon for a broker that has come back ([LeaderReturns]), and retries elections for partitions
+/// without a leader. One task runs for as long as the node leads.
 final class PeriodicElections {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicElections.class);
 
@@ -27,6 +28,10 @@ final class PeriodicElections {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
+  /// How often brokers that have come back get a batch of their partitions.
+  private static final Duration RETURN_INTERVAL = Duration.ofSeconds(1);
+
+  private final LeaderReturns returns = new LeaderReturns();
   private final Clock clock;
   private final ControllerRuntime controller;
   private final BrokerSessions.Settings settings;
@@ -49,7 +54,12 @@ final class PeriodicElections {
         clock
             .deadlineIn(settings.sessionTimeout())
             .earlier(clock.deadlineIn(settings.retryInterval()));
-    while (!stop.await(balance.earlier(retry))) {
+    Deadline giveBack = balances ? clock.deadlineIn(RETURN_INTERVAL) : Deadline.NEVER;
+    while (!stop.await(balance.earlier(retry).earlier(giveBack))) {
+      if (clock.isPast(giveBack)) {
+        giveBack();
+        giveBack = clock.deadlineIn(RETURN_INTERVAL);
+      }
       if (clock.isPast(retry)) {
         all("leaders were elected where there were none", RetryElections::new);
         retry = clock.deadlineIn(settings.retryInterval());
@@ -58,6 +68,31 @@ final class PeriodicElections {
         all("partitions went back to their preferred leaders", BalanceLeaders::new);
         balance = clock.deadlineIn(settings.balanceInterval());
       }
+    }
+  }
+
+  /// See [LeaderReturns#noteFailure].
+  void noteFailure(int broker) {
+    returns.noteFailure(broker);
+  }
+
+  private void giveBack() throws InterruptedException {
+    Set<Integer> due = returns.due(controller.image(), clock.nanos());
+    if (!due.isEmpty()) {
+      returns.settle(controller.image(), due);
+      due = returns.due(controller.image(), clock.nanos());
+    }
+    if (due.isEmpty()) {
+      return;
+    }
+    try {
+      Moved moved =
+          controller.submit(new BalanceLeaders(BATCH, due::contains), clock.deadlineIn(LIMIT));
+      if (moved.partitions() > 0) {
+        LOG.info("{} partitions went back to their preferred leaders", moved.partitions());
+      }
+    } catch (CommandFailedException e) {
+      LOG.info("Elections are postponed to the next round: {}", e.getMessage());
     }
   }
 

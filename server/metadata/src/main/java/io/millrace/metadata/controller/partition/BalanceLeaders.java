@@ -6,16 +6,25 @@ import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.protocol.BrokerMode;
+import java.util.function.IntPredicate;
 
 /// Restores the preferred leader of up to `limit` partitions, where it is in sync.
-public record BalanceLeaders(int limit) implements Command<Moved> {
+///
+/// @param isDue the brokers that get their partitions
+public record BalanceLeaders(int limit, IntPredicate isDue) implements Command<Moved> {
+  /// For all brokers.
+  public BalanceLeaders(int limit) {
+    this(limit, _ -> true);
+  }
 
   @Override
   public Decision<Moved> decide(Situation situation) {
     return Moved.some(
         situation,
         limit,
-        partition -> isUnbalanced(situation.image(), partition),
+        partition ->
+            isDue.test(partition.replicas().getFirst())
+                && isUnbalanced(situation.image(), partition),
         PartitionChange::preferred);
   }
 
