@@ -74,7 +74,11 @@ public enum OwnField {
   /// Bytes in a NoOpRecord: the id of a topic that the trash forgets.
   PURGED_TOPIC(10_026),
   /// Bytes in a NoOpRecord: one deletion of a topic, with transactions that have ended since.
-  DELETION(10_027);
+  DELETION(10_027),
+
+  /// A string in a broker's registration and its record: the settings that all brokers share, as
+  /// this one was started with them. Each line is `name=value`, without a value if none was given.
+  DECLARED_SETTINGS(10_040);
 
   /// The value of a missing field. It is not written.
   public static final long ABSENT = -1;

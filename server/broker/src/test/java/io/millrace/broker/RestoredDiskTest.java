@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.SimulatedCluster.Node;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.DiskBackup;
+import io.millrace.simulator.Simulation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +89,8 @@ final class RestoredDiskTest {
     test.simulation.run(
         old.host(), "append", () -> led.append(Batches.at(old.host().clock().wallMs(), "x")));
     test.await(() -> test.partition().hasLeader() && test.leader() != old);
-    test.write();
+    // The client may first try the old leader, which does not answer.
+    assertThat(test.write(Duration.ofSeconds(40))).isPositive();
     test.simulation.network().healAll();
     test.await(cluster::isWhole);
 
@@ -145,5 +147,29 @@ final class RestoredDiskTest {
     test.admin.electUncleanly();
     test.await(cluster::isWhole);
     assertThat(test.read()).isEqualTo(acknowledged);
+  }
+
+  @Test
+  void aBrokerWithoutLogsThatHasJoinedEmptyControllersReturnsToTheRealOnes() {
+    try (Simulation simulation = new Simulation(3)) {
+      SimulatedCluster young =
+          new SimulatedCluster(
+              simulation, 3, 3, List.of(DATA), Map.of(), SimulatedCluster.Seams.NONE);
+      young.start(OneTopicCluster.LIMIT);
+      young.nodes().forEach(Node::crash);
+      young.loseMetadata();
+      // The setting stands in for the chance that the stamps fit. Restarts then raise them.
+      for (int round = 0; round < 4; round++) {
+        young.set("accept.older.metadata", String.valueOf(round == 0));
+        young.nodes().forEach(Node::restart);
+        simulation.runUntil(young::isWhole, OneTopicCluster.LIMIT);
+        simulation.runFor(Duration.ofSeconds(5));
+        young.nodes().forEach(Node::crash);
+      }
+      young.findMetadata();
+      young.nodes().forEach(Node::restart);
+      simulation.runFor(Duration.ofSeconds(20));
+      assertThat(young.nodes()).allMatch(Node::isServing);
+    }
   }
 }

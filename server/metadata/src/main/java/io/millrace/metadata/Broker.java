@@ -7,6 +7,7 @@ import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,6 +137,7 @@ public record Broker(
     List<RawTaggedField> own = new ArrayList<>(storage.toFields());
     if (mode() != BrokerMode.NORMAL) {
       own.addAll(mode().toFields());
+      own.sort(Comparator.comparingInt(RawTaggedField::tag));
     }
     return RegisterBrokerRecord.builder()
         .brokerId(id)

@@ -4,8 +4,10 @@ import io.millrace.protocol.OwnField;
 import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// What the cluster knows of a broker's storage beyond Kafka's registration. It is kept in tagged
@@ -13,9 +15,15 @@ import java.util.TreeMap;
 ///
 /// @param maxPartitions `max.partitions.per.broker` of the broker
 /// @param directories its log directories, including offline ones that hold replicas
-public record BrokerStorage(int maxPartitions, List<DirectoryStatus> directories) {
+/// @param declared see [SharedSettings#declaredIn]; empty if its version does not report them
+public record BrokerStorage(
+    int maxPartitions, List<DirectoryStatus> directories, SortedMap<String, String> declared) {
   /// For a broker whose version does not report its storage.
   public static final BrokerStorage UNKNOWN = new BrokerStorage(Integer.MAX_VALUE, List.of());
+
+  public BrokerStorage(int maxPartitions, List<DirectoryStatus> directories) {
+    this(maxPartitions, directories, Collections.emptySortedMap());
+  }
 
   public Optional<DirectoryStatus> find(Uuid directory) {
     for (DirectoryStatus each : directories) {
@@ -45,15 +53,23 @@ public record BrokerStorage(int maxPartitions, List<DirectoryStatus> directories
     TreeMap<Uuid, DirectoryStatus> all = new TreeMap<>();
     directories.forEach(each -> all.put(each.id(), each));
     reports.forEach(each -> all.put(each.id(), each));
-    return new BrokerStorage(maxPartitions, List.copyOf(all.values()));
+    return new BrokerStorage(maxPartitions, List.copyOf(all.values()), declared);
   }
 
   /// Reads the tagged fields of a registration or of its record.
   public static BrokerStorage in(List<RawTaggedField> fields) {
     long max = OwnField.MAX_PARTITIONS.in(fields);
+    SortedMap<String, String> declared = new TreeMap<>();
+    for (String line : OwnField.DECLARED_SETTINGS.textIn(fields).lines().toList()) {
+      String[] nameAndValue = line.split("=", 2);
+      if (nameAndValue.length == 2 && SharedSettings.contains(nameAndValue[0])) {
+        declared.put(nameAndValue[0], nameAndValue[1]);
+      }
+    }
     return new BrokerStorage(
         max == OwnField.ABSENT ? Integer.MAX_VALUE : Math.clamp(max, 0, Integer.MAX_VALUE),
-        DirectoryStatus.in(fields));
+        DirectoryStatus.in(fields),
+        Collections.unmodifiableSortedMap(declared));
   }
 
   public List<RawTaggedField> toFields() {
@@ -61,6 +77,9 @@ public record BrokerStorage(int maxPartitions, List<DirectoryStatus> directories
     fields.addAll(
         OwnField.MAX_PARTITIONS.of(
             maxPartitions == Integer.MAX_VALUE ? OwnField.ABSENT : maxPartitions));
+    StringBuilder lines = new StringBuilder();
+    declared.forEach((name, value) -> lines.append(name).append('=').append(value).append('\n'));
+    fields.addAll(OwnField.DECLARED_SETTINGS.of(lines.toString()));
     return fields;
   }
 }

@@ -9,6 +9,7 @@ import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.Impairment;
+import io.millrace.metadata.SharedSettings;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.controller.node.StorageProof;
 import io.millrace.protocol.RawTaggedField;
@@ -48,6 +49,10 @@ public final class BrokerDisks {
 
   // Used only by the task of BrokerLifecycle.
   private boolean isTrusted;
+
+  /// Whether the stamps of the directories are withheld, since they come from other metadata.
+  private boolean isUnstamped;
+
   private long offsetInForce;
   private Deadline stuckAt = Deadline.NEVER;
 
@@ -97,12 +102,15 @@ public final class BrokerDisks {
     isRegistered = false;
     boolean isKnown = metadata.committed().broker(config.node().id()).isPresent();
     return new StorageProof(
-        new BrokerStorage(config.node().budgets().partitions(), report()),
+        new BrokerStorage(
+            config.node().budgets().partitions(),
+            report(),
+            SharedSettings.declaredIn(config.settings())),
         directories.cleanShutdownEpoch(),
         isTrusted || (isKnown && !usesStamps)
             ? List.of()
             : List.copyOf(directories.topicIds(MAX_HELD_TOPICS)),
-        isTrusted ? Map.of() : recordedStamps());
+        isTrusted || isUnstamped ? Map.of() : recordedStamps());
   }
 
   /// Stamps the directories, so that every copy from before this registration is recognised.
@@ -121,25 +129,43 @@ public final class BrokerDisks {
       }
     }
     if (usesStamps) {
+      boolean beginsAnew = isTrusted || isUnstamped;
       directories.stamp(
-          old -> isTrusted ? brokerEpoch : Math.max(old, brokerEpoch),
-          old -> isTrusted ? DirectoryStatus.NO_STAMP : old);
+          old -> beginsAnew ? brokerEpoch : Math.max(old, brokerEpoch),
+          old -> beginsAnew ? DirectoryStatus.NO_STAMP : old);
     }
     isTrusted = false;
+    isUnstamped = false;
     registeredEpoch = brokerEpoch;
     isRegistered = true;
   }
 
   /// Handles the controller's finding that its metadata is older than the data of this broker.
-  /// Returns false unless the operator has allowed the broker to continue.
+  /// Returns false unless the broker has no data, or the operator has allowed it to continue.
   boolean acceptOlderMetadata() {
     if (!config.settings().get(BrokerKeys.ACCEPT_OLDER_METADATA)) {
-      return false;
+      return tryDropStamps();
     }
     LOG.warn(
         "The metadata are older than the data of this broker, which continues with them (accept.older.metadata). Partitions that they lack are set aside as -stray. Settings are those of the older metadata too, so retention is suspended until the next start: check retention.ms and retention.bytes of all topics, then restart without accept.older.metadata");
     directories.all().forEach(LogDirectory::suspendRetention);
     isTrusted = true;
+    return true;
+  }
+
+  /// A broker without logs cannot tell controllers that have started empty from the real ones, and
+  /// may have stamps from them. It has nothing to lose, so it registers like an old copy of itself:
+  /// its replicas catch up before they lead. It does not do that for metadata that look empty.
+  private boolean tryDropStamps() {
+    ClusterImage image = metadata.committed();
+    boolean looksEmpty =
+        image.broker(config.node().id()).isEmpty() && image.topics().all().isEmpty();
+    if (isUnstamped || looksEmpty || !directories.holdNothing()) {
+      return false;
+    }
+    LOG.warn(
+        "This broker has seen other metadata than these. It holds no partition, and joins all the same");
+    isUnstamped = true;
     return true;
   }
 
@@ -161,7 +187,8 @@ public final class BrokerDisks {
     boolean isStuck = isStuck();
     List<DirectoryStatus> report = new ArrayList<>();
     for (LogDirectory directory : directories.online()) {
-      long stamp = usesStamps ? directory.stamp() : DirectoryStatus.TRUSTED;
+      long own = isUnstamped ? DirectoryStatus.NO_STAMP : directory.stamp();
+      long stamp = usesStamps ? own : DirectoryStatus.TRUSTED;
       report.add(
           new DirectoryStatus(
               directory.directoryId(),

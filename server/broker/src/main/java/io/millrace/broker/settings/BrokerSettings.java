@@ -70,10 +70,11 @@ public final class BrokerSettings {
       if (started.isGiven(name)
           && !started.findText(name).map(String::strip).equals(Optional.of(each.getValue()))) {
         LOG.warn(
-            "{} is {} on all brokers, not what this one was started with. To change it, run"
-                + " kafka-configs --entity-type brokers --entity-default --alter --add-config",
+            "{} is {} on all brokers, not what this one was started with. To change it now, run"
+                + " 'millrace config set all {}=VALUE'",
             name,
-            each.getValue());
+            each.getValue(),
+            name);
       }
     }
   }

@@ -2,9 +2,12 @@ package io.millrace.metadata.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.SharedSettings;
 import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.config.AlterConfigs;
 import io.millrace.metadata.controller.config.AlterConfigs.NewConfig;
 import io.millrace.metadata.controller.config.FinalizeFeatures;
@@ -16,6 +19,12 @@ import io.millrace.metadata.controller.config.IncrementalAlterConfigs.EditKind;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Setting;
+import io.millrace.metadata.controller.node.RegisterBroker;
+import io.millrace.metadata.controller.node.StorageProof;
+import io.millrace.metadata.controller.partition.SetBrokerMode;
+import io.millrace.metadata.log.RecordFrame;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -87,5 +96,52 @@ class SharedSettingsTest {
         .as("a replacement of all settings")
         .containsEntry("min.insync.replicas", "3")
         .containsEntry("message.max.bytes", "5000");
+  }
+
+  /// Registers a new process of a broker, which was started with this `min.insync.replicas`.
+  private void start(int broker, int minIsr) {
+    Config started = BrokerConfigs.read(Map.of("min.insync.replicas", String.valueOf(minIsr)));
+    BrokerStorage storage = new BrokerStorage(100, List.of(), SharedSettings.declaredIn(started));
+    RegisterBroker usual = Clusters.broker(broker, "");
+    submit(
+        new TestController(started),
+        new RegisterBroker(
+            broker,
+            new Uuid(7, entropy.nextLong()),
+            usual.endpoints(),
+            usual.rack(),
+            usual.logDirs(),
+            usual.features(),
+            StorageProof.in(storage.toFields(), -1)));
+  }
+
+  @Test
+  void aNewValueTakesEffectWhenTheLastBrokerIsRestartedWithIt() {
+    start(1, 1);
+    start(2, 1);
+    start(3, 2);
+    start(2, 2);
+    assertThat(ofAll()).containsEntry("min.insync.replicas", "1");
+    image = ClusterImage.of(image.offset(), image.epoch(), image.toRecords());
+    start(1, 2);
+    assertThat(ofAll()).containsEntry("min.insync.replicas", "2");
+  }
+
+  @Test
+  void theRecordOfABrokerInMaintenanceCanBeWritten() {
+    start(1, 1);
+    submit(OF_TWO, new SetBrokerMode(1, BrokerMode.MAINTENANCE));
+    assertThat(image.toRecords())
+        .allSatisfy(
+            record -> assertThat(RecordFrame.unframe(RecordFrame.frame(record))).isEqualTo(record));
+  }
+
+  @Test
+  void aValueThatAnOperatorHasSetOutlastsRestarts() {
+    List.of(1, 2).forEach(broker -> start(broker, 2));
+    assertThat(change(ConfigResource.ALL_BROKERS, EditKind.SET, "3")).isEqualTo(ErrorCode.NONE);
+    List.of(1, 2).forEach(broker -> start(broker, 2));
+    List.of(1, 2).forEach(broker -> start(broker, 1));
+    assertThat(ofAll()).containsEntry("min.insync.replicas", "3");
   }
 }

@@ -271,6 +271,22 @@ public final class LogDirectories implements Closeable {
     }
   }
 
+  /// Whether all directories are readable, and none has a log, not even of a deleted topic.
+  public boolean holdNothing() {
+    try {
+      for (LogDirectory directory : opened) {
+        if (directory.isFailed()
+            || !directory.deletedLogs().isEmpty()
+            || LogDirectory.holdsPartitions(directory.disk(), directory.path())) {
+          return false;
+        }
+      }
+      return unopened.isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /// The ids of up to `limit` topics that have a log on this node.
   public Set<Uuid> topicIds(int limit) {
     Set<Uuid> ids = new TreeSet<>();

@@ -3,11 +3,13 @@ package io.millrace.metadata.controller.node;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.SharedSettings;
 import io.millrace.metadata.controller.BrokerSessions;
+import io.millrace.metadata.controller.config.IncrementalAlterConfigs;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -129,8 +131,25 @@ public record RegisterBroker(
     if (!isSame) {
       records.addAll(SharedSettings.missing(situation.started(), situation.after(records).image()));
       records.addAll(restarted(situation.after(records), broker, before, wentBack));
+      records.addAll(redeclared(situation.after(records), recorded));
     }
     return new Decision<>(records, new Registration(Outcome.DONE, broker.epoch(), wentBack));
+  }
+
+  /// Changes shared settings as an operator would, with the consequences for elections.
+  private static List<MetadataRecord> redeclared(Situation situation, BrokerStorage before) {
+    List<IncrementalAlterConfigs.Edit> edits = new ArrayList<>();
+    SharedSettings.redeclared(before.declared(), situation.image())
+        .forEach(
+            (name, value) ->
+                edits.add(
+                    new IncrementalAlterConfigs.Edit(
+                        name, IncrementalAlterConfigs.EditKind.SET, value)));
+    if (edits.isEmpty()) {
+      return List.of();
+    }
+    var change = new IncrementalAlterConfigs.ConfigChange(ConfigResource.ALL_BROKERS, edits);
+    return new IncrementalAlterConfigs(List.of(change), false).decide(situation).records();
   }
 
   /// A broker that was down during its removal has not heard of it. With new directories, its id is

@@ -8,6 +8,7 @@ import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,7 @@ public record StorageProof(
                 .putLong(id.leastSignificantBits())
                 .putLong(stamp));
     fields.addAll(OwnField.RECORDED_STAMPS.of(stamps.flip()));
+    fields.sort(Comparator.comparingInt(RawTaggedField::tag));
     return fields;
   }
 
@@ -126,6 +128,6 @@ public record StorageProof(
                             each.id(), DirectoryStatus.NO_STAMP, each.impairment())
                         : each)
             .toList();
-    return new BrokerStorage(storage.maxPartitions(), offline).with(online);
+    return new BrokerStorage(storage.maxPartitions(), offline, storage.declared()).with(online);
   }
 }
