@@ -72,11 +72,11 @@ final class ServerProcess {
     try {
       return new ServerProcess(ServerSettings.read(options)).run();
     } catch (Exception | Error e) {
-      return explain(e);
+      return explain(e, false);
     }
   }
 
-  private static int explain(Throwable failure) {
+  private static int explain(Throwable failure, boolean rejoins) {
     if (isOutOfHeap(failure)) {
       reportOutOfHeap();
       Runtime.getRuntime().halt(Millrace.BUG);
@@ -85,7 +85,8 @@ final class ServerProcess {
         .map(
             line -> {
               System.err.println("millrace: " + line);
-              return Millrace.FAILED;
+              // A service manager starts the node again, unless the settings are at fault.
+              return StartFailure.mayPass(failure, rejoins) ? Millrace.BUG : Millrace.FAILED;
             })
         .orElseGet(
             () -> {
@@ -107,7 +108,8 @@ final class ServerProcess {
     Throwable reason = failure.get();
     if (state.compareAndSet(State.STARTING, reason == null ? State.SERVING : State.STOPPING)) {
       if (reason != null) {
-        return explain(reason);
+        return explain(
+            reason, config.settings().get(BrokerKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE));
       }
       announce();
       loadCodecs();
@@ -118,6 +120,7 @@ final class ServerProcess {
 
   private void start(AtomicReference<@Nullable Throwable> failure) {
     try {
+      new AddressWait(host.net(), host.clock()).await(config.network());
       broker.start();
     } catch (Exception | Error e) {
       failure.set(e);

@@ -6,20 +6,25 @@ import io.millrace.broker.config.ServerProperties;
 import io.millrace.cli.environment.ImageFiles;
 import io.millrace.cli.environment.ImageVariables;
 import io.millrace.cli.environment.OwnVariables;
+import io.millrace.cli.environment.ZooKeeperClaim;
 import io.millrace.cli.text.UserFiles;
+import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.ops.text.SettingUnits;
+import io.millrace.storage.directory.MetaProperties;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +46,7 @@ final class ServerSettings {
 
   private ServerSettings() {}
 
-  static BrokerConfig read(ServerOptions options) {
+  static BrokerConfig read(ServerOptions options) throws InterruptedException {
     ServerProperties.Builder builder = ServerProperties.builder(new UserFiles());
     if (options.config() != null) {
       builder.addFile(options.config(), text(options.config()));
@@ -58,8 +63,10 @@ final class ServerSettings {
     }
     OwnVariables.apply(environment, builder);
     options.settings().forEach(assignment -> builder.set(withoutUnit(assignment)));
+    Optional<ZooKeeperClaim> zooKeeper = Optional.empty();
     if (isInImage) {
       image.addDefaults();
+      zooKeeper = image.zooKeeperClaim(ServerSettings::hostName);
     }
     if (options.data() != null) {
       builder
@@ -86,7 +93,12 @@ final class ServerSettings {
           "Ignored, since neither this version nor Kafka 4 has such settings of a broker: {}",
           String.join(", ", properties.ignored()));
     }
-    return BrokerConfig.of(properties, machine());
+    BrokerConfig config = BrokerConfig.of(properties, machine());
+    if (zooKeeper.isPresent()) {
+      Path identity = config.storage().metadataDirectory().resolve(MetaProperties.FILE);
+      zooKeeper.get().take(new JdkHost((_, _) -> {}).clock(), Files.exists(identity));
+    }
+    return config;
   }
 
   private static String withoutUnit(String assignment) {
@@ -148,10 +160,13 @@ final class ServerSettings {
     try {
       return InetAddress.getLocalHost().getCanonicalHostName();
     } catch (UnknownHostException e) {
-      throw new InvalidConfigException(
-          "the name of this machine does not resolve ("
-              + e.getMessage()
-              + "). Set advertised.listeners to the address that clients should use");
+      InvalidConfigException failure =
+          new InvalidConfigException(
+              "the name of this machine does not resolve ("
+                  + e.getMessage()
+                  + "). Set advertised.listeners to the address that clients should use");
+      failure.initCause(e); // The name service may only be late.
+      throw failure;
     }
   }
 }

@@ -1,6 +1,8 @@
 package io.millrace.cli;
 
+import io.millrace.host.DiskFullException;
 import io.millrace.host.LaterFormatException;
+import io.millrace.host.NotYetException;
 import io.millrace.metadata.LaterRecordException;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.metadata.log.MetadataLogException;
@@ -32,9 +34,25 @@ final class StartFailure {
     return line.map(text -> text.replace('\n', ' '));
   }
 
+  /// Whether the failure is a lack that may pass, so that a later start can succeed as it is.
+  ///
+  /// @param rejoins whether a voter that has lost its directory joins again once there is a leader
+  static boolean mayPass(Throwable failure, boolean rejoins) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof NotYetException
+          || cause instanceof UnknownHostException
+          || cause instanceof DiskFullException
+          || (rejoins && cause instanceof MetadataLogException.LostVoter)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static Optional<String> explainOne(Throwable cause) {
     return switch (cause) {
       case LaterFormatException e -> Optional.of(String.valueOf(e.getMessage()));
+      case NotYetException e -> Optional.of(String.valueOf(e.getMessage()));
       case LaterRecordException e -> Optional.of(String.valueOf(e.getMessage()));
       case MetadataLogException e -> Optional.of("cannot start: " + e.getMessage());
       case InvalidConfigException e -> Optional.of(String.valueOf(e.getMessage()));

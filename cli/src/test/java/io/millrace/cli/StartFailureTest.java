@@ -2,12 +2,16 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.host.DiskFullException;
+import io.millrace.host.NotYetException;
 import io.millrace.metadata.config.InvalidConfigException;
+import io.millrace.metadata.log.MetadataLogException;
 import io.millrace.storage.health.LogDirectoryException;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class StartFailureTest {
@@ -32,6 +36,18 @@ final class StartFailureTest {
   void whatTheMachineRefusesIsALineToo() {
     assertThat(StartFailure.explain(new IOException("No space left\non device")))
         .contains("cannot start: No space left on device");
+  }
+
+  @Test
+  void aLackThatMayPassIsNoMistake() {
+    IOException lostVoter = new MetadataLogException.LostVoter("its votes are lost");
+    assertThat(
+            List.of(
+                new IOException(new DiskFullException("full")), new NotYetException("no leader")))
+        .allMatch(failure -> StartFailure.mayPass(failure, false));
+    assertThat(StartFailure.mayPass(lostVoter, true)).isTrue();
+    assertThat(List.of(lostVoter, new BindException("taken"), new InvalidConfigException("bad")))
+        .noneMatch(failure -> StartFailure.mayPass(failure, false));
   }
 
   @Test

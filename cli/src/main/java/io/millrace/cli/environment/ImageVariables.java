@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,21 +170,51 @@ public final class ImageVariables {
     }
   }
 
-  /// A single broker does without its ZooKeeper. Several would each become a cluster of their own,
-  /// and split the records between them unnoticed.
+  private Optional<String> zooKeeperWithoutQuorum() {
+    return settings
+        .value("zookeeper.connect")
+        .filter(
+            connect ->
+                !connect.isBlank()
+                    && !settings.hasAny(
+                        BrokerKeys.CONTROLLER_QUORUM_VOTERS,
+                        BrokerKeys.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS));
+  }
+
+  /// Refuses the usual settings of a broker that is one of several. [ZooKeeperClaim] finds the
+  /// rest.
   private void refuseZooKeeperCluster() {
-    if (settings.value("zookeeper.connect").orElse("").isBlank()
-        || settings.hasAny(
-            BrokerKeys.CONTROLLER_QUORUM_VOTERS, BrokerKeys.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS)) {
-      return;
-    }
     boolean isOneOfSeveral =
         settings.value("broker.id").orElse("").strip().matches("[2-9]")
             || !settings.value("offsets.topic.replication.factor").orElse("1").strip().equals("1");
-    if (isOneOfSeveral) {
+    if (zooKeeperWithoutQuorum().isPresent() && isOneOfSeveral) {
       throw new InvalidConfigException(
-          "Millrace does not use ZooKeeper, so this broker would not find the others. Set KAFKA_CONTROLLER_QUORUM_VOTERS and a CONTROLLER listener on all of them (docs/deploy.md). If it is the only broker, remove KAFKA_ZOOKEEPER_CONNECT");
+          "Millrace does not use ZooKeeper, so this broker would not find the others. "
+              + ZooKeeperClaim.REMEDY);
     }
-    LOG.warn("Millrace does not use ZooKeeper: this node is a cluster of its own");
+  }
+
+  /// The check that a broker which relies on a ZooKeeper has to pass. Call after [#addDefaults].
+  public Optional<ZooKeeperClaim> zooKeeperClaim(Supplier<String> hostName) {
+    return zooKeeperWithoutQuorum()
+        .map(connect -> new ZooKeeperClaim(connect, brokerName(hostName)));
+  }
+
+  /// Without an id, Kafka would get one from ZooKeeper. Brokers then differ in their addresses.
+  private String brokerName(Supplier<String> hostName) {
+    return settings
+        .value("broker.id")
+        .or(() -> settings.value("node.id"))
+        .map(String::strip)
+        .filter(id -> id.matches("[0-9]+"))
+        .map(id -> "broker " + id)
+        .orElseGet(
+            () ->
+                "the broker at "
+                    + settings
+                        .value(ADVERTISED)
+                        .filter(_ -> !settings.hasAny(BrokerKeys.ADVERTISED_PER_CONNECTION))
+                        .filter(addresses -> !addresses.contains("://:"))
+                        .orElseGet(hostName));
   }
 }

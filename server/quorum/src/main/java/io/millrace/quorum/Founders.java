@@ -145,7 +145,7 @@ final class Founders {
       return;
     }
     if (answer.remaining() < MARK_SIZE) {
-      throw new MetadataLogException(
+      throw new MetadataLogException.LostVoter(
           "Node %d was in the metadata quorum before, according to node %d, but %s is new: its log and its votes are lost. %s"
               .formatted(nodeId, voter.nodeId(), directory, QuorumDirectory.REMEDY));
     }

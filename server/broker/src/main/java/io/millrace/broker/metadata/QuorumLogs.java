@@ -4,6 +4,7 @@ import io.millrace.broker.config.BrokerConfig;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.host.NotYetException;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.MetadataLog;
@@ -106,7 +107,7 @@ public final class QuorumLogs implements MetadataLogFactory {
       if (new AutoJoin(host, config, network).tryLeave(directory.clusterId())) {
         Joining.begin(host, asCandidate);
       } else if (voters.isEmpty()) {
-        throw new IOException(
+        throw new NotYetException(
             "no controller of %s is active, so this node cannot join the quorum. Start a majority of the voters first"
                 .formatted(config.quorum().bootstrap()));
       }
