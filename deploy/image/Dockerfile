@@ -8,7 +8,7 @@ FROM scratch AS archive
 COPY --from=build /archive /
 
 FROM docker.io/library/debian:stable-slim
-# For the health checks of compose files, many of which call nc.
+# For the health checks of compose files, many of which call nc, and the chart's preStop hook.
 RUN apt-get update \
   && apt-get install -y --no-install-recommends netcat-openbsd \
   && rm -rf /var/lib/apt/lists/*

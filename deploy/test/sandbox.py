@@ -33,12 +33,12 @@ def built(suffix):
     return glob.glob(f"{CHECKOUT}/cli/target/millrace-*{suffix}")[0]
 
 
-def await_true(what, condition):
-    end = time.monotonic() + LIMIT_SECONDS
+def await_true(what, condition, seconds=LIMIT_SECONDS, pause=0.05):
+    end = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > end:
             raise AssertionError(f"timed out waiting until {what()}")
-        time.sleep(0.05)
+        time.sleep(pause)
 
 
 class Image:
@@ -57,10 +57,11 @@ class Image:
             (root / "opt/millrace").mkdir(parents=True)
             sh("tar", "-xzf", built(".tar.gz"), "--strip-components=1", "-C", root / "opt/millrace")
             sh(CHECKOUT / "deploy/image/install", root)
-            for folder in "proc dev tmp etc/millrace/config etc/millrace/tls etc/millrace/auth".split():
+            for folder in "proc dev tmp etc/alternatives etc/millrace/config etc/millrace/tls etc/millrace/auth".split():
                 (root / folder).mkdir(parents=True)
             for name in "bin", "lib", "lib64", "sbin":
                 (root / name).symlink_to("usr/" + name)
+            (root / "etc/alternatives/nc").symlink_to("/bin/nc.openbsd")
             (root / "etc/hosts").touch()
             (root / "etc/nsswitch.conf").write_text("hosts: files\n")
             cls.root = root
@@ -105,7 +106,8 @@ class Container:
             *arguments]]
 
     def launch(self, *arguments):
-        with open(self.log, "w") as log:
+        self.log.write_text("")
+        with open(self.log, "a") as log:
             self.process = subprocess.Popen(self.command(*(arguments or [START])), stdout=log, stderr=log)
         self.test.addCleanup(self.process.wait)
         self.test.addCleanup(self.process.kill)
@@ -119,10 +121,20 @@ class Container:
     def exec(self, *arguments, **options):
         return sh(*self.command(*arguments), **options)
 
+    def pid(self):
+        """Returns the id that process 1 has outside the container."""
+        pid = self.process.pid
+        return int(pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text())
+
+    def enter(self, *arguments):
+        """Starts a process in the running container, which ends with it."""
+        return subprocess.Popen(
+            ["/usr/bin/nsenter", f"--target={self.pid()}", "--mount", "--pid", "--net", "--root", *arguments],
+            env={"PATH": "/usr/local/bin:/usr/bin", **self.environment})
+
     def signal(self, number):
         """Signals process 1, and returns its exit code."""
-        pid = self.process.pid
-        os.kill(int(pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text()), number)
+        os.kill(self.pid(), number)
         return self.process.wait(LIMIT_SECONDS)
 
     def stop(self):

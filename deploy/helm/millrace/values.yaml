@@ -10,6 +10,8 @@ image:
 replicas: 3
 # The first pods also keep the metadata: at most this many.
 controllers: 3
+# How long a pod that is to stop waits for the others to be in sync. After that it stops anyway.
+stopWaitSeconds: 86400
 
 # Broker settings by Kafka's names, such as `num.partitions: 6`. They override the chart's own.
 settings: {}

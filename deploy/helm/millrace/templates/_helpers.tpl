@@ -26,6 +26,56 @@ helm.sh/chart: millrace-{{ .Chart.Version }}
 {{ min (int .Values.controllers) (int .Values.replicas) }}
 {{- end }}
 
+{{/* With --reuse-values, an upgrade from a chart without this value does not get its default. */}}
+{{- define "millrace.stopWait" -}}
+{{ max 1 (int (dig "stopWaitSeconds" 86400 .Values.AsMap)) }}
+{{- end }}
+
+{{- define "millrace.image" -}}
+{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- end }}
+
+{{/* The replication factor of new topics. */}}
+{{- define "millrace.factor" -}}
+{{ get .Values.settings "default.replication.factor" | default (min 3 (int .Values.replicas)) }}
+{{- end }}
+
+{{- define "millrace.containerSecurity" -}}
+readOnlyRootFilesystem: true
+allowPrivilegeEscalation: false
+capabilities:
+  drop: [ALL]
+{{- end }}
+
+{{- define "millrace.mounts" -}}
+- { name: tmp, mountPath: /tmp }
+- { name: config, mountPath: /etc/millrace/config, readOnly: true }
+{{- if .Values.tls.existingSecret }}
+- { name: tls, mountPath: /etc/millrace/tls, readOnly: true }
+{{- end }}
+{{- if .Values.auth.existingSecret }}
+- { name: auth, mountPath: /etc/millrace/auth, readOnly: true }
+{{- end }}
+{{- end }}
+
+{{- define "millrace.volumes" -}}
+- name: tmp
+  emptyDir: {}
+- name: config
+  configMap:
+    name: {{ include "millrace.name" . }}
+{{- with .Values.tls.existingSecret }}
+- name: tls
+  secret:
+    secretName: {{ . | quote }}
+{{- end }}
+{{- with .Values.auth.existingSecret }}
+- name: auth
+  secret:
+    secretName: {{ . | quote }}
+{{- end }}
+{{- end }}
+
 {{- define "millrace.validate" -}}
 {{- if or (lt (int .Values.replicas) 1) (lt (int .Values.controllers) 1) }}
 {{- fail "replicas and controllers must be at least 1" }}
@@ -103,8 +153,32 @@ advertised+=,EXTERNAL://${host//'{id}'/$id}:{{ if eq .type "NodePort" }}$(({{ in
 export MILLRACE_NODE_ID=$id MILLRACE_PROCESS_ROLES=$roles
 export MILLRACE_LISTENERS=$listeners MILLRACE_ADVERTISED_LISTENERS=$advertised
 [[ -z $ZONE ]] || export MILLRACE_BROKER_RACK=$ZONE
+
+# For `kubectl exec POD -- millrace ...`.
+bootstrap=$POD_NAME.{{ include "millrace.domain" . }}:9092
+{{ include "millrace.client" . }}
 {{- if .Values.auth.existingSecret }}
 
+MILLRACE_SASL_JAAS_CONFIG=$(login node)
+MILLRACE_INITIAL_ADMINISTRATOR=admin:$(</etc/millrace/auth/admin-password)
+export MILLRACE_SASL_JAAS_CONFIG MILLRACE_INITIAL_ADMINISTRATOR
+{{- end }}
+exec /etc/kafka/docker/run --config /etc/millrace/config/server.properties
+{{- end }}
+
+{{/* Raises the replication factor of all topics, once the new pods are there. */}}
+{{- define "millrace.replicate" -}}
+set -euo pipefail
+bootstrap={{ include "millrace.name" . }}-0.{{ include "millrace.domain" . }}:9092
+{{ include "millrace.client" . }}
+until millrace cluster replicate --factor "$1"; do
+  sleep 5
+done
+{{- end }}
+
+{{/* Writes the settings with which commands connect to $bootstrap. */}}
+{{- define "millrace.client" -}}
+{{- if .Values.auth.existingSecret -}}
 login() {
   local password
   password=$(<"/etc/millrace/auth/$1-password")
@@ -112,16 +186,11 @@ login() {
   printf 'org.apache.kafka.common.security.scram.ScramLoginModule required username="%s" password="%s";' \
     "$1" "${password//\"/\\\"}"
 }
-MILLRACE_SASL_JAAS_CONFIG=$(login node)
-MILLRACE_INITIAL_ADMINISTRATOR=admin:$(</etc/millrace/auth/admin-password)
-export MILLRACE_SASL_JAAS_CONFIG MILLRACE_INITIAL_ADMINISTRATOR
-{{- end }}
-
-# For `kubectl exec POD -- millrace ...`.
+{{ end -}}
 (
   umask 077
   {
-    echo "bootstrap.servers=$POD_NAME.{{ include "millrace.domain" . }}:9092"
+    echo "bootstrap.servers=$bootstrap"
     echo "security.protocol={{ include "millrace.protocol" . }}"
     {{- if .Values.tls.existingSecret }}
     echo "ssl.truststore.location=/etc/millrace/tls/ca.crt"
@@ -133,5 +202,4 @@ export MILLRACE_SASL_JAAS_CONFIG MILLRACE_INITIAL_ADMINISTRATOR
     {{- end }}
   } >"$MILLRACE_CONFIG"
 )
-exec /etc/kafka/docker/run --config /etc/millrace/config/server.properties
 {{- end }}

@@ -8,5 +8,10 @@ metadata:
 data:
   server.properties: |
     {{- include "millrace.properties" . | trim | nindent 4 }}
+  replicas: {{ int .Values.replicas | quote }}
+  await-stop: |
+    {{- .Files.Get "files/await-stop" | trim | nindent 4 }}
+  replicate: |
+    {{- include "millrace.replicate" . | nindent 4 }}
   start: |
     {{- include "millrace.start" . | nindent 4 }}

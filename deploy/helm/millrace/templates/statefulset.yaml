@@ -7,7 +7,7 @@ metadata:
 spec:
   replicas: {{ int .Values.replicas }}
   serviceName: {{ include "millrace.name" . }}-nodes
-  # The first start needs all controllers at once. Updates still go one pod at a time.
+  # The first start needs all controllers at once. The preStop hook keeps updates to one pod.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   selector:
@@ -26,7 +26,7 @@ spec:
       # The variables of a service named kafka or millrace would look like settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: {{ add (include "millrace.stopWait" .) 120 }}
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- with .Values.image.pullSecrets }}
@@ -62,7 +62,7 @@ spec:
               {{- include "millrace.selector" . | nindent 14 }}
       containers:
         - name: millrace
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: {{ include "millrace.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: ["/bin/bash", "/etc/millrace/config/start"]
           env:
@@ -96,45 +96,32 @@ spec:
             initialDelaySeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 120
           # Updates and the disruption budget wait until the pod's replicas are in sync again.
           readinessProbe:
             httpGet: { path: /insyncz, port: http }
             periodSeconds: 3
             timeoutSeconds: 5
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - /usr/bin/timeout
+                  - {{ include "millrace.stopWait" . | quote }}
+                  - /bin/bash
+                  - /etc/millrace/config/await-stop
+                  - {{ include "millrace.name" . | quote }}
+                  - {{ include "millrace.domain" . | quote }}
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop: [ALL]
+            {{- include "millrace.containerSecurity" . | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/kafka/data }
-            - { name: tmp, mountPath: /tmp }
-            - { name: config, mountPath: /etc/millrace/config, readOnly: true }
-            {{- if .Values.tls.existingSecret }}
-            - { name: tls, mountPath: /etc/millrace/tls, readOnly: true }
-            {{- end }}
-            {{- if .Values.auth.existingSecret }}
-            - { name: auth, mountPath: /etc/millrace/auth, readOnly: true }
-            {{- end }}
+            {{- include "millrace.mounts" . | nindent 12 }}
       volumes:
-        - name: tmp
-          emptyDir: {}
-        - name: config
-          configMap:
-            name: {{ include "millrace.name" . }}
-        {{- with .Values.tls.existingSecret }}
-        - name: tls
-          secret:
-            secretName: {{ . | quote }}
-        {{- end }}
-        {{- with .Values.auth.existingSecret }}
-        - name: auth
-          secret:
-            secretName: {{ . | quote }}
-        {{- end }}
+        {{- include "millrace.volumes" . | nindent 8 }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -25,6 +25,13 @@ final class DeployTest {
     check("test_chart");
   }
 
+  @Test
+  @Tag("nightly")
+  @Timeout(1_200)
+  void theChartRollsOutUnderKubernetesControllers() throws Exception {
+    check("test_rollout");
+  }
+
   private static void check(String tests) throws Exception {
     assumeThat(System.getProperty("user.name")).isEqualTo("root");
     assumeThat(System.getProperty("os.name")).isEqualTo("Linux");
