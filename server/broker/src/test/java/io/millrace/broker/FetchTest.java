@@ -7,6 +7,7 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.ListOffsetsResponse;
 import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.record.Compression;
 import java.nio.file.Path;
@@ -344,6 +345,40 @@ final class FetchTest {
       assertThat(Batches.values(BrokerClient.onlyPartition(fetched).records()))
           .containsExactly("behind");
       pipeline.wire().receive(ProduceResponse.class, ApiKey.PRODUCE, 13);
+    }
+  }
+
+  /// As Kafka does, so that the client can go on at the end that the log really has.
+  @Test
+  void anOffsetBeyondTheEndWithAnEpochGetsTheDivergingEpoch() throws Exception {
+    FetchRequest.FetchPartition partition =
+        Requests.partition(0, 50).toBuilder().lastFetchedEpoch(0).build();
+    FetchResponse.PartitionData data =
+        BrokerClient.onlyPartition(
+            client.fetch(12, Requests.fetch(Requests.topic("data", id, partition)).build()));
+    assertThat(BrokerClient.error(data.errorCode())).isEqualTo(ErrorCode.NONE);
+    assertThat(data.divergingEpoch().epoch()).isZero();
+    assertThat(data.divergingEpoch().endOffset()).isEqualTo(10);
+  }
+
+  /// Kafka's consumer keeps the end offset of the later response. With an older one its lag is
+  /// negative, and Kafka Streams waits for ever.
+  @Test
+  void anOffsetThatIsAskedForBehindAWaitingFetchIsNotOlderThanItsRecords() throws Exception {
+    Uuid late = client.create("late");
+    try (BrokerClient consumer = broker.connect()) {
+      FetchRequest.Builder fetch =
+          Requests.fetch(Requests.topic("late", late, Requests.partition(0, 0)));
+      consumer.wire().send(ApiKey.FETCH, 12, fetch.minBytes(1).maxWaitMs(50_000).build());
+      consumer.wire().send(ApiKey.LIST_OFFSETS, 5, Requests.listOffsets("late", 0, -1));
+      client.create("meanwhile");
+      client.append("late", 0, Batches.of("a"));
+
+      FetchResponse fetched = consumer.wire().receive(FetchResponse.class, ApiKey.FETCH, 12);
+      ListOffsetsResponse listed =
+          consumer.wire().receive(ListOffsetsResponse.class, ApiKey.LIST_OFFSETS, 5);
+      assertThat(BrokerClient.onlyPartition(fetched).highWatermark()).isOne();
+      assertThat(listed.topics().getFirst().partitions().getFirst().offset()).isOne();
     }
   }
 }

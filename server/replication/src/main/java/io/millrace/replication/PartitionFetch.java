@@ -173,6 +173,15 @@ final class PartitionFetch implements HostedPartition.Watcher {
   private FetchedPartition readAsConsumer(
       HostedPartition current, FetchLimits limits, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
+    // Beyond the end, only a leader can tell a diverging log from one that it has yet to copy.
+    boolean isBeyondEnd =
+        position.fetchOffset() > current.log().logEndOffset()
+            && current instanceof LedPartition leader
+            && leader.isSurelyLed();
+    Optional<EpochEndOffset> beyondEnd = isBeyondEnd ? divergence(current) : Optional.empty();
+    if (beyondEnd.isPresent()) {
+      return read(current, limits, beyondEnd, maxBytes, atLeastOneBatch);
+    }
     if (isOutOfRange(current)) {
       return outOfRange(current);
     }

@@ -50,8 +50,7 @@ public final class ServerProperties {
     // An error in a combination of settings has no single origin.
     this.config = BrokerConfigs.read(values(given));
     for (Map.Entry<String, Given> each : ofClients.entrySet()) {
-      if (ClientSettingsCheck.isFulfilled(
-          each.getKey(), each.getValue().value(), config, ofListeners())) {
+      if (ClientSettingsCheck.isHarmless(each.getKey(), each.getValue().value(), config)) {
         ignored.add(each.getKey());
       } else {
         add(each.getKey(), each.getValue());

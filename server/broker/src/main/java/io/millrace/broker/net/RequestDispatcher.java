@@ -17,8 +17,11 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.RequestHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +35,23 @@ import org.slf4j.LoggerFactory;
 /// Used by the connection's reading task.
 final class RequestDispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
+
+  /// The APIs that only report state. They are handled after the connection's earlier responses, as
+  /// all requests are in Kafka: clients take a later response for the newer one. An end offset from
+  /// before a waiting fetch got its records would make the consumer's lag negative.
+  private static final Set<ApiKey> QUERIES = EnumSet.noneOf(ApiKey.class);
+
+  static {
+    for (ApiKey api : ApiKey.values()) {
+      if (api.name().startsWith("LIST_") || api.name().startsWith("DESCRIBE_")) {
+        QUERIES.add(api);
+      }
+    }
+    QUERIES.addAll(List.of(ApiKey.METADATA, ApiKey.OFFSET_FOR_LEADER_EPOCH));
+  }
+
+  /// A larger query does not wait, since it would hold memory that all connections share.
+  private static final int MAX_WAITING_QUERY_BYTES = 256 << 10;
 
   private final ApiRegistry apis;
   private final Caller caller;
@@ -94,6 +114,9 @@ final class RequestDispatcher {
                   .formatted(version, api, api.lowestVersion(), api.highestStableVersion()));
     }
     Request request = new Request(handler.get(), frame, ResponseSlot.of(frame, api, version));
+    if (QUERIES.contains(api) && frame.remaining() <= MAX_WAITING_QUERY_BYTES) {
+      responses.drain();
+    }
     if (!handler.get().waitsForOtherLargeRequests()) {
       return answer(request, handle(request, Long.MAX_VALUE, true));
     }

@@ -143,7 +143,6 @@ final class ServerPropertiesTest {
     "ssl.keymanager.algorithm, Other, encryption",
     "listener.name.outside.ssl.unheard.of, 1, encryption",
     "sasl.login.callback.handler.class, a.B, authentication",
-    "sasl.mechanism, PLAIN, authentication",
     "sasl.plain.password, secret, authentication"
   })
   void whatAsksForProtectionIsNeverIgnored(String name, String value, String asked) {
@@ -279,5 +278,11 @@ final class ServerPropertiesTest {
   private static void assertMistake(
       org.assertj.core.api.ThrowableAssert.ThrowingCallable call, String message) {
     assertThatThrownBy(call).isInstanceOf(InvalidConfigException.class).hasMessage(message);
+  }
+
+  @Test
+  void aClientsMechanismIsIgnoredAsInKafka() {
+    assertThat(ServerProperties.builder().set("sasl.mechanism=PLAIN").build().ignored())
+        .containsExactly("sasl.mechanism");
   }
 }
