@@ -102,7 +102,7 @@ final class ControllerPart implements Part {
 
   private static BrokerSessions.Settings timing(Node node) {
     Config settings = node.config().settings();
-    boolean isBalancing = settings.get(BrokerKeys.AUTO_LEADER_REBALANCE_ENABLE);
+    boolean isBalancing = !node.isAlone() && settings.get(BrokerKeys.AUTO_LEADER_REBALANCE_ENABLE);
     HeartbeatTiming heartbeats = HeartbeatTiming.of(settings);
     return new BrokerSessions.Settings(
         node.id(),

@@ -103,6 +103,12 @@ final class LaterVersionTest {
     Files.writeString(second.resolve("millrace-format"), "\0\0");
     assertThatThrownBy(() -> InProcessBroker.start(first, settings))
         .hasMessageContaining("millrace-format is damaged");
+    try (LogInspection inspection = LogInspection.open(host, second, true)) {
+      assertThat(inspection.state().problems())
+          .singleElement()
+          .asString()
+          .contains("millrace-format");
+    }
   }
 
   private static Map<Path, String> files(Path root) throws IOException {

@@ -111,11 +111,16 @@ public final class LogInspection implements Closeable {
   /// Opens a log directory that no broker uses. `isWhole` says whether it should be a complete log
   /// directory, rather than just the parent of a copied partition.
   public static LogInspection open(Host host, Path path, boolean isWhole) throws IOException {
-    DataFormat.check(host.disk(), path);
     TrialDisk disk = new TrialDisk(host.disk());
     Host trial = host.with(disk);
     boolean isKafkas = KafkaDirectory.isKafkas(disk, path);
     List<String> problems = new ArrayList<>();
+    try {
+      DataFormat.check(disk, path);
+    } catch (LogDirectoryException e) {
+      problems.add(String.valueOf(e.getMessage()));
+      disk.delete(path.resolve(DataFormat.FILE));
+    }
     Optional<MetaProperties> meta = Optional.empty();
     try {
       meta = MetaProperties.read(disk, path);

@@ -7,6 +7,7 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.Fixture;
+import io.millrace.storage.directory.DataFormat;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.MetaProperties;
 import io.millrace.storage.file.BatchHeader;
@@ -146,7 +147,8 @@ final class LostFilesTest {
     try (var all = Files.walk(directory)) {
       files =
           all.filter(Files::isRegularFile)
-              .filter(file -> !file.endsWith(MetaProperties.FILE))
+              .filter(
+                  file -> !file.endsWith(MetaProperties.FILE) && !file.endsWith(DataFormat.FILE))
               .sorted()
               .toList();
     }
