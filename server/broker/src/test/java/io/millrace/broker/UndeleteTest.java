@@ -238,8 +238,6 @@ final class UndeleteTest {
             scenario,
             (client, topics) -> {
               TopicPartition partition = new TopicPartition(to, 0);
-              // The broker that the client asks may hear of the undelete a moment later.
-              scenario.await("the topic", () -> catchThrowable(() -> read(client, to)) == null);
               assertThat(read(client, to)).isEqualTo(written);
               // The coordinator may hear of the undelete a moment later.
               scenario.await(

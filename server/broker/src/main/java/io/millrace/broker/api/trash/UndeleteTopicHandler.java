@@ -36,6 +36,9 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(5);
   private static final Duration VISIBLE_LIMIT = Duration.ofSeconds(1);
 
+  /// A return epoch that no deletion has.
+  private static final int NO_DELETION = -1;
+
   @Override
   public ApiKey api() {
     return ApiKey.UNDELETE_TOPIC;
@@ -55,7 +58,7 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
     latest.await();
     ClusterImage image = link.metadata().committed();
     if (isBack(image, request)) {
-      return Outcome.DONE; // a retry
+      return confirmRetry(request);
     }
     // ACLs were checked for the name.
     DeletedTopic deleted =
@@ -93,6 +96,24 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
               .awaitInForce(now -> isBack(now, request), link.clock().deadlineIn(VISIBLE_LIMIT));
     }
     return outcome;
+  }
+
+  /// The topic is there after a retry, but also if this broker has not heard of its deletion yet.
+  /// Only the controller can tell.
+  private Outcome confirmRetry(UndeleteTopicRequest request) throws InterruptedException {
+    Outcome outcome =
+        new TrashChannel(link.channel(), link.clock())
+            .send(
+                AlterTrashRequest.builder()
+                    .action(TrashChannel.UNDELETE)
+                    .topicId(request.topicId())
+                    .returnEpoch(NO_DELETION)
+                    .name(request.newName()));
+    return outcome.isDone()
+        ? outcome
+        : Outcome.failed(
+            ErrorCode.REQUEST_TIMED_OUT,
+            "This broker's metadata are behind the controller's. Try again");
   }
 
   private static boolean isBack(ClusterImage image, UndeleteTopicRequest request) {
