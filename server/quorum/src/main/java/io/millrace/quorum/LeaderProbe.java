@@ -77,7 +77,8 @@ final class LeaderProbe {
       if (leader != null && !division.getInfo().isLeader() && probeGone(Peers.voter(leader))) {
         replace(division, leader);
       }
-    } catch (IOException e) {
+    } catch (IOException | IllegalStateException e) {
+      // The engine throws the latter if this node has closed it meanwhile.
       LOG.debug("Could not probe the leader of the metadata quorum: {}", e.getMessage());
     }
   }
