@@ -236,7 +236,9 @@ final class ManifestTest {
   }
 
   private long write(ClusterImage image, Ticket ticket) throws Exception {
-    return writer.write(bucket, ManifestListing.of(bucket, ARCHIVE), image, ticket, 3_000);
+    return writer
+        .write(bucket, ManifestListing.of(bucket, ARCHIVE), image, ticket, 3_000)
+        .restorableMs();
   }
 
   @Test
