@@ -143,7 +143,9 @@ public final class LogInspection implements Closeable {
               + " is damaged: the next start reads all logs in full");
     }
     boolean hasJournal;
-    try (JournalContents journal = JournalContents.read(disk, path)) {
+    try (JournalContents journal =
+        JournalContents.read(
+            disk, path, checkpoint.map(DirectoryCheckpoint.Content::generation).orElse(0L))) {
       hasJournal = !journal.isEmpty();
       for (String name : journal.damagedFiles()) {
         problems.add(

@@ -94,10 +94,13 @@ public final class JournalContents implements Closeable {
   }
 
   /// Reads the journal of a log directory, and changes nothing.
-  public static JournalContents read(Disk disk, Path directory) throws IOException {
+  ///
+  /// @param checkpointGeneration that of the directory's checkpoint
+  public static JournalContents read(Disk disk, Path directory, long checkpointGeneration)
+      throws IOException {
     JournalContents contents = new JournalContents(disk, directory);
     try {
-      contents.readFiles();
+      contents.readFiles(checkpointGeneration);
       return contents;
     } catch (IOException | RuntimeException e) {
       contents.close();
@@ -105,16 +108,14 @@ public final class JournalContents implements Closeable {
     }
   }
 
-  private void readFiles() throws IOException {
+  private void readFiles(long checkpointGeneration) throws IOException {
     for (int i = 0; i < Journal.FILES; i++) {
       Path path = directory.resolve(Journal.FILE + i);
       if (disk.exists(path)) {
         files.add(new JournalFile(i, disk.openReadOnly(path)));
       }
     }
-    if (files.isEmpty()) {
-      return;
-    }
+
     Optional<Long> id =
         files.stream()
             .map(JournalFile::first)
@@ -127,6 +128,9 @@ public final class JournalContents implements Closeable {
         && disk.exists(directory.resolve(JournalHead.FILE))) {
       damagedFiles.add(JournalHead.FILE);
     }
+    if (files.isEmpty() && !isRecent(stored, checkpointGeneration)) {
+      return;
+    }
     // An earlier version leaves the head of another journal in place.
     JournalHead.Content own = stored.filter(each -> each.id() == id.orElse(each.id())).orElse(null);
     head = own;
@@ -136,6 +140,14 @@ public final class JournalContents implements Closeable {
     } else {
       arrange(find(own), own.firstLive(), own.summaries());
     }
+  }
+
+  /// Whether a head without its files shows that they were lost. An earlier version deletes the
+  /// files and leaves the head, but it also writes checkpoints.
+  private static boolean isRecent(Optional<JournalHead.Content> head, long checkpointGeneration) {
+    return head.stream()
+        .flatMap(each -> each.summaries().stream())
+        .anyMatch(last -> last.checkpointGeneration() + 1 >= checkpointGeneration);
   }
 
   private List<JournalFile.Found> find(JournalHead.Content own) throws IOException {

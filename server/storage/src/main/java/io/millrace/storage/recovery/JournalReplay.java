@@ -77,7 +77,8 @@ public final class JournalReplay {
   public static Result run(Host host, Path directory, DirectoryCheckpoint.Content checkpoint)
       throws IOException {
     JournalReplay replay;
-    try (JournalContents contents = JournalContents.read(host.disk(), directory)) {
+    try (JournalContents contents =
+        JournalContents.read(host.disk(), directory, checkpoint.generation())) {
       replay = new JournalReplay(host, directory, contents, checkpoint);
       if (!contents.isEmpty()) {
         replay.replay(checkpoint.generationWithoutJournal());

@@ -5,6 +5,7 @@ import io.millrace.storage.checkpoint.JournalLoss;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.flush.FrameSummary;
 import io.millrace.storage.flush.JournalFrame;
+import io.millrace.storage.producer.LogFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,10 +18,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Writes the entries of a journal to their segments, and notes in a log's [JournalLoss] what is
 /// missing between them. Every step can be repeated after a crash.
 final class ReplayedSegments implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplayedSegments.class);
+
   /// The maximum number of segments open at the same time.
   private static final int MAX_OPEN = 256;
 
@@ -163,13 +168,29 @@ final class ReplayedSegments implements Closeable {
     }
     closeDownTo(MAX_OPEN - 1);
     try {
-      Disk.File opened = disk.open(path, Disk.OpenMode.EXISTING);
+      boolean isLost = !mayLackFrames && !disk.exists(path) && wasActive(place);
+      Disk.File opened =
+          disk.open(path, isLost ? Disk.OpenMode.CREATE_IF_MISSING : Disk.OpenMode.EXISTING);
+      if (isLost) {
+        LOG.warn("{} was missing, and is written again from the journal", path);
+        disk.forceDirectory(directory.resolve(place.log()));
+      }
       open.put(path, opened);
       return opened;
     } catch (NoSuchFileException e) {
       missing.add(path);
       return null;
     }
+  }
+
+  /// Whether no later segment follows a missing one. Retention and compaction never delete the last
+  /// segment, and a truncation invalidates its entries.
+  private boolean wasActive(JournalFrame.Place place) throws IOException {
+    Path log = directory.resolve(place.log());
+    return disk.exists(log)
+        && !disk.exists(log.resolve(LogNames.BEING_TRUNCATED))
+        && LogFiles.listed(disk, log).segments().stream()
+            .allMatch(base -> base < place.baseOffset());
   }
 
   /// Closes the least recently used segments until only `count` are open.

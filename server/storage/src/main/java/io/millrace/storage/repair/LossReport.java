@@ -73,6 +73,9 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
 
     void run(OffsetRange range) throws IOException {
       next = Math.max(range.from(), log.logStartOffset());
+      if (range.from() < next && range.to() == next && log.remote() == null) {
+        missing.add(range); // The log begins here because of the loss.
+      }
       long end = Math.min(range.to(), log.logEndOffset());
       while (next < end) {
         // The read reports any damage here. It counts as lost once the repair gives up.

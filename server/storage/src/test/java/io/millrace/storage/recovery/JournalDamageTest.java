@@ -14,6 +14,7 @@ import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.flush.JournalFrame;
@@ -21,6 +22,7 @@ import io.millrace.storage.flush.JournalHead;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.repair.LossReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,6 +37,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A node that appends to logs, truncates them and creates them again is killed or loses power, and
@@ -102,6 +105,40 @@ final class JournalDamageTest {
         host.restart();
         simulation.run(host, "start", () -> damageAndCheck(host, damage, losesPower, random));
         host.kill();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, true", "3, true", "1, false", "2, false", "3, false"})
+  void filesThatAreRemovedAfterACrashAreMissed(long seed, boolean isJournal) {
+    options = Fixture.OPTIONS.withCheckpointInterval(Duration.ofHours(1));
+    try (Simulation simulation = new Simulation(seed)) {
+      SimulatedHost host = simulation.host("node");
+      simulation.run(host, "work", () -> work(host, new SplittableRandom(seed)));
+      host.kill();
+      host.restart();
+      simulation.run(host, "start", () -> removeAndCheck(host, isJournal));
+    }
+  }
+
+  private void removeAndCheck(Host host, boolean isJournal) throws IOException {
+    Disk disk = host.disk();
+    Path first = PATH.resolve(partition(0).toString());
+    for (Path file :
+        isJournal
+            ? List.of(PATH.resolve(Journal.FILE + 0), PATH.resolve(Journal.FILE + 1))
+            : List.of(
+                first.resolve(
+                    LogNames.file(
+                        LogFiles.listed(disk, first).segments().getLast(), LogNames.LOG)))) {
+      disk.delete(file);
+    }
+    try (LogDirectory directory = LogDirectory.open(host, PATH, options)) {
+      for (int i = 0; i < LOGS; i++) {
+        var _ =
+            check(
+                directory.openLog(partition(i), ids[i], CONFIG), records.get(i), "a removed file");
       }
     }
   }
@@ -212,7 +249,7 @@ final class JournalDamageTest {
   }
 
   private static List<JournalFile.Found> frames(Disk disk) throws IOException {
-    try (JournalContents contents = JournalContents.read(disk, PATH)) {
+    try (JournalContents contents = JournalContents.read(disk, PATH, 0)) {
       assertThat(contents.damagedFiles()).isEmpty();
       return contents.frames().stream()
           .map(frame -> ((JournalContents.Frame.Whole) frame).found())
