@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "verify",
     description =
-        "Says whether a restore would work: plans one, and checks that the store has its objects. With --from it needs no cluster; without, it checks the backup of the running one. Reads the store with this machine's credentials. Exits with 1 if a restore would lack anything.",
+        "Says whether a restore would work: plans one, and checks that the store has its objects. With --from it needs no cluster; without, it checks the backup of the running one. Reads the store with this machine's credentials. Exits with 1 if records that were backed up are lost.",
     mixinStandardHelpOptions = true)
 final class BackupVerify extends AdminCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -61,9 +61,11 @@ final class BackupVerify extends AdminCommand {
       out.println(
           !works
               ? "a restore would lack records"
-              : readsAll
-                  ? "a restore would work: all checksums are right"
-                  : "a restore would work: all objects are there (--data also reads them)");
+              : findings.isPartial()
+                  ? "a restore would work, with the gaps above"
+                  : readsAll
+                      ? "a restore would work: all checksums are right"
+                      : "a restore would work: all objects are there (--data also reads them)");
     }
   }
 

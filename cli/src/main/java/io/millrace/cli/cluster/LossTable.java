@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.text.Table;
 import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
+import io.millrace.protocol.message.ErrorCode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,10 @@ final class LossTable {
 
   /// Adds the response of a broker.
   void add(int node, DescribeLogDirsResponse response) {
+    if (response.errorCode() != ErrorCode.NONE.code()
+        && response.errorCode() != ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
+      addUnknown(node);
+    }
     for (DescribeLogDirsResponse.DescribeLogDirsResult directory : response.results()) {
       journals.addAll(journals(node, OwnField.LOSSES.textIn(directory.unknownTaggedFields())));
       for (DescribeLogDirsResponse.DescribeLogDirsTopic topic : directory.topics()) {

@@ -161,7 +161,7 @@ final class ArchivePart implements Part {
       }
       return;
     }
-    LocalRetention retention = new LocalRetention(site);
+    LocalRetention retention = new LocalRetention(site, archiver::reliableEnd);
     // Copying and checksums would hold a carrier thread that connections need.
     tasks.add(site.host().tasks().startDedicated("archiver", () -> repeat(archiver::runRound)));
     tasks.add(site.host().tasks().startDedicated("manifests", () -> repeat(custodian::save)));

@@ -20,6 +20,7 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeArchiveRequest;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.tiering.OpenLoss;
 import io.millrace.tiering.TieringSettings;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -135,6 +136,12 @@ public record DescribeArchiveHandler(
                     "a transaction waits for its markers, or the manifest cannot be stored"));
       }
     }
+    OpenLoss.in(image)
+        .forEach(
+            each ->
+                problems.add(
+                    each.describe()
+                        + ". The store keeps that state, and all deleted records since, until 'millrace backup skip-lost'"));
     if (archive.state().isRestoring()) {
       problems.add("a restore is under way, or was interrupted and has to be run again");
     }

@@ -3,6 +3,7 @@ package io.millrace.tiering.backup;
 import io.millrace.host.Store;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.archive.Archive;
+import io.millrace.tiering.OpenLoss;
 import io.millrace.tiering.TieringSettings;
 import io.millrace.tiering.bucket.Bucket;
 import io.millrace.tiering.bucket.Keys;
@@ -99,6 +100,13 @@ final class Sweep {
   }
 
   private List<Manifest> kept(List<Manifest> all) {
+    Set<Manifest> beforeLosses = new HashSet<>();
+    for (OpenLoss loss : OpenLoss.in(image)) {
+      all.stream()
+          .filter(each -> each.name().restorableMs() >= loss.entry().savedMs())
+          .findFirst()
+          .ifPresent(beforeLosses::add);
+    }
     List<Manifest> kept = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       Manifest each = all.get(i);
@@ -107,7 +115,7 @@ final class Sweep {
       boolean isFirstOfPeriod =
           i == 0 || all.get(i - 1).name().writtenMs() / THINNED_MS != writtenMs / THINNED_MS;
       // The last but one is for the case that the last is lost.
-      if ((i >= all.size() - 2 && settings.hasBackup())
+      if (((i >= all.size() - 2 || beforeLosses.contains(each)) && settings.hasBackup())
           || (ageMs <= settings.historyMs() && (ageMs <= THINNED_MS || isFirstOfPeriod))) {
         kept.add(each);
       }

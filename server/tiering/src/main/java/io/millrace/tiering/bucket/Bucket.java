@@ -97,6 +97,20 @@ public final class Bucket implements Closeable {
     }
   }
 
+  /// Whether any key begins with `prefix`.
+  public boolean hasAny(String prefix) throws IOException, InterruptedException {
+    String token = "";
+    do {
+      String previous = token;
+      Store.Page page = call(Traffic.Request.LIST, open -> open.list(prefix, previous));
+      if (!page.entries().isEmpty()) {
+        return true;
+      }
+      token = page.nextToken();
+    } while (!token.isEmpty());
+    return false;
+  }
+
   /// Visits all keys that begin with `prefix`.
   public void list(String prefix, Visitor visitor) throws IOException, InterruptedException {
     String token = "";

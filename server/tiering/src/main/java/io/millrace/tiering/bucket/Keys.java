@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 /// manifests/ARCHIVE/…               the cluster's metadata, with the catalog
 /// ```
 public final class Keys {
-  private static final String ARCHIVES = "archives/";
+  public static final String ARCHIVES = "archives/";
   public static final String MANIFESTS = "manifests/";
 
   private static final Pattern PART = Pattern.compile(".*/(\\d{1,18})-(\\d{1,18})\\.\\d+");

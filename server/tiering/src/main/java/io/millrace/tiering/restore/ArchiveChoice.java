@@ -20,12 +20,21 @@ import java.util.stream.Collectors;
 
 /// Finds the archive that an operator means by an address. It asks where there is a choice.
 final class ArchiveChoice {
-  private static final Pattern KEY = Pattern.compile(Keys.MANIFESTS + "([\\w-]{22})/.*");
+  private static final Pattern KEY = Pattern.compile("\\w+/([\\w-]{22})(?:/.*)?");
 
   private ArchiveChoice() {}
 
   /// @param image empty if no manifest can be read
-  private record Candidate(Uuid id, long writtenMs, Optional<ClusterImage> image) {
+  /// @param hasData whether it has objects with records, which may be those of earlier states
+  private record Candidate(Uuid id, long writtenMs, Optional<ClusterImage> image, boolean hasData) {
+    /// Whether this cluster got the records of the other only after a time.
+    boolean beginsAfter(long untilMs, Candidate other) {
+      return untilMs >= 0
+          && image.stream()
+              .flatMap(each -> each.archive().state().sources().stream())
+              .anyMatch(each -> each.id().equals(other.id) && each.restoredMs() > untilMs);
+    }
+
     /// Whether this cluster was restored from all that the other has, and has backed that up.
     boolean supersedes(Candidate other) {
       return image
@@ -43,14 +52,15 @@ final class ArchiveChoice {
     }
 
     boolean isEmpty() {
-      return image
-          .filter(each -> each.archive().state().sources().isEmpty())
-          .map(ClusterImage::topics)
-          .filter(
-              topics ->
-                  topics.trash().topics().isEmpty()
-                      && topics.names().stream().allMatch(TopicNames::isInternal))
-          .isPresent();
+      return !hasData
+          && image
+              .filter(each -> each.archive().state().sources().isEmpty())
+              .map(ClusterImage::topics)
+              .filter(
+                  topics ->
+                      topics.trash().topics().isEmpty()
+                          && topics.names().stream().allMatch(TopicNames::isInternal))
+              .isPresent();
     }
 
     String describe() {
@@ -62,6 +72,9 @@ final class ArchiveChoice {
                       (source.isOrigin() ? ", from disks of " : ", restored from ") + source.id())
               .findFirst()
               .orElse("");
+      if (writtenMs < 0) {
+        return id + " (its manifests are lost)";
+      }
       return "%s (%s, written %s%s)"
           .formatted(
               id,
@@ -74,7 +87,7 @@ final class ArchiveChoice {
   /// Throws an exception with a line for the operator if there is no archive, or several.
   ///
   /// @param ignored the archive of the cluster that is restored into
-  static Uuid find(Bucket bucket, Uuid ignored, Findings findings)
+  static Uuid find(Bucket bucket, Uuid ignored, long untilMs, Findings findings)
       throws IOException, InterruptedException {
     List<Candidate> all = candidates(bucket, ignored);
     boolean hasTopics = !all.stream().allMatch(Candidate::isEmpty);
@@ -83,7 +96,11 @@ final class ArchiveChoice {
             .filter(
                 each ->
                     !(hasTopics && each.isEmpty())
-                        && all.stream().noneMatch(other -> other.supersedes(each)))
+                        && !beginsLater(each, all, untilMs)
+                        && all.stream()
+                            .noneMatch(
+                                other ->
+                                    other.supersedes(each) && !beginsLater(other, all, untilMs)))
             .sorted(Comparator.comparingLong(Candidate::writtenMs).reversed())
             .toList();
     if (left.isEmpty()) {
@@ -105,27 +122,43 @@ final class ArchiveChoice {
                     "Archive %s is passed over: %s"
                         .formatted(
                             each.describe(),
-                            each.isEmpty() ? "it is empty" : "a later one continues it")));
+                            each.isEmpty()
+                                ? "it is empty"
+                                : beginsLater(each, all, untilMs)
+                                    ? "it begins after that time"
+                                    : "a later one continues it")));
     return left.getFirst().id;
+  }
+
+  private static boolean beginsLater(Candidate one, List<Candidate> all, long untilMs) {
+    return all.stream()
+        .anyMatch(other -> other.image.isPresent() && one.beginsAfter(untilMs, other));
   }
 
   private static List<Candidate> candidates(Bucket bucket, Uuid ignored)
       throws IOException, InterruptedException {
     TreeSet<Uuid> ids = new TreeSet<>();
-    bucket.list(
-        Keys.MANIFESTS,
-        page ->
-            page.stream()
-                .map(each -> KEY.matcher(each.key()))
-                .filter(Matcher::matches)
-                .forEach(key -> ids.add(Uuid.parse(key.group(1)))));
+    for (String prefix : List.of(Keys.MANIFESTS, Keys.ARCHIVES)) {
+      bucket.list(
+          prefix,
+          page ->
+              page.stream()
+                  .map(each -> KEY.matcher(each.key()))
+                  .filter(Matcher::matches)
+                  .forEach(key -> ids.add(Uuid.parse(key.group(1)))));
+    }
     ids.remove(ignored);
     List<Candidate> all = new ArrayList<>();
     for (Uuid id : ids) {
       List<Manifest> manifests = Manifest.list(bucket, id);
+      boolean hasData = bucket.hasAny(Keys.data(id));
       if (!manifests.isEmpty()) {
         all.add(
-            new Candidate(id, manifests.getLast().name().writtenMs(), tryRead(manifests, bucket)));
+            new Candidate(
+                id, manifests.getLast().name().writtenMs(), tryRead(manifests, bucket), hasData));
+      } else if (hasData && !bucket.hasAny(Keys.manifests(id) + "ticket-")) {
+        // A cluster that only tiers would have left tickets.
+        all.add(new Candidate(id, -1, Optional.empty(), true));
       }
     }
     return all;

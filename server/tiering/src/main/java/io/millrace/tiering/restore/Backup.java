@@ -5,15 +5,15 @@ import io.millrace.host.Host;
 import io.millrace.host.StoreAddress;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.SharedSettings;
-import io.millrace.metadata.Topic;
+import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.tiering.OpenLoss;
 import io.millrace.tiering.TieringSettings;
 import io.millrace.tiering.backup.Manifest;
 import io.millrace.tiering.bucket.Buckets;
-import io.millrace.tiering.bucket.Damage;
 import io.millrace.tiering.bucket.Inventory;
 import io.millrace.tiering.bucket.StoreFailure;
 import io.millrace.tiering.read.Downloads;
@@ -21,7 +21,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +50,11 @@ public final class Backup implements Closeable {
   /// @param archive zero for the only one that no other has superseded
   /// @param topics empty for the whole cluster
   /// @param untilMs the time of the last record; -1 for all
-  public record Choice(StoreAddress address, Uuid archive, Set<String> topics, long untilMs) {}
+  public record Choice(StoreAddress address, Uuid archive, Set<String> topics, long untilMs) {
+    boolean includes(String topic) {
+      return topics.isEmpty() ? !TopicNames.isInternal(topic) : topics.contains(topic);
+    }
+  }
 
   private Backup(Host host, Choice choice) {
     Config defaults = BrokerConfigs.read(Map.of());
@@ -73,7 +76,7 @@ public final class Backup implements Closeable {
     try {
       backup.load(
           choice.archive.isZero()
-              ? ArchiveChoice.find(backup.buckets.own(), ignored, backup.findings)
+              ? ArchiveChoice.find(backup.buckets.own(), ignored, choice.untilMs, backup.findings)
               : choice.archive);
       return backup;
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -105,40 +108,12 @@ public final class Backup implements Closeable {
     image = chosen.image();
     writtenMs = chosen.writtenMs();
     if (choice.untilMs >= 0) {
-      noteVanished(all.subList(0, all.indexOf(chosen.manifest())));
+      new Meanwhile(choice, chosen, findings)
+          .report(all.subList(0, all.indexOf(chosen.manifest())), buckets.own());
     }
-  }
-
-  /// Names the topics that were deleted for good between the state before the wanted time and the
-  /// chosen one.
-  private void noteVanished(List<Manifest> earlier) throws IOException, InterruptedException {
-    List<Manifest> candidates =
-        new ArrayList<>(
-            earlier.stream()
-                .filter(each -> each.name().writtenMs() <= choice.untilMs)
-                .toList()
-                .reversed());
-    candidates.addAll(earlier);
-    if (candidates.isEmpty()) {
-      return;
-    }
-    State before;
-    try {
-      before = State.firstOf(candidates, buckets.own(), new Findings());
-    } catch (Damage e) {
-      findings.note(
-          "Topics that were deleted shortly after that time may be missing: " + e.getMessage());
-      return;
-    }
-    for (Topic topic : before.image().topics().all()) {
-      if (!image.topics().isKept(topic.id())
-          && (choice.topics.isEmpty() || choice.topics.contains(topic.name()))) {
-        findings.gap(
-            "Topic '%s' is not restored: it was deleted for good. The backup has it with --until %s"
-                .formatted(
-                    topic.name(), Instant.ofEpochMilli(before.manifest().name().restorableMs())));
-      }
-    }
+    OpenLoss.in(image).stream()
+        .filter(each -> choice.includes(each.topic()))
+        .forEach(each -> findings.loss(each.describe()));
   }
 
   public Uuid id() {
@@ -153,6 +128,10 @@ public final class Backup implements Closeable {
 
   /// Broker settings with the topic defaults of the cluster that was backed up.
   public Config oldDefaults() {
+    return defaultsOf(image);
+  }
+
+  static Config defaultsOf(ClusterImage image) {
     Map<String, String> started = new TreeMap<>();
     image
         .archive()
@@ -188,6 +167,10 @@ public final class Backup implements Closeable {
   /// The last state of the cluster, which knows the offsets and ids that it has assigned.
   ClusterImage newest() {
     return newest;
+  }
+
+  long nowMs() {
+    return clock.wallMs();
   }
 
   long writtenMs() {

@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +72,7 @@ public record Restore(
           missing.size(),
           backup.id(),
           choice.address());
+      boolean keepsIds = catalog.committed().archive().state().sources().isEmpty();
       List<ArchiveRecord.Source> sources = sources(backup, own);
       checkSources(plan, sources);
       commit(
@@ -84,7 +86,7 @@ public record Restore(
       // Protection comes before the records that it is for.
       commit(choice.topics().isEmpty() ? access(backup) : groupSettings(plan, backup));
       for (RestorePlan.RestoredTopic topic : missing) {
-        create(topic, backup);
+        create(topic, keepsIds ? topic.topic().id() : newId(topic.topic().id()), backup);
       }
       commit(List.of(ArchiveRecord.builder().build()));
       RestorePlan created = new RestorePlan(missing, List.of());
@@ -100,6 +102,17 @@ public record Restore(
           .hasLosses(backup.findings().hasLosses())
           .build();
     }
+  }
+
+  /// A cluster that has restored before may have had this topic, and a broker that was down may
+  /// still have a replica of it, with other records. So the topic gets a new id, whose first half
+  /// tells where it comes from.
+  private Uuid newId(Uuid original) {
+    return new Uuid(original.mostSignificantBits(), host.entropy().nextLong());
+  }
+
+  private static boolean isFrom(Topic present, Topic original) {
+    return present.id().mostSignificantBits() == original.id().mostSignificantBits();
   }
 
   /// The broker settings that the restored topics will get their defaults from.
@@ -188,11 +201,15 @@ public record Restore(
   private List<RestorePlan.RestoredTopic> missing(RestorePlan plan, Backup backup)
       throws Catalog.Refused {
     ClusterImage image = catalog.committed();
+    List<Topic> known = new ArrayList<>(backup.image().topics().all());
+    backup.image().topics().trash().oldestFirst().forEach(each -> known.add(each.topic()));
+    Set<Long> origins =
+        known.stream().map(each -> each.id().mostSignificantBits()).collect(Collectors.toSet());
     for (Topic topic :
         backup.choice().topics().isEmpty() ? image.topics().all() : List.<Topic>of()) {
       if (!TopicNames.isInternal(topic.name())
           && !ownTopics.contains(topic.name())
-          && !backup.image().topics().isKept(topic.id())) {
+          && !origins.contains(topic.id().mostSignificantBits())) {
         throw refusal(
             "this cluster is not empty: it has topic '%s'. Delete that, or restore single topics with --topic"
                 .formatted(topic.name()));
@@ -204,8 +221,17 @@ public record Restore(
       Optional<Topic> present = image.topic(name);
       if (present.isEmpty()) {
         missing.add(each);
-      } else if (present.get().id().equals(each.topic().id())) {
-        requireSameEnds(each, image);
+      } else if (isFrom(present.get(), each.topic())) {
+        requireSameEnds(each, present.get().id(), image);
+        if (image.archive().of(present.get().id()).values().stream()
+            .flatMap(partition -> partition.extents().stream())
+            .anyMatch(PartitionArchiveRecord.Extent::isSkipped)) {
+          backup
+              .findings()
+              .gap(
+                  "Topic '%s' was restored with gaps before, and keeps them. To fill them, purge it and restore it again"
+                      .formatted(name));
+        }
       } else if (!ownTopics.contains(name)) {
         throw refusal("this cluster has another topic '%s'. Delete that first".formatted(name));
       }
@@ -221,10 +247,10 @@ public record Restore(
   }
 
   /// Otherwise groups would get offsets of records that are not there.
-  private static void requireSameEnds(RestorePlan.RestoredTopic wanted, ClusterImage image)
+  private static void requireSameEnds(RestorePlan.RestoredTopic wanted, Uuid id, ClusterImage image)
       throws Catalog.Refused {
     for (int index = 0; index < wanted.partitions().size(); index++) {
-      long end = image.archive().of(wanted.topic().id(), index).restored().end();
+      long end = image.archive().of(id, index).restored().end();
       if (end != wanted.partitions().get(index).restored().end()) {
         throw refusal(
             "topic '%s' was restored to another point already. Remove it with 'millrace topic delete --purge', or leave it out with --topic"
@@ -303,7 +329,7 @@ public record Restore(
     return records;
   }
 
-  private void create(RestorePlan.RestoredTopic restored, Backup backup)
+  private void create(RestorePlan.RestoredTopic restored, Uuid id, Backup backup)
       throws IOException, InterruptedException {
     Topic topic = restored.topic();
     int brokers =
@@ -319,8 +345,9 @@ public record Restore(
               "Topic '%s' has replication factor %d instead of %d: this cluster has no more brokers"
                   .formatted(topic.name(), factor, topic.replicationFactor()));
     }
-    List<MetadataRecord> extents = new ArrayList<>(List.of(Archive.recordToDrop(topic.id())));
-    List<MetadataRecord> creation = new ArrayList<>(List.of(topic.toRecord()));
+    List<MetadataRecord> extents = new ArrayList<>(List.of(Archive.recordToDrop(id)));
+    List<MetadataRecord> creation =
+        new ArrayList<>(List.of(topic.toRecord().toBuilder().topicId(id).build()));
     restored
         .settings()
         .forEach(
@@ -328,7 +355,7 @@ public record Restore(
                 creation.add(ConfigResource.topic(topic.name()).toRecord(name, value)));
     Topic latest = backup.newest().topics().findKept(topic.id()).orElse(topic);
     for (int index = 0; index < topic.partitionCount(); index++) {
-      extents.addAll(restored.partitions().get(index).toRecords(topic.id(), index));
+      extents.addAll(restored.partitions().get(index).toRecords(id, index));
       int epoch = Objects.requireNonNull(latest.partition(index)).leaderEpoch() + SKIPPED_EPOCHS;
       creation.add(
           PartitionRecord.builder()

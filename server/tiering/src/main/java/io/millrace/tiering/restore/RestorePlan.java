@@ -101,8 +101,47 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
                 .note(
                     "Topics get %s=%s unless they have a value of their own. That was the default of the old cluster"
                         .formatted(name, value)));
+    if (backup.image().archive().state().defaults().isEmpty()) {
+      keepWithoutDefaults(topic, backup, broker, settings);
+    }
     settings.putAll(topic.settings);
     return settings;
+  }
+
+  /// A backup of data format 3 lacks the old defaults. Records that it has were not due there, so
+  /// they must not expire here at once.
+  private static void keepWithoutDefaults(
+      RestoredTopic topic, Backup backup, Config broker, SortedMap<String, String> settings) {
+    backup
+        .findings()
+        .note(
+            "The backup does not say which defaults the old cluster had. Topics without their own retention and cleanup.policy get those of this cluster");
+    Config config = TopicConfigs.effective(broker, topic.settings);
+    long retentionMs = config.get(TopicKeys.RETENTION_MS);
+    long retentionBytes = config.get(TopicKeys.RETENTION_BYTES);
+    for (PartitionArchive partition : backup.image().archive().of(topic.topic.id()).values()) {
+      if (retentionMs >= 0
+          && partition.extents().stream()
+              .anyMatch(
+                  each ->
+                      each.maxTimestamp() >= 0
+                          && backup.nowMs() - each.maxTimestamp() > retentionMs)) {
+        settings.put(TopicKeys.RETENTION_MS.name(), "-1");
+      }
+      if (retentionBytes >= 0 && partition.bytes() > retentionBytes) {
+        settings.put(TopicKeys.RETENTION_BYTES.name(), "-1");
+      }
+    }
+    settings.keySet().removeAll(topic.settings.keySet());
+    settings
+        .keySet()
+        .forEach(
+            name ->
+                backup
+                    .findings()
+                    .note(
+                        "Topic '%s' gets %s=-1, because this cluster's default would delete restored records"
+                            .formatted(topic.topic.name(), name)));
   }
 
   /// The wanted topics, without their partitions yet.

@@ -9,7 +9,9 @@ import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.controller.archive.AlterArchive;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.replication.LedPartition;
+import io.millrace.storage.log.PartitionLog;
 import io.millrace.tiering.Catalog;
 import io.millrace.tiering.bucket.Pace;
 import io.millrace.tiering.bucket.StoreFailure;
@@ -64,8 +66,8 @@ public final class Archiver {
     this.site = site;
     this.decisions = decisions;
     this.reports = new Reports(site);
-    this.check = new StoreCheck(site);
     this.losses = new Losses(site);
+    this.check = new StoreCheck(site, losses);
     this.upkeep = new Upkeep(site, losses);
     this.window = new Window(site.settings().partBytes());
     this.pace =
@@ -80,6 +82,15 @@ public final class Archiver {
 
   public Losses losses() {
     return losses;
+  }
+
+  /// The offset below which local retention may rely on the store: not on a bucket that looks
+  /// emptied, nor on lost extents, which are uploaded again from the disk.
+  public long reliableEnd(PartitionLog log) {
+    return check.isMarkerMissing()
+        ? 0
+        : losses.firstLost(
+            site.archive().of(log.topicId(), log.partition().partition()), log.logStartOffset());
   }
 
   /// Why the last round has failed; empty if it has not.
@@ -175,9 +186,7 @@ public final class Archiver {
       OptionalLong settledMs =
           site.settings().hasBackup() ? decisions.settledMs() : OptionalLong.of(-1);
       keepBooks();
-      if (check.ensure()) {
-        losses.checkSoon();
-      }
+      check.ensure();
       Deadline end = site.clock().deadlineIn(LONGEST_ROUND);
       while (!site.clock().isPast(end) && append(end)) {
         // Each pass gives every partition one extent.
@@ -263,9 +272,13 @@ public final class Archiver {
       Archive archive = site.archive();
       List<MetadataRecord> changes = new ArrayList<>();
       for (Claim claim : claims) {
-        claim
-            .bookkeeping(site, archive, !upkeep.delaysTiering(claim, claim.in(archive)), startMs)
-            .ifPresent(changes::add);
+        Optional<PartitionArchiveRecord> change =
+            claim.bookkeeping(
+                site, archive, !upkeep.delaysTiering(claim, claim.in(archive)), startMs);
+        if (change.isPresent()) {
+          new LogLosses(site).beforeChange(claim, claim.in(archive), change.get());
+          changes.add(change.get());
+        }
       }
       reports.commitAll(changes);
     }
@@ -358,9 +371,12 @@ public final class Archiver {
     private boolean tryAdd(Wave wave, Job job, Archive archive)
         throws IOException, InterruptedException {
       try {
+        if (job.source() == Job.Source.COMPACTED) {
+          new LogLosses(site).beforeReplacement(job);
+        }
         wave.add(job, of(job, archive));
         return true;
-      } catch (StoreFailure e) {
+      } catch (StoreFailure | Catalog.Refused e) {
         throw e;
       } catch (IOException e) {
         String reason =

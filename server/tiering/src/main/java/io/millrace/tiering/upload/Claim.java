@@ -2,7 +2,6 @@ package io.millrace.tiering.upload;
 
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
-import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.replication.LedPartition;
@@ -33,8 +32,7 @@ record Claim(LedPartition led, TopicPolicy policy, long target, boolean isCurren
     }
     if (led.log().remote() != null) {
       // Retention may have deleted segments before their upload. Readers wait at such a gap until
-      // an
-      // empty extent covers it.
+      // an empty extent covers it.
       target = Math.max(target, Math.min(committed, led.log().logStartOffset()));
     }
     return new Claim(led, policy, target, isCurrent);
@@ -55,7 +53,8 @@ record Claim(LedPartition led, TopicPolicy policy, long target, boolean isCurren
   /// unclean election. Empty if there is none.
   ///
   /// @param mayTier whether the extents can stand for the local log
-  Optional<MetadataRecord> bookkeeping(Site site, Archive catalog, boolean mayTier, long nowMs) {
+  Optional<PartitionArchiveRecord> bookkeeping(
+      Site site, Archive catalog, boolean mayTier, long nowMs) {
     PartitionLog log = led.log();
     PartitionArchive archive = in(catalog);
     boolean hasBackup = site.settings().hasBackup();

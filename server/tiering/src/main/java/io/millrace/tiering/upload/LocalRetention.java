@@ -8,12 +8,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Deletes the local segments of tiered partitions, on leaders and followers. It trusts only the
 /// catalog, so nothing leaves a disk before its upload is committed.
-public record LocalRetention(Site site) {
+///
+/// @param reliableEnd see [Archiver#reliableEnd]
+public record LocalRetention(Site site, ToLongFunction<PartitionLog> reliableEnd) {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRetention.class);
 
   /// Looks at all replicas once.
@@ -43,7 +46,8 @@ public record LocalRetention(Site site) {
     }
     if (policy.isTiered() && !policy.isCopyDisabled()) {
       // Only the local log can tell how a transaction ends that is still open in the store.
-      long bound = remote.openFrom() < 0 ? remote.endOffset() : remote.openFrom();
+      long uploaded = remote.openFrom() < 0 ? remote.endOffset() : remote.openFrom();
+      long bound = Math.min(uploaded, reliableEnd.applyAsLong(log));
       log.reshaping()
           .deleteUploaded(
               policy.localRetention(log.config().retention()), bound, site.clock().wallMs());

@@ -58,8 +58,9 @@ public final class Losses {
     return count;
   }
 
-  void checkSoon() {
-    next = site.clock().deadlineIn(Duration.ZERO);
+  /// Lists the store at once.
+  void checkNow() throws IOException, InterruptedException {
+    var _ = findMissing();
   }
 
   private List<Own> ownPartitions() {
@@ -162,6 +163,16 @@ public final class Losses {
         .or(() -> site.downloads().reader().faultOf(extent));
   }
 
+  /// The first offset of a partition, from `from` on, whose extent cannot be read.
+  long firstLost(PartitionArchive archive, long from) {
+    return (areKnown() ? archive.extents() : List.<Extent>of())
+        .stream()
+            .filter(each -> each.endOffset() > from && !each.isSkipped() && of(each).isPresent())
+            .mapToLong(Extent::baseOffset)
+            .findFirst()
+            .orElse(Long.MAX_VALUE);
+  }
+
   boolean areKnown() {
     return !missing.isEmpty() || site.downloads().reader().hasFaults();
   }
@@ -196,6 +207,7 @@ public final class Losses {
         commitSkip(own, lost.subList(i, Math.min(lost.size(), i + SKIPS_PER_COMMIT)));
       }
     }
+    lines.addAll(new LogLosses(site).giveUp(topics, isDryRun));
     if (!isDryRun) {
       lines.forEach(
           line ->

@@ -27,16 +27,23 @@ final class StoreCheck {
   private static final Duration BEGINNING = Duration.ofSeconds(5);
 
   private final Site site;
+  private final Losses losses;
 
   /// The id for the archive, if this broker begins it. Drawn with the first check.
   private Uuid proposedId = Uuid.ZERO;
 
   private boolean isProbed;
   private boolean isPassed;
-  private boolean wasMissing;
+  private volatile boolean wasMissing;
 
-  StoreCheck(Site site) {
+  StoreCheck(Site site, Losses losses) {
+    this.losses = losses;
     this.site = site;
+  }
+
+  /// May be called by any task.
+  boolean isMarkerMissing() {
+    return wasMissing;
   }
 
   /// Lets the marker of an empty archive be written again, after a failure of the store.
@@ -45,8 +52,8 @@ final class StoreCheck {
   }
 
   /// Runs in every round, since a bucket can be emptied and a directory unmounted at any time.
-  /// Returns whether the marker is back after it was missing.
-  boolean ensure() throws IOException, InterruptedException {
+
+  void ensure() throws IOException, InterruptedException {
     Bucket bucket = site.buckets().own();
     if (proposedId.isZero()) {
       proposedId = Keys.newArchive(site.host().entropy());
@@ -70,9 +77,10 @@ final class StoreCheck {
     }
     isProbed = true;
     isPassed = true;
-    boolean isBack = wasMissing;
-    wasMissing = false;
-    return isBack;
+    if (wasMissing) {
+      losses.checkNow();
+      wasMissing = false;
+    }
   }
 
   /// Writes a lost marker again if the archive's oldest records are there, which proves as much.

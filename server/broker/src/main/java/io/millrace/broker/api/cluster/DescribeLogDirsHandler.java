@@ -88,16 +88,17 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     Disk.Space space = hangs ? new Disk.Space(-1, -1) : disk.space(directory.path());
     List<RawTaggedField> own = new ArrayList<>();
     if (version >= FIRST_WITH_TAGS) {
+      // In the order of their tags.
+      List<Path> journals = hangs ? List.of() : directory.quarantinedJournals();
+      if (!journals.isEmpty()) {
+        own.addAll(OwnField.LOSSES.of(new LossReport(List.of(), journals).toText()));
+      }
       own.addAll(OwnField.IMPAIRMENT.of(directory.state().description()));
       own.addAll(
           OwnField.TRUNCATED.of(
               directory.truncatedRecords().stream()
                   .map(Path::toString)
                   .collect(Collectors.joining("\n"))));
-      List<Path> journals = hangs ? List.of() : directory.quarantinedJournals();
-      if (!journals.isEmpty()) {
-        own.addAll(OwnField.LOSSES.of(new LossReport(List.of(), journals).toText()));
-      }
     }
     return DescribeLogDirsResponse.DescribeLogDirsResult.builder()
         .logDir(directory.path().toString())

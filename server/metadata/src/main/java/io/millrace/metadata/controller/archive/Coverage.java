@@ -74,6 +74,9 @@ public record Coverage(List<ArchiveWriterRecord> leaders, Optional<String> gap) 
   ArchiveRecord advance(ArchiveRecord state, ArchiveWriterRecord last, long offset) {
     if (gap.isPresent()) {
       return state;
+    } else if (lowest(last, ArchiveWriterRecord::decidedMs) < 0) {
+      // A broker without a backup ends its rounds without uploading.
+      return state.toBuilder().completeMs(-1).build();
     }
     ArchiveRecord.Builder next =
         state.toBuilder().completeMs(lowest(last, ArchiveWriterRecord::completeMs));

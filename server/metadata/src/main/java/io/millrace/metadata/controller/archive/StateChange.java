@@ -10,6 +10,8 @@ import java.util.Optional;
 /// The changes that a broker may make to the state of the archive. It sends each as an
 /// `ArchiveRecord` with only the fields that the change needs.
 public final class StateChange {
+  private static final int MAX_LOSSES = 100;
+
   private StateChange() {}
 
   /// Begins the archive.
@@ -42,6 +44,19 @@ public final class StateChange {
         .build();
   }
 
+  /// Notes losses, or gives up known ones.
+  public static ArchiveRecord lose(Uuid id, List<ArchiveRecord.LogLoss> losses) {
+    return ArchiveRecord.builder().id(id).losses(losses).build();
+  }
+
+  /// Whether two entries are about the same records.
+  public static boolean isSame(ArchiveRecord.LogLoss one, ArchiveRecord.LogLoss other) {
+    return one.topicId().equals(other.topicId())
+        && one.partitionId() == other.partitionId()
+        && one.firstOffset() == other.firstOffset()
+        && one.lastOffset() == other.lastOffset();
+  }
+
   /// Returns the state after a change; empty if another change has come first.
   static Optional<ArchiveRecord> apply(Archive archive, ArchiveRecord change) {
     ArchiveRecord state = archive.state();
@@ -51,6 +66,8 @@ public final class StateChange {
           .map(_ -> branched(state, change));
     } else if (archive.hasBegun() && !state.id().equals(change.id())) {
       return Optional.empty();
+    } else if (!change.losses().isEmpty()) {
+      return Optional.of(state.toBuilder().losses(merged(state.losses(), change.losses())).build());
     } else if (change.tickets().isEmpty()) {
       return Optional.of(state.toBuilder().id(change.id()).savedMs(change.savedMs()).build());
     } else if (change.sequence() != state.sequence() + 1) {
@@ -66,6 +83,22 @@ public final class StateChange {
                     tickets.subList(Math.max(0, tickets.size() - Archive.TICKETS), tickets.size())))
             .defaults(change.defaults())
             .build());
+  }
+
+  /// Beyond the limit, losses that were given up leave first, and then the newest ones. The oldest
+  /// keeps a state that has the records of all later ones.
+  private static List<ArchiveRecord.LogLoss> merged(
+      List<ArchiveRecord.LogLoss> known, List<ArchiveRecord.LogLoss> changed) {
+    List<ArchiveRecord.LogLoss> all = new ArrayList<>(known);
+    for (ArchiveRecord.LogLoss each : changed) {
+      all.removeIf(other -> isSame(each, other));
+      all.add(each);
+    }
+    while (all.size() > MAX_LOSSES) {
+      all.remove(
+          all.stream().filter(ArchiveRecord.LogLoss::isGivenUp).findFirst().orElse(all.getLast()));
+    }
+    return all;
   }
 
   private static ArchiveRecord branched(ArchiveRecord state, ArchiveRecord change) {

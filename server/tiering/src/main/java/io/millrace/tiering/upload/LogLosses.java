@@ -1,0 +1,109 @@
+package io.millrace.tiering.upload;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.controller.archive.StateChange;
+import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.metadata.record.PartitionArchiveRecord;
+import io.millrace.replication.LedPartition;
+import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.repair.LossReport;
+import io.millrace.tiering.OpenLoss;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Notes in the catalog that a log has lost records, before the backup follows the log and drops
+/// them too. See [OpenLoss].
+record LogLosses(Site site) {
+  private static final Logger LOG = LoggerFactory.getLogger(LogLosses.class);
+
+  /// To be called before a change of a partition's bounds is committed.
+  void beforeChange(Claim claim, PartitionArchive before, PartitionArchiveRecord change)
+      throws IOException, InterruptedException {
+    if (before.isTiered() || !claim.policy().isBackedUp()) {
+      return;
+    }
+    PartitionLog log = claim.led().log();
+    List<OffsetRange> dropped = new ArrayList<>();
+    PartitionArchive after = before.after(change);
+    if (after.start() > before.start() && !before.extents().isEmpty()) {
+      for (OffsetRange lost : LostOffsets.read(site.host().disk(), log.path()).orElse(List.of())) {
+        // Retention passes older holes later, and does not stop at their ends.
+        if (lost.to() == after.start() && lost.from() < before.end()) {
+          dropped.add(new OffsetRange(Math.max(lost.from(), before.start()), lost.to()));
+        }
+      }
+    }
+    before.extents().stream()
+        .filter(each -> each.bytes() > 0 && each.endOffset() > after.end())
+        .findFirst()
+        .ifPresent(
+            each ->
+                dropped.add(
+                    new OffsetRange(Math.max(each.baseOffset(), before.start()), before.end())));
+    note(claim.led(), dropped);
+  }
+
+  /// To be called before a compacted log replaces its extents.
+  void beforeReplacement(Job job) throws IOException, InterruptedException {
+    note(
+        job.led(),
+        LossReport.of(job.led().log()).stream()
+            .flatMap(report -> report.missing().stream())
+            .filter(each -> each.from() < job.to() && each.to() > job.from())
+            .toList());
+  }
+
+  private void note(LedPartition led, List<OffsetRange> ranges)
+      throws IOException, InterruptedException {
+    ArchiveRecord state = site.archive().state();
+    List<ArchiveRecord.LogLoss> fresh = new ArrayList<>();
+    for (OffsetRange range : ranges) {
+      ArchiveRecord.LogLoss loss =
+          ArchiveRecord.LogLoss.builder()
+              .topicId(led.topicId())
+              .partitionId(led.name().partition())
+              .firstOffset(range.from())
+              .lastOffset(range.to() - 1)
+              .savedMs(state.savedMs())
+              .build();
+      if (state.losses().stream().noneMatch(known -> StateChange.isSame(known, loss))) {
+        fresh.add(loss);
+      }
+    }
+    if (!fresh.isEmpty() && state.savedMs() >= 0 && site.ownership().isInForce()) {
+      site.catalog().commit(site.clock(), List.of(StateChange.lose(state.id(), fresh)), false);
+      fresh.forEach(each -> LOG.error("{}", new OpenLoss(led.name().topic(), each).describe()));
+    }
+  }
+
+  /// Gives up the losses of the cluster, if this is its first broker. Returns a line for each.
+  ///
+  /// @param topics empty for all
+  List<String> giveUp(Set<String> topics, boolean isDryRun)
+      throws IOException, InterruptedException {
+    ClusterImage image = site.catalog().committed();
+    List<OpenLoss> open =
+        OpenLoss.in(image).stream()
+            .filter(
+                each ->
+                    site.isFirstIn(image) && (topics.isEmpty() || topics.contains(each.topic())))
+            .toList();
+    if (!open.isEmpty() && !isDryRun) {
+      List<ArchiveRecord.LogLoss> givenUp =
+          open.stream().map(each -> each.entry().toBuilder().isGivenUp(true).build()).toList();
+      site.catalog()
+          .commit(
+              site.clock(),
+              List.of(StateChange.lose(image.archive().state().id(), givenUp)),
+              false);
+    }
+    return open.stream().map(OpenLoss::describe).toList();
+  }
+}
