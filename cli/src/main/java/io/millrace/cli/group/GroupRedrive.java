@@ -59,7 +59,7 @@ final class GroupRedrive extends ClientCommand {
       names = "--copy-gone",
       description =
           "If a topic no longer has a record, produces the copy in its letter there. Other share"
-              + " groups skip that copy, but ordinary consumers see it as a new record.")
+              + " groups skip that copy, but ordinary consumers see it as a new record. A compacted topic gets no copies.")
   private boolean copiesGone;
 
   @Option(names = "--only-gone", description = "Only records that their topic no longer has.")

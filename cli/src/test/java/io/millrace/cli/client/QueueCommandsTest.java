@@ -263,6 +263,19 @@ final class QueueCommandsTest {
   }
 
   @Test
+  void aCompactedTopicGetsNoCopyThatWouldReplaceANewerValue() {
+    reject("table", "a:old");
+    typed("produce table -s :").input("a:new").good();
+    typed("topic trim table --before 1 --yes").good();
+    typed("topic set table cleanup.policy=compact").good();
+    Typed advice = typed("group redrive table --dry-run");
+    assertThat(advice.good()).containsPattern("compacted +1");
+    assertThat(advice.err()).doesNotContain("--copy-gone");
+    assertThat(typed("group redrive table --copy-gone").run()).isOne();
+    assertThat(typed("consume table").good()).isEqualTo("new\n");
+  }
+
+  @Test
   void aLetterDoesNotReopenItsOffsetInARecreatedTopic() {
     reject("reborn", "a:old");
     typed("topic delete reborn --yes").good();

@@ -40,7 +40,7 @@ public final class DeadLetterTopic {
     }
     try {
       List<Setting> settings = client.admin().settings().of(SettingsOf.TOPIC, topic);
-      if (value(settings, TopicKeys.CLEANUP_POLICY.name()).orElse("").contains("compact")) {
+      if (isCompacted(settings)) {
         return Optional.of(
             "topic '%s' is compacted, and takes no dead letters until you run: millrace topic set %s cleanup.policy=delete"
                 .formatted(topic, topic));
@@ -60,6 +60,10 @@ public final class DeadLetterTopic {
               "there is no dead-letter topic '%s' until you run: millrace topic create %s -c %s=true"
                   .formatted(topic, topic, ENABLE));
     }
+  }
+
+  static boolean isCompacted(List<Setting> topicSettings) {
+    return value(topicSettings, TopicKeys.CLEANUP_POLICY.name()).orElse("").contains("compact");
   }
 
   /// Empty if the user may not see them. The topic itself can still be checked.

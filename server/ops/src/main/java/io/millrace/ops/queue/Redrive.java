@@ -2,6 +2,7 @@ package io.millrace.ops.queue;
 
 import io.millrace.client.Client;
 import io.millrace.client.admin.Queues;
+import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.RecordStream;
@@ -50,6 +51,9 @@ public final class Redrive {
 
   /// The source topics; empty for one that does not exist.
   private final Map<String, Optional<TopicView>> topics = new HashMap<>();
+
+  /// Whether a source topic is compacted, by name.
+  private final Map<String, Boolean> compacted = new HashMap<>();
 
   /// The records of all letters so far. A leader change can write a letter twice.
   private final Map<Source, OffsetSet> seen = new HashMap<>();
@@ -244,6 +248,8 @@ public final class Redrive {
         tally.add(RedriveTally.Result.LOST, letter.stored());
       } else if (!isConsumed(topic)) {
         tally.add(RedriveTally.Result.INVALID, letter.stored());
+      } else if (isCompacted(topic)) {
+        tally.add(RedriveTally.Result.COMPACTED, letter.stored());
       } else if (!options.copiesGone()) {
         tally.add(RedriveTally.Result.GONE, letter.stored());
       } else {
@@ -274,6 +280,23 @@ public final class Redrive {
       consumed = names;
     }
     return names.contains(topic.name());
+  }
+
+  /// A copy would become the newest value of its key for all readers, and delete the present one.
+  private boolean isCompacted(TopicView topic) {
+    try {
+      return compacted.computeIfAbsent(
+          topic.name(),
+          name ->
+              DeadLetterTopic.isCompacted(client.admin().settings().of(SettingsOf.TOPIC, name)));
+    } catch (ClientException.Refused e) {
+      // Only a copy needs the permission to see the settings.
+      if (options.copiesGone()) {
+        throw e;
+      }
+      compacted.put(topic.name(), false);
+      return false;
+    }
   }
 
   private Optional<TopicView> topic(Letter letter) {

@@ -18,6 +18,10 @@ public final class RedriveTally {
     FILTERED("filtered", "left out by the filters", false),
     FOREIGN("foreign", "not dead letters of this group", false),
     GONE("gone", "NOT redriven: no longer in their topic, but their letters are copies", true),
+    COMPACTED(
+        "compacted",
+        "NOT redriven: no longer in their compacted topic, where a copy would replace newer values",
+        true),
     LOST(
         "lost",
         "NOT redriven: their topic is deleted, or they are gone and their letters are no copies",
