@@ -7,6 +7,7 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.group.ShareCommand;
+import io.millrace.coordinator.group.context.Refusal;
 import io.millrace.coordinator.group.share.ShareAnswer;
 import io.millrace.coordinator.group.share.ShareStates;
 import io.millrace.coordinator.group.share.StateWork;
@@ -62,6 +63,18 @@ public final class StateWorker {
     }
   }
 
+  /// Starts the work that the groups of this broker have left undone.
+  void startOverdueWork() throws InterruptedException {
+    for (Answer<List<StateWork>> answer :
+        groups.submitToLoaded(new ShareCommand.ClaimOverdueWork())) {
+      try {
+        answer.await(LIMIT).forEach(this::start);
+      } catch (CoordinatorException e) {
+        LOG.debug("The next group coordinator looks for overdue work: {}", e.getMessage());
+      }
+    }
+  }
+
   /// Does the work, and sets start offsets. Returns the failures.
   public Map<SharePartitionKey, StateResult> run(
       StateWork work, List<ShareStateCommand.Initialize> resets) throws InterruptedException {
@@ -78,7 +91,7 @@ public final class StateWorker {
     failures.entrySet().removeIf(each -> each.getValue().isDone() || !states.exists(each.getKey()));
     if (!failures.isEmpty()) {
       LOG.warn(
-          "Cannot change the state of {} partitions of share group {}: {}. The group's next request retries it",
+          "Cannot change the state of {} partitions of share group {}: {}. Retrying",
           failures.size(),
           work.groupId(),
           failures.values().iterator().next().describeError());
@@ -112,8 +125,12 @@ public final class StateWorker {
     }
     for (var each : answers.entrySet()) {
       try {
-        StateWork work = each.getValue().await(LIMIT).work();
-        if (work != null && !run(work, List.of()).isEmpty()) {
+        ShareAnswer<ShareStates.Change> answer = each.getValue().await(LIMIT);
+        Refusal refusal = answer.response().refusal();
+        StateWork work = answer.work();
+        if (refusal != null && refusal.error() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
+          errors.put(each.getKey(), refusal.error());
+        } else if (work != null && !run(work, List.of()).isEmpty()) {
           errors.put(each.getKey(), ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
       } catch (CoordinatorException e) {

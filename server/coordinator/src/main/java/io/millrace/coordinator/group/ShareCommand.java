@@ -63,6 +63,14 @@ public sealed interface ShareCommand<A> extends Command<GroupMachine, A> {
     }
   }
 
+  /// Claims the work that no heartbeat has done, for the groups of one partition.
+  record ClaimOverdueWork() implements ShareCommand<List<StateWork>> {
+    @Override
+    public Decision<List<StateWork>> decide(GroupMachine machine, Now now) {
+      return machine.shares.claimOverdueWork(now);
+    }
+  }
+
   /// Reports the outcome of the work that one of the other commands has returned.
   record Finish(StateWork work, boolean isDone) implements ShareCommand<Optional<StateWork>> {
     @Override

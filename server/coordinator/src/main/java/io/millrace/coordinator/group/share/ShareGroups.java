@@ -65,6 +65,9 @@ public final class ShareGroups implements GroupPart<ShareTimeout> {
 
   @Override
   public void onMetadata(ImageDelta delta) {
+    if (delta.changesTrash()) {
+      states.onTrashChange();
+    }
     if (rebalance.onMetadata(delta)) {
       ids.forEach(groupId -> rebalance.schedule(groupId, 0));
     }
@@ -105,6 +108,11 @@ public final class ShareGroups implements GroupPart<ShareTimeout> {
   public Decision<ShareAnswer<ShareGroupHeartbeatResponse>> heartbeat(
       ShareGroupHeartbeatRequest request, Caller caller, Now now) {
     return heartbeats.decide(request, caller, now);
+  }
+
+  /// Claims the work at the share coordinator that no heartbeat has done.
+  public Decision<List<StateWork>> claimOverdueWork(Now now) {
+    return states.claimOverdueWork(ids, now);
   }
 
   public ShareStates states() {

@@ -12,8 +12,10 @@ import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,9 @@ public final class ShareStates {
   /// How long other heartbeats leave work to the request that has claimed it.
   private static final Duration CLAIM_TIME = Duration.ofSeconds(15);
 
+  /// The number of groups whose overdue work is claimed at once. Each takes a task.
+  private static final int MAX_OVERDUE = 100;
+
   private final GroupContext<ShareTimeout> context;
   private final ShareRebalance rebalance;
 
@@ -38,6 +43,9 @@ public final class ShareStates {
 
   /// When the claim on a group's work ends, by group.
   private final Map<String, Long> claimEndNanos = new HashMap<>();
+
+  /// The groups whose present claim is from [#claimOverdueWork].
+  private final Set<String> catchingUp = new HashSet<>();
 
   /// The outcome of a request that changes the offsets of a group.
   ///
@@ -96,15 +104,47 @@ public final class ShareStates {
 
   /// Returns the work for a heartbeat; null if there is none, or if another request is doing it.
   @Nullable StateWork claimWork(ShareDraft draft, Now now) {
-    ShareGroup group = draft.group();
-    Long claimEnd = claimEndNanos.get(group.id());
+    return needsWork(draft.group(), now) ? claim(draft, true, now) : null;
+  }
+
+  private boolean needsWork(ShareGroup group, Now now) {
     boolean isUpToDate =
         initializedEpochs.getOrDefault(group.id(), 0) == group.epoch()
             && group.topics().deleting().isEmpty();
-    if (isUpToDate || group.topics().isEmpty() || (claimEnd != null && !now.isPast(claimEnd))) {
-      return null;
+    return !isUpToDate && !group.topics().isEmpty() && !isClaimed(group.id(), now);
+  }
+
+  private boolean isClaimed(String groupId, Now now) {
+    Long end = claimEndNanos.get(groupId);
+    return end != null && !now.isPast(end);
+  }
+
+  /// Returns the work that no heartbeat has done, as when the last member has left just after a
+  /// partition was added. Consumers without sessions rely on it, since they send no heartbeats.
+  Decision<List<StateWork>> claimOverdueWork(Collection<String> groupIds, Now now) {
+    List<StateWork> found = new ArrayList<>();
+    for (String groupId : groupIds) {
+      ShareGroup group = find(groupId, false);
+      if (group != null && found.size() < MAX_OVERDUE && needsWork(group, now)) {
+        StateWork work = StateWork.of(group, context.image(), true);
+        if (!work.initializations().isEmpty() || !work.deletions().isEmpty()) {
+          found.add(work);
+        }
+      }
     }
-    return claim(draft, true, now);
+    return Decision.<List<StateWork>>reply(found)
+        .changing(
+            () -> {
+              for (StateWork work : found) {
+                claimEndNanos.put(work.groupId(), now.nanosIn(CLAIM_TIME));
+                catchingUp.add(work.groupId());
+              }
+            });
+  }
+
+  /// Has all state created again, because work leaves out the topics that are in the trash.
+  void onTrashChange() {
+    initializedEpochs.clear();
   }
 
   private StateWork claim(ShareDraft draft, boolean initializes, Now now) {
@@ -128,6 +168,7 @@ public final class ShareStates {
     draft.afterwards(
         () -> {
           claimEndNanos.remove(group.id());
+          catchingUp.remove(group.id());
           if (hasInitialized) {
             initializedEpochs.put(group.id(), work.groupEpoch());
           }
@@ -180,6 +221,12 @@ public final class ShareStates {
     if (group == null || !group.isEmpty()) {
       return refuse(group == null ? notFound(groupId) : notEmpty(group));
     }
+    if (catchingUp.contains(groupId) && isClaimed(groupId, now)) {
+      // That work could create the state again after its deletion. The client retries.
+      return refuse(
+          new Refusal(
+              ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The state of the group is being created."));
+    }
     StatefulTopics topics = group.topics().existingIn(context.image());
     for (Map.Entry<Uuid, StatefulTopics.Listed> topic : topics.listed().entrySet()) {
       Optional<String> name = context.image().topic(topic.getKey()).map(Topic::name);
@@ -211,6 +258,7 @@ public final class ShareStates {
   void forget(String groupId) {
     initializedEpochs.remove(groupId);
     claimEndNanos.remove(groupId);
+    catchingUp.remove(groupId);
   }
 
   private static Refusal notEmpty(ShareGroup group) {

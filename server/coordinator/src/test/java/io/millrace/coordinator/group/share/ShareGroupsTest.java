@@ -130,6 +130,24 @@ final class ShareGroupsTest {
   }
 
   @Test
+  void aPartitionThatIsAddedJustBeforeTheLastMemberLeavesGetsItsState() {
+    finish(beat("a", 0, "t"), true);
+    assertThat(shard.ask(new ShareCommand.ClaimOverdueWork())).isEmpty();
+    cluster.growTopic("t", 3);
+    shard.advance(Duration.ZERO);
+    beat("a", -1);
+    StateWork work = shard.ask(new ShareCommand.ClaimOverdueWork()).getFirst();
+    assertThat(work.initializeCommands()).hasSize(3);
+    assertThat(shard.ask(new ShareCommand.ClaimOverdueWork())).isEmpty();
+    assertThat(shard.ask(new ShareCommand.BeginDelete("g", null)).work()).isNull();
+    shard.ask(new ShareCommand.Finish(work, false));
+    assertThat(shard.ask(new ShareCommand.ClaimOverdueWork())).containsExactly(work);
+    shard.ask(new ShareCommand.Finish(work, true));
+    assertThat(shard.ask(new ShareCommand.ClaimOverdueWork())).isEmpty();
+    assertThat(shard.ask(new ShareCommand.BeginDelete("g", null)).work()).isNotNull();
+  }
+
+  @Test
   void anInterruptedDeletionIsFinishedBeforeTheTopicIsAssignedAgain() {
     beat("a", 0, "t");
     assertThat(
