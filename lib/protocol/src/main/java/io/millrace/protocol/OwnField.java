@@ -65,6 +65,12 @@ public enum OwnField {
   /// In a snapshot of that state: 1 if the preceding updates repeat its ranges, so that the
   /// snapshot replaces only the epochs.
   RANGES_IN_UPDATES(10_018),
+  /// In that state, and in requests for it: the number of offsets that the log has lost while they
+  /// were unfinished.
+  LOST_COUNT(10_040),
+  /// In that state, and in requests for it: the offset after the last record that was scheduled or
+  /// redriven.
+  SPARSE_END(10_041),
 
   /// In a marker to write: when its transaction was decided, in milliseconds since the Unix epoch.
   DECIDED_MS(10_019),

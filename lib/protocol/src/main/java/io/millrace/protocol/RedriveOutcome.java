@@ -9,7 +9,7 @@ public enum RedriveOutcome {
   UNFINISHED(1),
   /// The log no longer has it.
   GONE(2),
-  /// It is just being finished, so the client should ask again.
+  /// It is just being finished or downloaded, so the client should ask again.
   BUSY(3);
 
   private final byte code;

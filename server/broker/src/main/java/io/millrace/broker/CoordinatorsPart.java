@@ -156,6 +156,10 @@ final class CoordinatorsPart implements Part, ReplicaRoles.LeadershipListener {
     return shares;
   }
 
+  StateWorker shareWorker() {
+    return shareWorker;
+  }
+
   ShareStateClient shareStates() {
     return shareStates;
   }

@@ -58,19 +58,19 @@ final class QueuesPart implements Part {
         new ShareSessions(partitions, settings.get(BrokerKeys.GROUP_SHARE_MAX_SHARE_SESSIONS));
     routes =
         ShareRoutes.ofLeaders(
-            partitions, sessions, new TopicIds(metadata), node.config().fetch().maxBytes());
-    metrics =
-        new QueueMetrics(
-            coordinators.shares(),
-            new ShareLag(leaders, metadata, peers, host.clock()),
             partitions,
-            sessions);
+            sessions,
+            coordinators.shareStates(),
+            new TopicIds(metadata),
+            node.config().fetch().maxBytes());
+    ShareLag lag = new ShareLag(leaders, metadata, peers, host.clock());
+    metrics = new QueueMetrics(coordinators.shares(), lag, partitions, sessions);
     upkeep =
         new StateUpkeep(
             host.clock(),
             coordinators.shares(),
-            leaders,
-            metadata,
+            coordinators.shareWorker(),
+            lag,
             node.withSelf(routes, peers),
             settings.get(BrokerKeys.SHARE_COORDINATOR_STATE_TOPIC_PRUNE_INTERVAL_MS));
   }

@@ -9,173 +9,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Client;
 import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.QueueHeaders;
 import io.millrace.protocol.RedriveOutcome;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeQueueResponse;
 import io.millrace.protocol.message.ErrorCode;
-import io.millrace.protocol.message.RedriveRecordsResponse;
-import io.millrace.protocol.message.ShareAcknowledgeResponse;
 import io.millrace.protocol.message.ShareFetchRequest;
 import io.millrace.protocol.message.ShareFetchResponse;
-import io.millrace.protocol.record.RecordBatchBuilder;
-import io.millrace.protocol.record.RecordHeader;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The APIs of share groups with ACLs, quotas and limits. Members on PLAINTEXT are ANONYMOUS, and
 /// may do everything that no ACL denies.
 @Timeout(120)
-final class ShareGroupWireTest {
-  private static final int ACCEPT = 1;
-  private static final int RELEASE = 2;
-  private static final int REJECT = 3;
-
-  @TempDir Path directory;
-  private InProcessBroker broker;
-  private Admin admin;
-  private BrokerClient client;
-  private ShareSamples samples;
-  private int epoch;
-
-  @BeforeEach
-  void start() throws Exception {
-    broker =
-        InProcessBroker.startWith(
-            directory,
-            """
-            listeners=PLAINTEXT://127.0.0.1:0
-            http.listeners=http://127.0.0.1:0
-            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-            allow.everyone.if.no.acl.found=true
-            offsets.topic.num.partitions=1
-            share.coordinator.state.topic.num.partitions=1
-            share.coordinator.state.topic.prune.interval.ms=50
-            share.state.max.bytes=1048576
-            group.share.max.share.sessions=2
-            errors.deadletterqueue.auto.create.topics.enable=true
-            """);
-    admin = Admin.create(Map.of("bootstrap.servers", broker.endpoint().toString()));
-    client = broker.connect();
-    samples = new ShareSamples("g", "t", client.create("t"));
-    // The group stays empty, so that its offsets can be changed.
-    admin.alterShareGroupOffsets("g", Map.of(new TopicPartition("t", 0), 0L)).all().get();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    client.close();
-    admin.close();
-    broker.close();
-  }
-
-  private void set(String name, Object value) throws Exception {
-    var change =
-        new AlterConfigOp(new ConfigEntry(name, value.toString()), AlterConfigOp.OpType.SET);
-    admin
-        .incrementalAlterConfigs(
-            Map.of(new ConfigResource(ConfigResource.Type.GROUP, "g"), List.of(change)))
-        .all()
-        .get();
-  }
-
-  /// Writes a batch with a record for each key, and optionally with a delivery time.
-  private void append(List<String> keys, long dueMs) throws IOException {
-    RecordBatchBuilder batch = new RecordBatchBuilder();
-    List<RecordHeader> headers =
-        dueMs < 0
-            ? List.of()
-            : List.of(
-                new RecordHeader(QueueHeaders.DELIVER_AT, UTF_8.encode(Long.toString(dueMs))));
-    keys.forEach(
-        key ->
-            batch.append(
-                System.currentTimeMillis(), UTF_8.encode(key), ByteBuffer.allocate(50), headers));
-    client.append("t", 0, batch.build());
-  }
-
-  private ShareFetchResponse send(ShareFetchRequest.Builder request) throws IOException {
-    return client.call(ShareFetchResponse.class, ApiKey.SHARE_FETCH, 2, request.build());
-  }
-
-  private static List<String> acquired(ShareFetchResponse response) {
-    BrokerClient.check(response.errorCode());
-    return response.responses().stream()
-        .flatMap(topic -> topic.partitions().stream())
-        .flatMap(partition -> partition.acquiredRecords().stream())
-        .map(range -> range.firstOffset() + "-" + range.lastOffset() + "x" + range.deliveryCount())
-        .toList();
-  }
-
-  private List<String> fetch() throws IOException {
-    return acquired(send(samples.fetch(epoch++).maxWaitMs(60_000)));
-  }
-
-  private ErrorCode acknowledge(long first, long last, int type) throws IOException {
-    var response =
-        client.call(
-            ShareAcknowledgeResponse.class,
-            ApiKey.SHARE_ACKNOWLEDGE,
-            2,
-            samples.acknowledge(epoch++, first, last, type));
-    return BrokerClient.error(response.responses().getFirst().partitions().getFirst().errorCode());
-  }
-
-  private DescribeQueueResponse.DescribedQueue queue() throws IOException {
-    return client
-        .call(
-            DescribeQueueResponse.class,
-            ApiKey.DESCRIBE_QUEUE,
-            0,
-            samples.request(ApiKey.DESCRIBE_QUEUE))
-        .partitions()
-        .getFirst();
-  }
-
-  private List<RedriveOutcome> redrive(boolean isDryRun, Long... offsets) throws IOException {
-    var response =
-        client.call(
-            RedriveRecordsResponse.class,
-            ApiKey.REDRIVE_RECORDS,
-            0,
-            samples.redrive(isDryRun, offsets));
-    BrokerClient.check(response.errorCode());
-    return response.outcomes().stream().map(RedriveOutcome::forCode).toList();
-  }
-
-  private static void await(Callable<Boolean> condition) throws Exception {
-    while (!condition.call()) {
-      Thread.sleep(5);
-    }
-  }
-
+final class ShareGroupWireTest extends QueueOnTheWire {
   @Test
   void theStatusAndTheMetricsSayWhatRecordsWaitFor() throws Exception {
     set("share.order", "key");
@@ -199,10 +61,7 @@ final class ShareGroupWireTest {
         .isEqualTo(2);
     assertThat(page.value("millrace_queue_events_total{event=\"accepted\"}")).isEqualTo(1);
 
-    admin
-        .deleteRecords(Map.of(new TopicPartition("t", 0), RecordsToDelete.beforeOffset(6)))
-        .all()
-        .get();
+    trim(6);
     assertThat(queue().expired()).as("all but the held one").isEqualTo(4);
   }
 
@@ -246,10 +105,7 @@ final class ShareGroupWireTest {
     assertThat(acknowledge(0, 1, REJECT)).isEqualTo(ErrorCode.NONE);
     await(() -> queue().startOffset() == 2);
     assertThat(client.logEndOffset("dlq.t", 0)).isEqualTo(2);
-    admin
-        .deleteRecords(Map.of(new TopicPartition("t", 0), RecordsToDelete.beforeOffset(1)))
-        .all()
-        .get();
+    trim(1);
     append(List.of("b"), -1);
 
     List<RedriveOutcome> expected = List.of(GONE, REDRIVEN, UNFINISHED, UNFINISHED, GONE);
@@ -330,6 +186,36 @@ final class ShareGroupWireTest {
     }
     assertThat(acquired(client.wire().receive(ShareFetchResponse.class, ApiKey.SHARE_FETCH, 2)))
         .containsExactly("0-1x1");
+  }
+
+  @Test
+  void aFetchOfNoBytesGetsNothingAndRangesEndAtTheBatchSize() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      append(List.of("a", "b"), -1);
+    }
+    assertThat(acquired(send(samples.fetch(epoch++).maxBytes(0).maxWaitMs(60_000)))).isEmpty();
+    assertThat(acquired(send(samples.fetch(epoch++).batchSize(3).maxWaitMs(60_000))))
+        .containsExactly("0-3x1", "4-5x1");
+  }
+
+  @Test
+  void aLastDeliveryIsAloneInItsResponse() throws Exception {
+    set("share.delivery.count.limit", 2);
+    ShareSamples other = new ShareSamples("g", "u", client.create("u"));
+    admin.alterShareGroupOffsets("g", Map.of(new TopicPartition("u", 0), 0L)).all().get();
+    client.append("u", 0, Batches.sized(100));
+    assertThat(acquired(send(other.fetch(epoch++).maxWaitMs(60_000)))).containsExactly("0-0x1");
+    append(List.of("a", "b", "c"), -1);
+    assertThat(fetch()).containsExactly("0-2x1");
+    assertThat(acknowledge(0, 2, RELEASE)).isEqualTo(ErrorCode.NONE);
+
+    // The partitions come first in turn.
+    List<List<String>> responses = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      client.append("u", 0, Batches.sized(100));
+      responses.add(fetch());
+    }
+    assertThat(responses).contains(List.of("0-0x2")).allMatch(ranges -> ranges.size() == 1);
   }
 
   @Test

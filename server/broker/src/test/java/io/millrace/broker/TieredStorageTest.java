@@ -5,30 +5,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.Transactions;
+import io.millrace.client.cluster.TopicView;
 import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.host.StoreAddress;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.protocol.RedriveOutcome;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.RedriveRecordsRequest;
+import io.millrace.protocol.message.RedriveRecordsResponse;
 import io.millrace.simulator.SimulatedStore.Request;
 import io.millrace.simulator.StoreFaults.Fault;
 import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.AbortedTransaction;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tiered topics in the simulator. The first tests each repeat a fault that Kafka or one of its
 /// plugins has had.
@@ -97,6 +106,35 @@ final class TieredStorageTest {
       // One after the other, they would take at least eight seconds.
       assertThat(Duration.ofNanos(site.simulation.nanos() - start))
           .isLessThan(Duration.ofSeconds(7));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void aRedriveWaitsForRecordsThatAreOnlyInTheStore(int latencySeconds) {
+    try (StoreCluster site = withColdTopic(1, 20)) {
+      site.run(client -> client.admin().queues().seek("g", Map.of(COLD, 20L)));
+      site.store.setLatency(Duration.ofSeconds(latencySeconds));
+      site.run(
+          client -> {
+            TopicView topic = client.describe("cold");
+            var request =
+                new RedriveRecordsRequest("g", topic.id(), 0, List.of(0L), true, List.of());
+            try {
+              var first =
+                  (RedriveRecordsResponse)
+                      client
+                          .cluster()
+                          .once(
+                              Objects.requireNonNull(client.cluster().leader(COLD)).endpoint(),
+                              VersionedRequest.of(ApiKey.REDRIVE_RECORDS, 0, request));
+              assertThat(first.errorCode()).isZero();
+            } catch (IOException e) {
+              throw new AssertionError(e);
+            }
+            assertThat(client.admin().queues().redrive("g", topic, 0, List.of(0L), false))
+                .containsEntry(0L, RedriveOutcome.REDRIVEN);
+          });
     }
   }
 

@@ -101,10 +101,9 @@ final class QueueLookup {
 
   private static QueueStatus merge(QueueStatus stored, DescribeQueueResponse.DescribedQueue queue) {
     if (!queue.loaded()) {
-      return queue.problem() == null
-          ? stored
-          : new QueueStatus(
-              stored.startOffset(), stored.lag(), null, 0, null, null, queue.problem(), null);
+      String problem = queue.problem() == null ? stored.problem() : queue.problem();
+      return new QueueStatus(
+          stored.startOffset(), stored.lag(), null, queue.expired(), null, null, problem, null);
     }
     QueueStatus.Counts counts =
         new QueueStatus.Counts(

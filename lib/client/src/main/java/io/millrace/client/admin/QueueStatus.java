@@ -6,15 +6,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a share group in one partition.
 ///
-/// Only Millrace reports more than the start offset and the lag, and only while the partition's
-/// leader has the group's state in memory, as it has while the group consumes.
+/// Only Millrace reports more than the start offset and the lag. It knows what records wait for
+/// only while the partition's leader has the group's state in memory, as it has while the group
+/// consumes.
 ///
 /// @param startOffset the offset of the oldest unfinished record; -1 if the group has not started
 ///   in the partition, or if `problem` says why it is unknown
 /// @param lag the number of unfinished records; -1 if it is unknown
 /// @param counts what those records wait for; null if that is unknown
-/// @param expired the offsets that retention removed while they were unfinished, since the leader
-///   loaded the state
+/// @param expired the offsets that retention, a trim or compaction removed while they were
+///   unfinished, since the group's start offset was last set
 /// @param nextDue when the next scheduled record or retry is due; null if there is none
 /// @param fullLimit the setting whose limit keeps further records from being delivered; null if
 ///   none does

@@ -232,7 +232,10 @@ public final class Queues {
       }
       if (left.size() == before) {
         attempts.waitAfter(
-            "offset " + left.first() + " is still on its way to the dead-letter topic", null);
+            "offset "
+                + left.first()
+                + " is still on its way to the dead-letter topic, or from the object store",
+            null);
       } else {
         attempts.succeed();
         attempts = cluster.attempts(cluster.patience(), what);

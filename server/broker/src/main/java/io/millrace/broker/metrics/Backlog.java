@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
 ///   no record or no timestamp
 /// @param recordsPerBatch in the next batches; 0 if there are none
 /// @param skipped the offsets before the end that a restore has skipped
-public record Backlog(long end, long stable, long timeMs, int recordsPerBatch, long skipped) {
+/// @param first the log start offset; 0 if the leader is too old to report it
+public record Backlog(
+    long end, long stable, long timeMs, int recordsPerBatch, long skipped, long first) {
   private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
   private static final int SAMPLED_BYTES = 16 * 1024;
 
@@ -33,7 +35,8 @@ public record Backlog(long end, long stable, long timeMs, int recordsPerBatch, l
         stable,
         heads.firstTimestamp(),
         heads.recordsPerBatch(),
-        partition.log().reservedBetween(offset, end));
+        partition.log().reservedBetween(offset, end),
+        partition.log().firstOffset());
   }
 
   private static LogSlice.Heads heads(HostedPartition partition, long offset, long end) {

@@ -116,7 +116,8 @@ public final class Backlogs {
                     partition.stableOffset(),
                     partition.timeMs(),
                     partition.recordsPerBatch(),
-                    partition.skippedOffsets()));
+                    partition.skippedOffsets(),
+                    partition.firstOffset()));
           }
         }
       }

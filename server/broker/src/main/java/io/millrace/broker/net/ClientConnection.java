@@ -17,6 +17,7 @@ import io.millrace.security.tls.TlsException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,9 @@ public final class ClientConnection {
 
   /// When the last complete request arrived.
   private volatile long lastRequestNanos;
+
+  /// See [Caller.Connection#isDismissed].
+  private volatile boolean isDismissed;
 
   /// The limits that all connections of a server share, and where their failures are logged.
   record Shared(
@@ -112,6 +116,11 @@ public final class ClientConnection {
       @Override
       public void whenClosed(String subject, Runnable action) {
         closeActions.put(subject, action);
+      }
+
+      @Override
+      public boolean isDismissed() {
+        return isDismissed;
       }
 
       @Override
@@ -278,6 +287,13 @@ public final class ClientConnection {
     } catch (IOException e) {
       LOG.debug("The connection from {} had ended: {}", remote(), e.toString());
     }
+  }
+
+  /// Closes connections through no fault of their clients. All are marked first, because a client
+  /// that loses one may close its others.
+  static void dismiss(List<ClientConnection> connections) {
+    connections.forEach(connection -> connection.isDismissed = true);
+    connections.forEach(ClientConnection::close);
   }
 
   /// Closes the connection. Replies that are not sent yet are dropped.

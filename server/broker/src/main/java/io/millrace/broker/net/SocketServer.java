@@ -122,7 +122,7 @@ public final class SocketServer {
     } finally {
       lock.unlock();
     }
-    open.forEach(ClientConnection::close);
+    ClientConnection.dismiss(open);
   }
 
   /// Changes the limits of connections. Existing connections stay.
@@ -183,7 +183,7 @@ public final class SocketServer {
       lock.unlock();
     }
     listeners.forEach(SocketServer::closeQuietly);
-    open.forEach(ClientConnection::close);
+    ClientConnection.dismiss(open);
     for (Tasks.Task task : tasks) {
       task.join();
     }

@@ -53,6 +53,11 @@ public record Caller(
     /// same subject.
     void whenClosed(String subject, Runnable action);
 
+    /// Whether the node closes the connection for a reason of its own, such as a shutdown.
+    default boolean isDismissed() {
+      return false;
+    }
+
     /// Collects the flushes that responses wait for. Their time does not count against the quota of
     /// the client.
     default FlushGroup flushes() {

@@ -106,8 +106,7 @@ public record QueueMetrics(
         PREFIX + "records",
         "Unfinished records of a share group that the partition leader has read, by state.");
     for (var each : partitions.all().entrySet().stream().limit(count).toList()) {
-      WindowStatus status =
-          each.getValue().statusIfResponsive().map(QueueStatus::window).orElse(null);
+      WindowStatus status = each.getValue().status(false).map(QueueStatus::window).orElse(null);
       if (status != null) {
         Labels labels = labels(each.getKey());
         for (RecordState state : STATES) {

@@ -8,6 +8,7 @@ import io.millrace.coordinator.share.ShareStateCommand.Read;
 import io.millrace.coordinator.share.ShareStateCommand.Summarize;
 import io.millrace.coordinator.share.ShareStateCommand.Write;
 import io.millrace.coordinator.share.StateEpochs;
+import io.millrace.coordinator.share.StateMarks;
 import io.millrace.coordinator.share.StateRange;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.ByTopic;
@@ -106,7 +107,8 @@ public final class StateRequests {
             write.ranges().stream()
                 .map(range -> range.encode(WriteShareGroupStateRequest.StateBatch::new))
                 .toList())
-        .unknownTaggedFields(OwnField.GENERATION.of(write.epochs().generation()))
+        .unknownTaggedFields(
+            write.marks().after(OwnField.GENERATION.of(write.epochs().generation())))
         .build();
   }
 
@@ -197,6 +199,7 @@ public final class StateRequests {
                         batch.deliveryState(),
                         batch.deliveryCount(),
                         batch.unknownTaggedFields()))
-            .toList());
+            .toList(),
+        StateMarks.in(data.unknownTaggedFields()));
   }
 }

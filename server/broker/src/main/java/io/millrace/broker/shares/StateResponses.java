@@ -2,6 +2,7 @@ package io.millrace.broker.shares;
 
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.StateEpochs;
+import io.millrace.coordinator.share.StateMarks;
 import io.millrace.coordinator.share.StateRange;
 import io.millrace.coordinator.share.StateResult;
 import io.millrace.protocol.ApiMessage;
@@ -93,7 +94,8 @@ public final class StateResponses {
             result.ranges().stream()
                 .map(range -> range.encode(ReadShareGroupStateResponse.StateBatch::new))
                 .toList())
-        .unknownTaggedFields(OwnField.GENERATION.of(result.epochs().generation()))
+        .unknownTaggedFields(
+            result.marks().after(OwnField.GENERATION.of(result.epochs().generation())))
         .build();
   }
 
@@ -108,10 +110,13 @@ public final class StateResponses {
         .startOffset(result.startOffset())
         .deliveryCompleteCount((int) Math.min(result.finishedCount(), Integer.MAX_VALUE))
         .unknownTaggedFields(
-            Stream.concat(
-                    OwnField.GENERATION.of(result.epochs().generation()).stream(),
-                    OwnField.FINISHED_COUNT.of(result.finishedCount()).stream())
-                .toList())
+            result
+                .marks()
+                .after(
+                    Stream.concat(
+                            OwnField.GENERATION.of(result.epochs().generation()).stream(),
+                            OwnField.FINISHED_COUNT.of(result.finishedCount()).stream())
+                        .toList()))
         .build();
   }
 
@@ -202,7 +207,8 @@ public final class StateResponses {
                         batch.deliveryState(),
                         batch.deliveryCount(),
                         batch.unknownTaggedFields()))
-            .toList());
+            .toList(),
+        StateMarks.in(state.unknownTaggedFields()));
   }
 
   private static StateResult decodeSummary(
@@ -214,6 +220,7 @@ public final class StateResponses {
         new StateEpochs(summary.stateEpoch(), summary.leaderEpoch(), OwnField.GENERATION.in(tags)),
         summary.startOffset(),
         OwnField.FINISHED_COUNT.in(tags),
-        List.of());
+        List.of(),
+        StateMarks.in(tags));
   }
 }

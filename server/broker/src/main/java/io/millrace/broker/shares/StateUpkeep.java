@@ -1,7 +1,6 @@
 package io.millrace.broker.shares;
 
 import io.millrace.broker.peer.PeerConnections;
-import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.coordinator.Answer;
 import io.millrace.coordinator.Command;
 import io.millrace.coordinator.Commands;
@@ -10,10 +9,10 @@ import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.share.Pruning;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateMachine;
+import io.millrace.coordinator.share.StateResult;
 import io.millrace.coordinator.share.StateSurvey;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
-import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Partition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.RedriveRecordsRequest;
@@ -22,25 +21,30 @@ import io.millrace.replication.PartitionKey;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks after the partitions of `__share_group_state` that this broker leads: it prunes them, and
-/// has partition leaders resume dead letters that a leader change has interrupted.
+/// Does what share groups need while they have no consumers. It prunes the partitions of
+/// `__share_group_state` that this broker leads, and creates missing state. It has partition
+/// leaders resume dead letters, and report the records that retention has deleted.
 ///
 /// @param brokers reaches all brokers, this one too
 /// @param interval `share.coordinator.state.topic.prune.interval.ms`
 public record StateUpkeep(
     Clock clock,
     Coordinator<ShareStateMachine> coordinator,
-    PartitionLocator partitions,
-    CommittedMetadata metadata,
+    StateWorker worker,
+    ShareLag lag,
     PeerConnections brokers,
     Duration interval) {
   private static final Logger LOG = LoggerFactory.getLogger(StateUpkeep.class);
 
-  /// How often it checks whether a busy partition needs pruning ahead of its time.
+  /// How often it looks for work, such as a busy partition that needs pruning ahead of its time.
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(15);
 
   private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -52,18 +56,25 @@ public record StateUpkeep(
       clock.sleep(interval.compareTo(CHECK_INTERVAL) < 0 ? interval : CHECK_INTERVAL);
       boolean isDue = clock.isPast(due);
       due = isDue ? clock.deadlineIn(interval) : due;
+      worker.startOverdueWork();
+      Set<SharePartitionKey> wanted = new TreeSet<>();
+      Map<SharePartitionKey, StateResult> summaries = new TreeMap<>();
       for (int partition : coordinator.partitions()) {
         try {
           prune(partition, isDue);
-          for (SharePartitionKey key :
-              coordinator.submitTo(partition, StateSurvey.withDeadRecords()).await(LIMIT)) {
-            wakeLeader(key);
-          }
+          wanted.addAll(
+              coordinator.submitTo(partition, StateSurvey.withDeadRecords()).await(LIMIT));
+          summaries.putAll(
+              coordinator.submitTo(partition, StateSurvey.summaries(Long.MAX_VALUE)).await(LIMIT));
         } catch (CoordinatorException e) {
           LOG.debug("{}-{} is not pruned now: {}", coordinator.topic(), partition, e.getMessage());
         } catch (IOException | OffsetOutOfRangeException e) {
           LOG.warn("Cannot prune {}-{} now: {}", coordinator.topic(), partition, e.getMessage());
         }
+      }
+      wanted.addAll(lag.overtaken(summaries));
+      for (SharePartitionKey key : wanted) {
+        wakeLeader(key);
       }
     }
   }
@@ -79,7 +90,7 @@ public record StateUpkeep(
           }
         };
     Optional<LedPartition> led =
-        partitions.find(PartitionKey.byName(coordinator.topic(), partition));
+        lag.partitions().find(PartitionKey.byName(coordinator.topic(), partition));
     long offset = Pruning.run(shard, isDue);
     if (offset >= 0 && led.isPresent() && !led.get().isClosed()) {
       led.get().deleteRecordsBefore(offset);
@@ -89,7 +100,7 @@ public record StateUpkeep(
   /// A redrive of no records loads the share partition, which otherwise only a consumer would do.
   private void wakeLeader(SharePartitionKey key) throws InterruptedException {
     Partition partition =
-        metadata
+        lag.metadata()
             .committed()
             .topic(key.topicId())
             .map(topic -> topic.partition(key.partition()))
@@ -108,11 +119,7 @@ public record StateUpkeep(
       brokers.send(
           partition.leader(), ApiKey.REDRIVE_RECORDS, (short) 0, request, clock.deadlineIn(LIMIT));
     } catch (IOException e) {
-      LOG.debug(
-          "Cannot remind broker {} of the dead letters of {}: {}",
-          partition.leader(),
-          key,
-          e.toString());
+      LOG.debug("Cannot have broker {} load {}: {}", partition.leader(), key, e.toString());
     }
   }
 }

@@ -78,7 +78,12 @@ public final class Pruning {
       records.addAll(
           key.isKeptIn(image)
               ? StateRecords.restatement(
-                  key, entry.epochs, entry.state, machine.context.limit(), now.wallMs())
+                  key,
+                  entry.epochs,
+                  entry.state,
+                  entry.marks,
+                  machine.context.limit(),
+                  now.wallMs())
               : List.of(StateRecords.tombstone(key)));
     }
     return Decision.of(records, Optional.<SharePartitionKey>empty())

@@ -68,14 +68,24 @@ public sealed interface ShareStateCommand extends Command<ShareStateMachine, Sta
           ? Decision.reply(state)
           : Decision.of(
               StateRecords.updates(
-                  key, leaderEpoch, state.startOffset(), List.of(), machine.context.limit()),
+                  key,
+                  leaderEpoch,
+                  state.startOffset(),
+                  List.of(),
+                  StateMarks.NONE,
+                  machine.context.limit()),
               state);
     }
   }
 
   /// Merges ranges into the state. If the generation is the next one, it makes the ranges available
   /// again instead. A write without news only checks the epochs.
-  record Write(SharePartitionKey key, StateEpochs epochs, long startOffset, List<StateRange> ranges)
+  record Write(
+      SharePartitionKey key,
+      StateEpochs epochs,
+      long startOffset,
+      List<StateRange> ranges,
+      StateMarks marks)
       implements ShareStateCommand {
     @Override
     public Decision<StateResult> decide(ShareStateMachine machine, Now now) {
@@ -99,13 +109,19 @@ public sealed interface ShareStateCommand extends Command<ShareStateMachine, Sta
       if (ahead == 1) {
         return Decision.of(List.of(StateRecords.reopening(key, epochs, ranges)), StateResult.DONE);
       }
-      if (ranges.isEmpty() && startOffset <= entry.state.startOffset()) {
+      boolean raisesMarks = !entry.marks.max(marks).equals(entry.marks);
+      if (ranges.isEmpty() && startOffset <= entry.state.startOffset() && !raisesMarks) {
         return Decision.reply(StateResult.DONE);
       }
       long start = Math.max(startOffset, entry.state.startOffset());
       return Decision.of(
               StateRecords.updates(
-                  key, epochs.leaderEpoch(), start, ranges, machine.context.limit()),
+                  key,
+                  epochs.leaderEpoch(),
+                  start,
+                  ranges,
+                  raisesMarks ? marks : StateMarks.NONE,
+                  machine.context.limit()),
               StateResult.DONE)
           .cutAnywhere();
     }

@@ -39,7 +39,7 @@ public final class ShareStateMachine implements Machine {
       };
 
   /// The heap size of a share partition without ranges and group id.
-  private static final int ENTRY_BYTES = 320;
+  private static final int ENTRY_BYTES = 352;
 
   final MachineFactory.Context<ShareStateMachine> context;
   final CommittedMetadata metadata;
@@ -55,6 +55,7 @@ public final class ShareStateMachine implements Machine {
   static final class Entry {
     StateEpochs epochs = StateEpochs.NONE.withGeneration(0);
     DeliveryState state = new DeliveryState();
+    StateMarks marks = StateMarks.NONE;
 
     /// The epoch of the last partition leader that has changed the state. One that has only read it
     /// may have failed before it could compare the state with its log.
@@ -62,7 +63,7 @@ public final class ShareStateMachine implements Machine {
 
     StateResult toResult(StateEpochs shown, List<StateRange> ranges) {
       return new StateResult(
-          ErrorCode.NONE, null, shown, state.startOffset(), state.finishedCount(), ranges);
+          ErrorCode.NONE, null, shown, state.startOffset(), state.finishedCount(), ranges, marks);
     }
   }
 
@@ -112,6 +113,7 @@ public final class ShareStateMachine implements Machine {
         new StateEpochs(
             snapshot.stateEpoch(), isUnread ? -1 : snapshot.leaderEpoch(), Math.max(0, generation));
     entry.writerEpoch = entry.epochs.leaderEpoch();
+    entry.marks = StateMarks.in(snapshot.unknownTaggedFields());
     if (OwnField.RANGES_IN_UPDATES.in(snapshot.unknownTaggedFields()) == OwnField.ABSENT) {
       entry.state = new DeliveryState();
     }
@@ -134,6 +136,7 @@ public final class ShareStateMachine implements Machine {
     if (!update.stateBatches().isEmpty() || update.startOffset() > entry.state.startOffset()) {
       entry.writerEpoch = entry.epochs.leaderEpoch();
     }
+    entry.marks = entry.marks.max(StateMarks.in(update.unknownTaggedFields()));
     long generation = OwnField.GENERATION.in(update.unknownTaggedFields());
     if (generation != OwnField.ABSENT) {
       entry.epochs = entry.epochs.withGeneration(generation);

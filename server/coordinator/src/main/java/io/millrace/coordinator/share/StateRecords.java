@@ -25,11 +25,16 @@ final class StateRecords {
 
   /// The record that replaces the state.
   static StateRecord snapshot(SharePartitionKey key, StateEpochs epochs, long start, long nowMs) {
-    return snapshot(key, epochs, start, nowMs, OwnField.ABSENT);
+    return snapshot(key, epochs, start, StateMarks.NONE, nowMs, OwnField.ABSENT);
   }
 
   private static StateRecord snapshot(
-      SharePartitionKey key, StateEpochs epochs, long start, long nowMs, long rangesInUpdates) {
+      SharePartitionKey key,
+      StateEpochs epochs,
+      long start,
+      StateMarks marks,
+      long nowMs,
+      long rangesInUpdates) {
     List<RawTaggedField> tags = new ArrayList<>(OwnField.GENERATION.of(epochs.generation()));
     tags.addAll(OwnField.RANGES_IN_UPDATES.of(rangesInUpdates));
     return StateRecord.of(
@@ -40,7 +45,7 @@ final class StateRecords {
             .startOffset(start)
             .createTimestamp(nowMs)
             .writeTimestamp(nowMs)
-            .unknownTaggedFields(tags)
+            .unknownTaggedFields(marks.after(tags))
             .build(),
         VERSION);
   }
@@ -51,15 +56,28 @@ final class StateRecords {
       SharePartitionKey key,
       StateEpochs epochs,
       DeliveryState state,
+      StateMarks marks,
       BatchLimit limit,
       long nowMs) {
     List<StateRecord> records = new ArrayList<>();
     if (state.rangeCount() > 0) {
       records.addAll(
-          updates(key, epochs.leaderEpoch(), state.startOffset(), state.ranges(), limit));
+          updates(
+              key,
+              epochs.leaderEpoch(),
+              state.startOffset(),
+              state.ranges(),
+              StateMarks.NONE,
+              limit));
     }
     records.add(
-        snapshot(key, epochs, state.startOffset(), nowMs, records.isEmpty() ? OwnField.ABSENT : 1));
+        snapshot(
+            key,
+            epochs,
+            state.startOffset(),
+            marks,
+            nowMs,
+            records.isEmpty() ? OwnField.ABSENT : 1));
     return records;
   }
 
@@ -69,20 +87,26 @@ final class StateRecords {
       int leaderEpoch,
       long start,
       List<StateRange> ranges,
+      StateMarks marks,
       BatchLimit limit) {
     long room = limit.bytes() - OVERHEAD_BYTES - 3L * key.groupId().length();
     int perRecord = (int) Math.max(1, room / RANGE_BYTES);
     List<StateRecord> records = new ArrayList<>(1);
     for (int from = 0; from == 0 || from < ranges.size(); from += perRecord) {
       List<StateRange> some = ranges.subList(from, Math.min(ranges.size(), from + perRecord));
-      records.add(update(key, leaderEpoch, start, some, OwnField.ABSENT));
+      records.add(update(key, leaderEpoch, start, some, marks.after(List.of())));
     }
     return records;
   }
 
   /// The record that makes the ranges available again, and begins a new generation.
   static StateRecord reopening(SharePartitionKey key, StateEpochs next, List<StateRange> ranges) {
-    return update(key, next.leaderEpoch(), DeliveryState.NO_START, ranges, next.generation());
+    return update(
+        key,
+        next.leaderEpoch(),
+        DeliveryState.NO_START,
+        ranges,
+        OwnField.GENERATION.of(next.generation()));
   }
 
   private static StateRecord update(
@@ -90,7 +114,7 @@ final class StateRecords {
       int leaderEpoch,
       long start,
       List<StateRange> ranges,
-      long generation) {
+      List<RawTaggedField> tags) {
     List<ShareUpdateValue.StateBatch> batches = new ArrayList<>(ranges.size());
     for (StateRange range : ranges) {
       batches.add(range.encode(ShareUpdateValue.StateBatch::new));
@@ -101,7 +125,7 @@ final class StateRecords {
             .leaderEpoch(leaderEpoch)
             .startOffset(start)
             .stateBatches(batches)
-            .unknownTaggedFields(OwnField.GENERATION.of(generation))
+            .unknownTaggedFields(tags)
             .build(),
         VERSION);
   }

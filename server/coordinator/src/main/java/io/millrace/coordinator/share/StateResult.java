@@ -16,12 +16,14 @@ public record StateResult(
     StateEpochs epochs,
     long startOffset,
     long finishedCount,
-    List<StateRange> ranges) {
+    List<StateRange> ranges,
+    StateMarks marks) {
   /// A success without a state.
   public static final StateResult DONE = failed(ErrorCode.NONE, null);
 
   public static StateResult failed(ErrorCode error, @Nullable String message) {
-    return new StateResult(error, message, StateEpochs.NONE, DeliveryState.NO_START, -1, List.of());
+    return new StateResult(
+        error, message, StateEpochs.NONE, DeliveryState.NO_START, -1, List.of(), StateMarks.NONE);
   }
 
   public boolean isDone() {

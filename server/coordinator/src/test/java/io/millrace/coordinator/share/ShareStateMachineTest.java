@@ -40,7 +40,7 @@ final class ShareStateMachineTest {
   }
 
   private ErrorCode write(StateEpochs epochs, long start, StateRange... ranges) {
-    return shard.ask(new Write(key, epochs, start, List.of(ranges))).error();
+    return shard.ask(new Write(key, epochs, start, List.of(ranges), StateMarks.NONE)).error();
   }
 
   @Test
@@ -87,6 +87,22 @@ final class ShareStateMachineTest {
         .isEqualTo(ErrorCode.FENCED_STATE_EPOCH);
     assertThat(read(2).startOffset()).isEqualTo(3);
     assertThat(read(2).ranges()).isEmpty();
+  }
+
+  @Test
+  void marksOnlyGrowAndOutlivePruning() throws Exception {
+    shard.ask(new Initialize(key, 0, 0));
+    StateEpochs epochs = read(1).epochs();
+    for (StateMarks marks : List.of(new StateMarks(7, 0), new StateMarks(3, 9), StateMarks.NONE)) {
+      shard.ask(new Write(key, epochs, -1, List.of(), marks));
+    }
+    shard.reload();
+    assertThat(read(1).marks()).isEqualTo(new StateMarks(7, 9));
+    shard.lose(0, (int) Pruning.run(shard, true));
+    shard.reload();
+    assertThat(read(1).marks()).isEqualTo(new StateMarks(7, 9));
+    shard.ask(new Initialize(key, 1, 0));
+    assertThat(read(1).marks()).isEqualTo(StateMarks.NONE);
   }
 
   @Test

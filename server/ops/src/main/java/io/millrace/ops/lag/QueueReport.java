@@ -64,7 +64,7 @@ public record QueueReport(GroupDescription group, QueueLag lag) {
     if (status.expired() > 0) {
       add.accept(
           "%,d records were deleted before the group finished them".formatted(status.expired()),
-          "unless that was intended, raise the retention of the topic, or add consumers");
+          "unless that was intended, raise the retention of the topic, turn off its compaction, or add consumers");
     }
     QueueStatus.Counts counts = status.counts();
     if (counts != null && counts.waitingForDeadLetterTopic() > 0 && status.problem() == null) {
@@ -146,8 +146,10 @@ public record QueueReport(GroupDescription group, QueueLag lag) {
           .put("waitingForKey", counts.waitingForKey())
           .put("waitingForRetry", counts.waitingForRetry())
           .put("scheduled", counts.scheduled())
-          .put("waitingForDeadLetterTopic", counts.waitingForDeadLetterTopic())
-          .put("expired", status.expired());
+          .put("waitingForDeadLetterTopic", counts.waitingForDeadLetterTopic());
+    }
+    if (counts != null || status.expired() > 0) {
+      line.put("expired", status.expired());
     }
     putIfKnown(line, "nextDue", status.nextDue());
     putIfKnown(line, "fullLimit", status.fullLimit());

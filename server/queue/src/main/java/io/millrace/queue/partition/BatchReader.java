@@ -1,10 +1,13 @@
 package io.millrace.queue.partition;
 
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordCursor;
 import io.millrace.protocol.record.RecordScanner;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +45,8 @@ final class BatchReader {
   /// The buffer of the last read, unless a caller keeps it.
   private @Nullable ByteBuffer reusable;
 
-  private @Nullable List<AbortedTransaction> aborted;
+  private boolean hasTransactions;
+  private List<AbortedTransaction> aborted = List.of();
 
   /// @param bound no batch at or beyond this offset is read
   BatchReader(PartitionLog log, long bound) {
@@ -54,9 +59,22 @@ final class BatchReader {
   ///
   /// @param expectedBytes how much the caller is likely to need from there on
   @Nullable BatchCursor find(long offset, long expectedBytes) throws IOException {
-    if ((offset < batchFrom || offset >= bufferEnd) && !read(offset, expectedBytes)) {
-      return null;
-    }
+    return isBuffered(offset) || read(offset, expectedBytes) ? buffered(offset) : null;
+  }
+
+  /// Like [#find], but waits for a download from the object store.
+  @Nullable BatchCursor await(long offset, Clock clock, Deadline deadline)
+      throws IOException, InterruptedException {
+    return RemoteReadPending.await(clock, deadline, () -> Optional.ofNullable(find(offset, 0)))
+        .orElse(null);
+  }
+
+  boolean isBuffered(long offset) {
+    return offset >= batchFrom && offset < bufferEnd;
+  }
+
+  /// Like [#find] for an offset that [#isBuffered], without IO.
+  BatchCursor buffered(long offset) {
     while (batch.lastOffset() < offset) {
       batchFrom = batch.nextOffset();
       batch.next();
@@ -80,7 +98,9 @@ final class BatchReader {
       slice.file().read(bytes, slice.position());
     }
     totalBytes += bytes.position();
+    hasTransactions = false;
     for (batch.wrap(bytes.flip()); batch.next(); ) {
+      hasTransactions |= batch.isTransactional();
       bufferEnd = batch.nextOffset();
     }
     if (bufferEnd <= offset) {
@@ -89,7 +109,7 @@ final class BatchReader {
     }
     batch.wrap(bytes).next();
     batchFrom = offset;
-    aborted = null;
+    aborted = List.of();
     return true;
   }
 
@@ -106,17 +126,17 @@ final class BatchReader {
     reusable = null;
   }
 
-  /// Whether the current batch belongs to an aborted transaction.
-  boolean isAborted() throws IOException {
+  /// Looks up the aborted transactions of the buffered batches.
+  void readAborted() throws IOException {
+    aborted = hasTransactions ? log.abortedTransactions(batchFrom, bufferEnd) : List.of();
+  }
+
+  /// Whether the current batch belongs to a transaction that [#readAborted] has found.
+  boolean isAborted() {
     if (!batch.isTransactional()) {
       return false;
     }
-    List<AbortedTransaction> known = aborted;
-    if (known == null) {
-      known = log.abortedTransactions(batchFrom, bufferEnd);
-      aborted = known;
-    }
-    for (AbortedTransaction each : known) {
+    for (AbortedTransaction each : aborted) {
       if (each.producerId() == batch.producerId()
           && each.firstOffset() <= batch.lastOffset()
           && each.lastOffset() >= batch.baseOffset()) {
@@ -126,12 +146,26 @@ final class BatchReader {
     return false;
   }
 
-  /// Returns those of the offsets at which the log has a record for consumers.
-  Set<Long> recordsAmong(Collection<Long> offsets) throws IOException {
+  /// The offsets at which the log has a record for consumers.
+  ///
+  /// @param end from which nothing is known yet, because a download has taken too long
+  record Presence(Set<Long> offsets, long end) {}
+
+  /// Finds out which of the offsets have a record.
+  Presence recordsAmong(Collection<Long> offsets, Clock clock, Deadline deadline)
+      throws IOException, InterruptedException {
     NavigableSet<Long> wanted = new TreeSet<>(offsets).headSet(bound, false);
     Set<Long> present = new HashSet<>();
     for (Long next = wanted.isEmpty() ? null : wanted.first(); next != null; ) {
-      BatchCursor found = next < log.firstOffset() ? null : find(next, 0);
+      BatchCursor found;
+      try {
+        found = next < log.firstOffset() ? null : await(next, clock, deadline);
+      } catch (RemoteReadPending pending) {
+        if (pending.hasFailed() && next.equals(wanted.first())) {
+          throw pending;
+        }
+        return new Presence(present, next);
+      }
       if (found != null && !found.isControl()) {
         try (RecordScanner records = found.scan(DecompressionLimit.UNLIMITED)) {
           while (records.next()) {
@@ -143,7 +177,7 @@ final class BatchReader {
       }
       next = wanted.higher(found == null ? next : found.lastOffset());
     }
-    return present;
+    return new Presence(present, Long.MAX_VALUE);
   }
 
   /// Returns the first bytes of a record's key; null if it has none or the log lacks the record.

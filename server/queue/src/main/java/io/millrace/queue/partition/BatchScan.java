@@ -1,5 +1,6 @@
 package io.millrace.queue.partition;
 
+import io.millrace.coordinator.share.OffsetSet;
 import io.millrace.protocol.QueueHeaders;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
@@ -20,11 +21,6 @@ record BatchScan(List<Found> records, long end, long invalidTimeAt) {
   /// Bounds by how much one batch can exceed the limits of a window.
   private static final int MAX_FOUND = 10_000;
 
-  /// A batch, or a gap, without records for the group.
-  static BatchScan nothingUntil(long end) {
-    return new BatchScan(List.of(), end, -1);
-  }
-
   /// Reads the records from offset `from` on.
   ///
   /// @param groupHash of the group's id, as [RecordScanner#hashOf] returns it
@@ -44,6 +40,26 @@ record BatchScan(List<Found> records, long end, long invalidTimeAt) {
       // The consumer reports the batch and rejects it. Skipping it here would hide the damage.
       Found all = plain(Math.max(from, batch.baseOffset()), batch.lastOffset());
       return new BatchScan(List.of(all), batch.nextOffset(), -1);
+    }
+  }
+
+  /// Visits the offsets of a batch that have no record, because compaction has removed it.
+  static void forEachGap(BatchCursor batch, OffsetSet.Visitor visitor) {
+    if (batch.recordCount() >= batch.nextOffset() - batch.baseOffset()) {
+      return;
+    }
+    long next = batch.baseOffset();
+    try (RecordScanner scanner = batch.scan(DecompressionLimit.UNLIMITED)) {
+      for (; scanner.next(); next = scanner.offset() + 1) {
+        if (scanner.offset() > next) {
+          visitor.visit(next, scanner.offset() - 1);
+        }
+      }
+    } catch (InvalidBatchException e) {
+      return; // The consumer reports the batch.
+    }
+    if (next <= batch.lastOffset()) {
+      visitor.visit(next, batch.lastOffset());
     }
   }
 

@@ -11,14 +11,14 @@ import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.RecordCursor;
 import io.millrace.queue.window.QueuePolicy;
 import io.millrace.replication.LedPartition;
-import io.millrace.storage.log.RemoteReadPending;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -41,27 +41,36 @@ final class DeadLetterRound {
   private final QueuePolicy.DeadLetterTopic topic;
   private final DeadLetterSink sink;
   private final DeadLetter letter;
-  private final Consumer<List<Long>> whenWritten;
+  private final Listener listener;
   private final BatchReader reader;
   private final RecordBatchBuilder batch = new RecordBatchBuilder();
   private final List<Long> batched = new ArrayList<>();
+  private final Set<Long> uncopied = new HashSet<>();
   private int maxBytes;
   private @Nullable String problem;
 
-  /// @param whenWritten gets the offsets of the records that the dead-letter topic has committed
+  /// Learns of the letters that the dead-letter topic has committed.
+  @FunctionalInterface
+  interface Listener {
+    /// Takes the offsets of their records.
+    ///
+    /// @param uncopied those of the offsets whose letters were to be copies, and could not be
+    void onWritten(List<Long> offsets, List<Long> uncopied);
+  }
+
   DeadLetterRound(
       Clock clock,
       LedPartition led,
       QueuePolicy.DeadLetterTopic topic,
       DeadLetterSink sink,
       DeadLetter letter,
-      Consumer<List<Long>> whenWritten) {
+      Listener listener) {
     this.led = led;
     this.clock = clock;
     this.topic = topic;
     this.sink = sink;
     this.letter = letter;
-    this.whenWritten = whenWritten;
+    this.listener = listener;
     this.reader = new BatchReader(led.log(), led.log().logEndOffset());
   }
 
@@ -79,24 +88,23 @@ final class DeadLetterRound {
     while (!left.isEmpty()) {
       long offset = left.firstKey();
       BatchCursor source =
-          topic.copiesRecords() && offset >= led.log().firstOffset() ? findSource(offset) : null;
+          topic.copiesRecords() && offset >= led.log().firstOffset()
+              ? reader.await(offset, clock, clock.deadlineIn(STORE_WAIT))
+              : null;
       if (source != null && source.baseOffset() <= offset) {
         copy(source, left.headMap(source.lastOffset(), true));
       }
       // The log no longer has the record, or no copy is wanted.
       StateRange state = left.remove(offset);
       if (state != null) {
+        if (topic.copiesRecords()) {
+          uncopied.add(offset);
+        }
         add(offset, into -> letter.appendReference(into, state, offset));
       }
     }
     flush();
     return problem;
-  }
-
-  private @Nullable BatchCursor findSource(long offset) throws IOException, InterruptedException {
-    return RemoteReadPending.await(
-            clock, clock.deadlineIn(STORE_WAIT), () -> Optional.ofNullable(reader.find(offset, 0)))
-        .orElse(null);
   }
 
   /// Copies the dead records of a batch, and removes them from `left`.
@@ -163,6 +171,6 @@ final class DeadLetterRound {
   private void send(ByteBuffer letters, List<Long> offsets)
       throws IOException, InterruptedException {
     sink.append(topic.name(), led.name().partition(), letters);
-    whenWritten.accept(offsets);
+    listener.onWritten(offsets, offsets.stream().filter(uncopied::contains).toList());
   }
 }

@@ -35,7 +35,10 @@ final class DeadLetterWriter {
     /// Returns some dead records from `offset` on.
     List<StateRange> deadRecords(long offset);
 
-    void finishDead(List<Long> offsets);
+    /// Finishes dead records.
+    ///
+    /// @param uncopied those of the offsets whose letters lack the content that they should have
+    void finishDead(List<Long> offsets, List<Long> uncopied);
   }
 
   DeadLetterWriter(
@@ -92,6 +95,7 @@ final class DeadLetterWriter {
           dead.stream()
               .flatMap(range -> LongStream.rangeClosed(range.first(), range.last()).boxed())
               .toList(),
+          List.of(),
           QueueCounters.Event.SKIPPED);
       return null;
     }
@@ -102,13 +106,13 @@ final class DeadLetterWriter {
             topic,
             services.deadLetters(),
             letter,
-            offsets -> finish(offsets, QueueCounters.Event.DEAD_LETTERED))
+            (offsets, uncopied) -> finish(offsets, uncopied, QueueCounters.Event.DEAD_LETTERED))
         .write(dead);
   }
 
-  private void finish(List<Long> offsets, QueueCounters.Event event) {
+  private void finish(List<Long> offsets, List<Long> uncopied, QueueCounters.Event event) {
     services.counters().add(event, offsets.size());
-    source.finishDead(offsets);
+    source.finishDead(offsets, uncopied);
   }
 
   /// Why dead letters have been unwritable for some seconds; null if they are not.

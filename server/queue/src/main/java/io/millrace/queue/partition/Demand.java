@@ -1,8 +1,8 @@
 package io.millrace.queue.partition;
 
+import io.millrace.queue.window.Acquisition;
+
 /// What a fetch may still take.
 ///
-/// @param isExact whether `maxRecords` holds even within a batch (KIP-1206)
-/// @param isFirst whether the response is empty so far, so that one batch may exceed `maxBytes`
-public record Demand(
-    String memberId, int maxRecords, boolean isExact, int maxBytes, boolean isFirst) {}
+/// @param maxBytes which the first batch of a response may exceed
+public record Demand(String memberId, Acquisition.Limits records, int maxBytes) {}

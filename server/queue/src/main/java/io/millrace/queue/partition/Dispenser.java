@@ -1,28 +1,40 @@
 package io.millrace.queue.partition;
 
 import io.millrace.coordinator.Now;
+import io.millrace.coordinator.group.context.Refusal;
 import io.millrace.protocol.QueueHeaders;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.BatchFilter;
 import io.millrace.protocol.record.RecordScanner;
 import io.millrace.queue.window.Acquired;
 import io.millrace.queue.window.Acquisition;
-import io.millrace.queue.window.QueuePolicy;
+import io.millrace.queue.window.QueueCounters;
 import io.millrace.queue.window.Window;
+import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads the log into a window, and collects the batches of the records that a fetch acquires. The
 /// log is read only as far as fetches need it.
+///
+/// A fetch alternates between steps under the partition's lock, which use the batches that it has
+/// in memory, and reads without that lock. So a slow disk holds up neither acknowledgements nor the
+/// status. Fetches take turns, or they would all read the same batches.
 final class Dispenser {
   private static final Logger LOG = LoggerFactory.getLogger(Dispenser.class);
 
-  /// How much one attempt reads, since it holds the partition's lock.
+  /// How much one attempt reads, since other fetches wait for it.
   private static final long MAX_READ_BYTES = 4 << 20;
 
   /// The heap size up to which a window may grow even if memory is short.
@@ -31,8 +43,13 @@ final class Dispenser {
   private final String groupId;
   private final long groupHash;
   private final PartitionLog log;
-  private final Window window;
-  private final QueueMemory memory;
+  private final PartitionCore core;
+  private final QueueServices services;
+  private final Runnable onDownload;
+
+  /// Held during a fetch, and taken before the partition's lock. It guards the following fields.
+  private final ReentrantLock turn = new ReentrantLock();
+
   private int bytesPerRecord;
   private boolean isInvalidTimeLogged;
 
@@ -41,60 +58,189 @@ final class Dispenser {
 
   private long sweepEnd;
 
-  Dispenser(String groupId, PartitionLog log, Window window, QueueMemory memory) {
+  /// What a fetch does after a step.
+  private sealed interface Next {
+    record Read(long offset, long expectedBytes, boolean needsAborted) implements Next {}
+
+    record Respond(Delivery delivery) implements Next {}
+  }
+
+  Dispenser(String groupId, PartitionLog log, PartitionCore core, QueueServices services) {
     this.groupId = groupId;
     this.groupHash = RecordScanner.hashOf(groupId);
     this.log = log;
-    this.window = window;
-    this.memory = memory;
+    this.core = core;
+    this.services = services;
+    this.onDownload = () -> core.wakeAfter(_ -> {});
   }
 
-  /// Acquires ready records below `end`, and adds their batches. Returns whether it has stopped
-  /// before the records ran out.
-  boolean fill(Acquisition acquisition, Batches batches, Demand demand, long end, Now now)
-      throws IOException {
-    BatchReader reader = new BatchReader(log, end);
-    // Batches must ascend in a response.
-    long from = continueSweep();
-    long charged = window.heapBytes();
-    while (acquisition.room() > 0) {
-      long ready = window.nextReady(from);
-      boolean readsOn =
-          window.nextUnread() < Math.min(ready, end)
-              && window.hasRoom()
-              && !lacksMemory(window.heapBytes() - charged);
-      if (!readsOn && ready >= end) {
-        return window.nextReady(0) < end;
-      } else if (reader.totalBytes() > MAX_READ_BYTES && (readsOn || acquisition.count() > 0)) {
-        return true;
-      }
-      BatchCursor batch =
-          readsOn
-              ? reader.find(window.nextUnread(), acquisition.room() * bytesPerRecord)
-              : reader.find(ready, 0);
-      if (batch == null) {
-        return false;
-      } else if (readsOn) {
-        admit(batch, reader, now);
-      } else if (batch.baseOffset() > ready) {
-        window.dropCompacted(ready, batch.baseOffset() - 1);
-      } else if (!fits(batch, batches, demand)) {
-        return true;
-      } else {
-        if (add(batch, acquisition.take(ready, batch.lastOffset()), batches)) {
-          reader.keepBuffer();
+  /// Acquires ready records below `end`.
+  ///
+  /// @param isSessionOpen is asked under the lock, so that no lock outlives its session
+  Delivery acquire(Demand demand, long end, BooleanSupplier isSessionOpen) {
+    turn.lock();
+    try {
+      return core.withWindow(
+              (window, now) -> Optional.of(new Fetch(window, demand, end, isSessionOpen, now)),
+              Optional::<Fetch>empty)
+          .map(Fetch::run)
+          .orElse(Delivery.NONE);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /// One attempt to get records.
+  private final class Fetch {
+    private final Demand demand;
+    private final long end;
+    private final BooleanSupplier isSessionOpen;
+    private final Acquisition acquisition;
+    private final BatchReader reader;
+    private final Batches batches = new Batches(services.memory());
+
+    /// The lowest offset that it may still take, because batches must ascend in a response.
+    private long from;
+
+    /// Whether the log has nothing more for this attempt.
+    private boolean isLogExhausted;
+
+    /// Whether the log has changed during a read, so that another attempt may succeed.
+    private boolean isOutdated;
+
+    private @Nullable Refusal failure;
+
+    Fetch(Window window, Demand demand, long end, BooleanSupplier isSessionOpen, Now now) {
+      this.demand = demand;
+      this.end = end;
+      this.isSessionOpen = isSessionOpen;
+      this.acquisition = window.acquire(demand.memberId(), demand.records(), now);
+      this.reader = new BatchReader(log, end);
+      this.from = continueSweep(window);
+    }
+
+    Delivery run() {
+      Delivery result = Delivery.NONE;
+      try {
+        while (true) {
+          switch (core.withWindow(this::step, () -> new Next.Respond(Delivery.NONE))) {
+            case Next.Read read -> read(read);
+            case Next.Respond(Delivery delivery) -> {
+              result = delivery;
+              return delivery;
+            }
+          }
         }
-        from = batch.nextOffset();
-        sweepFrom = from;
+      } finally {
+        if (result.count() == 0 && acquisition.count() > 0) {
+          batches.close();
+          core.wakeAfter(window -> window.undo(acquisition));
+        }
       }
     }
-    return acquisition.count() > 0;
+
+    private void read(Next.Read read) {
+      isLogExhausted = true;
+      try {
+        if (reader.find(read.offset, read.expectedBytes) != null) {
+          if (read.needsAborted) {
+            reader.readAborted();
+          }
+          isLogExhausted = false;
+        }
+      } catch (OffsetOutOfRangeException e) {
+        LOG.debug("{} has lost records while they were read: {}", log.partition(), e.getMessage());
+        isOutdated = true;
+      } catch (RemoteReadPending pending) {
+        pending.whenDone(onDownload);
+      } catch (IOException e) {
+        // The log has reported the damage, and is being repaired.
+        failure = new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
+      }
+    }
+
+    private Next step(Window window, Now now) {
+      if (!isSessionOpen.getAsBoolean()) {
+        return new Next.Respond(Delivery.NONE);
+      } else if (failure != null && acquisition.count() == 0) {
+        return new Next.Respond(Delivery.failed(failure));
+      } else if (isLogExhausted) {
+        return respond(isOutdated || failure != null, now);
+      }
+      long charged = window.heapBytes();
+      while (acquisition.room() > 0) {
+        long ready = window.nextReady(from);
+        boolean readsOn =
+            window.nextUnread() < Math.min(ready, end)
+                && window.hasRoom()
+                && !lacksMemory(window, window.heapBytes() - charged);
+        long offset = readsOn ? window.nextUnread() : ready;
+        if (offset >= end) {
+          return respond(window.nextReady(0) < end, now);
+        } else if (!reader.isBuffered(offset)) {
+          return reader.totalBytes() > MAX_READ_BYTES && (readsOn || acquisition.count() > 0)
+              ? respond(true, now)
+              : new Next.Read(
+                  offset,
+                  readsOn ? acquisition.room() * bytesPerRecord : 0,
+                  window.policy().selection().readsCommitted());
+        }
+        BatchCursor batch = reader.buffered(offset);
+        if (batch.baseOffset() > offset) {
+          window.dropMissing(offset, batch.baseOffset() - 1);
+        } else if (readsOn) {
+          admit(window, batch, reader.isAborted(), now);
+        } else if (fits(batch)) {
+          take(window, batch, ready);
+        } else {
+          return respond(true, now);
+        }
+      }
+      return respond(acquisition.count() > 0 || acquisition.hasLeftRecords(), now);
+    }
+
+    private boolean fits(BatchCursor batch) {
+      return (demand.records().isFirst() && batches.sizeInBytes() == 0)
+          || (long) batches.sizeInBytes() + batch.sizeInBytes() <= demand.maxBytes();
+    }
+
+    private void take(Window window, BatchCursor batch, long first) {
+      // The batch may have been compacted since its records entered the window.
+      BatchScan.forEachGap(batch, window::dropMissing);
+      if (add(batch, acquisition.take(first, batch.lastOffset()), batches)) {
+        reader.keepBuffer();
+      }
+      from = batch.nextOffset();
+      sweepFrom = from;
+    }
+
+    private Next respond(boolean hasMore, Now now) {
+      services.counters().add(QueueCounters.Event.DELIVERED, acquisition.count());
+      return new Next.Respond(
+          new Delivery(
+              acquisition.finish(now),
+              acquisition.count(),
+              batches,
+              undoing(acquisition),
+              hasMore,
+              acquisition.isAlone(),
+              null));
+    }
+  }
+
+  private Runnable undoing(Acquisition acquisition) {
+    return () ->
+        core.wakeAfter(
+            window -> {
+              window.undo(acquisition);
+              services.counters().add(QueueCounters.Event.DELIVERED, -acquisition.count());
+            });
   }
 
   /// Returns the offset at which a fetch begins: normally the lowest. Scheduled records become due
   /// all over the log, so fetches then sweep over it in turn. Otherwise a busy partition would read
   /// its first batches again for each record, and never reach the last ones.
-  private long continueSweep() {
+  private long continueSweep(Window window) {
     if (!window.hasScheduledRecords() || window.nextReady(sweepFrom) >= sweepEnd) {
       sweepFrom = 0;
       sweepEnd = window.nextUnread();
@@ -105,23 +251,21 @@ final class Dispenser {
   /// Whether the broker's limit keeps this window from growing.
   ///
   /// @param growth what the window has gained since its memory was last charged
-  boolean lacksMemory(long growth) {
-    return !memory.hasRoomForLargeWindows(growth)
+  boolean lacksMemory(Window window, long growth) {
+    return !services.memory().hasRoomForLargeWindows(growth)
         && window.heapBytes() > SMALL_WINDOW_BYTES
         && !window.isStarved();
   }
 
-  private static boolean fits(BatchCursor batch, Batches batches, Demand demand) {
-    return (demand.isFirst() && batches.sizeInBytes() == 0)
-        || (long) batches.sizeInBytes() + batch.sizeInBytes() <= demand.maxBytes();
-  }
-
-  private void admit(BatchCursor batch, BatchReader reader, Now now) throws IOException {
-    QueuePolicy.Selection selection = window.policy().selection();
+  private void admit(Window window, BatchCursor batch, boolean isAborted, Now now) {
+    if (batch.isControl() || isAborted) {
+      window.admit(List.of(), batch.nextOffset(), bytesPerRecord, now);
+      return;
+    }
+    BatchScan.forEachGap(batch, window::dropMissing);
     BatchScan scan =
-        batch.isControl() || (selection.readsCommitted() && reader.isAborted())
-            ? BatchScan.nothingUntil(batch.nextOffset())
-            : BatchScan.of(batch, window.nextUnread(), selection, groupHash, now.wallMs());
+        BatchScan.of(
+            batch, window.nextUnread(), window.policy().selection(), groupHash, now.wallMs());
     if (scan.invalidTimeAt() >= 0 && !isInvalidTimeLogged) {
       isInvalidTimeLogged = true;
       LOG.warn(
@@ -165,14 +309,22 @@ final class Dispenser {
   }
 
   /// Estimates the bytes that a fetch could get, up to `enough`.
-  int availableBytes(long end, int enough) throws IOException {
-    if (window.nextReady(0) < end) {
+  int availableBytes(long end, int enough) {
+    if (core.withWindow((window, _) -> window.nextReady(0) < end, () -> false)) {
       return enough;
-    } else if (window.nextUnread() >= end || !window.hasRoom()) {
+    }
+    long from =
+        core.withWindow((window, _) -> window.hasRoom() ? window.nextUnread() : end, () -> end);
+    if (from >= end) {
       return 0;
     }
-    try (LogSlice slice = log.read(window.nextUnread(), enough, end, true)) {
+    try (LogSlice slice = log.read(from, enough, end, true)) {
       return slice.isCut() ? enough : slice.sizeInBytes();
+    } catch (RemoteReadPending pending) {
+      pending.whenDone(onDownload);
+      return 0;
+    } catch (IOException | OffsetOutOfRangeException e) {
+      return enough; // the fetch reports it
     }
   }
 }

@@ -5,8 +5,10 @@ import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.StateRange;
+import io.millrace.coordinator.share.StateResult;
 import io.millrace.host.Deadline;
 import io.millrace.queue.window.Changes;
+import io.millrace.queue.window.Losses;
 import io.millrace.queue.window.QueueCounters;
 import io.millrace.queue.window.QueuePolicy;
 import io.millrace.queue.window.Window;
@@ -15,12 +17,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The loaded window of a share partition, its lock, and the *rounds* in which its changes are
 /// stored. One round is in flight at a time, and all changes meanwhile share the next.
@@ -28,8 +32,6 @@ import org.slf4j.LoggerFactory;
 /// A caller that depends on its changes notes the number of the next round, and waits for it. A
 /// round without changes shows that no operator has replaced the state.
 final class PartitionCore implements DeadLetterWriter.Source {
-  private static final Logger LOG = LoggerFactory.getLogger(PartitionCore.class);
-
   /// The heap size of a share partition without its window, its task included.
   private static final int BASE_BYTES = 4 << 10;
 
@@ -50,6 +52,9 @@ final class PartitionCore implements DeadLetterWriter.Source {
 
   @GuardedBy("lock")
   private @Nullable Window window;
+
+  @GuardedBy("lock")
+  private @Nullable LossLog lossLog;
 
   @GuardedBy("lock")
   private long nextRound = 1;
@@ -92,12 +97,17 @@ final class PartitionCore implements DeadLetterWriter.Source {
     return BASE_BYTES + 3 * HeapSizes.of(key.groupId());
   }
 
-  /// Sets the window. It was read before some callers asked for a round, so that round still checks
-  /// it.
-  void open(Window loaded) {
+  /// Creates the window. Its state was read before some callers asked for a round, so that round
+  /// still checks it.
+  void open(StateResult loaded) {
+    Losses losses =
+        new Losses(loaded.marks().lostCount(), services.counters(), led.log()::reservedBetween);
+    Window restored =
+        new Window(policy.get(), loaded, services.host().entropy(), services.counters(), losses);
     lock.lock();
     try {
-      window = isClosed ? null : loaded;
+      window = isClosed ? null : restored;
+      lossLog = new LossLog(key.groupId(), led.name(), losses, services.host().clock());
     } finally {
       lock.unlock();
     }
@@ -106,7 +116,7 @@ final class PartitionCore implements DeadLetterWriter.Source {
   /// Returns the window after applying the time, the log start offset and the settings to it; null
   /// if it is not loaded or is closed. The caller ends its changes with [#settle].
   @GuardedBy("lock")
-  @Nullable Window current(Now now) {
+  private @Nullable Window current(Now now) {
     Window open = window;
     if (open == null || isClosed) {
       return null;
@@ -118,24 +128,44 @@ final class PartitionCore implements DeadLetterWriter.Source {
     }
     boolean isChanged = !next.equals(open.policy());
     open.setPolicy(next);
-    long lost = open.startAt(led.log().firstOffset());
-    if (lost > 0) {
-      LOG.warn(
-          "{} offsets of {} were deleted before share group {} finished them. Raise the topic's"
-              + " retention if records wait that long",
-          lost,
-          led.name(),
-          key.groupId());
-    }
-    if (open.advance(now) || isChanged || lost > 0) {
+    isChanged |= open.startAt(led.log().firstOffset());
+    if (open.advance(now) || isChanged) {
       waiters.noteChange();
     }
     return open;
   }
 
+  /// Runs an action on the window, under its lock. Returns `otherwise` if there is no window.
+  <R> R withWindow(BiFunction<Window, Now, R> action, Supplier<R> otherwise) {
+    lock.lock();
+    try {
+      Now now = services.now();
+      Window open = current(now);
+      if (open == null) {
+        return otherwise.get();
+      }
+      R result = action.apply(open, now);
+      settle(open, now);
+      return result;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Changes the window, if there is one, in a way that may give waiting fetches records.
+  void wakeAfter(Consumer<Window> change) {
+    withWindow(
+        (open, _) -> {
+          change.accept(open);
+          waiters.noteChange();
+          return true;
+        },
+        () -> false);
+  }
+
   /// Accounts for the memory of a changed window, and wakes the task if it has work.
   @GuardedBy("lock")
-  void settle(Window open, Now now) {
+  private void settle(Window open, Now now) {
     if (isClosed) {
       return;
     }
@@ -216,6 +246,7 @@ final class PartitionCore implements DeadLetterWriter.Source {
     if (open == null) {
       return null;
     }
+    Objects.requireNonNull(lossLog).writeIfDue();
     wakeAt = open.nextEvent(now).earlier(new Deadline(now.nanosIn(MAX_SLEEP), false));
     if (!isRoundWanted && !open.hasChanges()) {
       return null;
@@ -226,6 +257,7 @@ final class PartitionCore implements DeadLetterWriter.Source {
       long offset = redriven.removeFirst();
       // An earlier round may have reopened it.
       if (open.isFinished(offset)) {
+        open.prepareReopening(offset);
         reopened.add(StateRange.fresh(offset, offset));
       }
     }
@@ -279,12 +311,13 @@ final class PartitionCore implements DeadLetterWriter.Source {
   }
 
   @Override
-  public void finishDead(List<Long> offsets) {
+  public void finishDead(List<Long> offsets, List<Long> uncopied) {
     lock.lock();
     try {
       Window open = window;
       if (open != null) {
         offsets.forEach(open::finishDead);
+        uncopied.forEach(open::noteUncopied);
         settle(open, services.now());
       }
     } finally {
@@ -315,6 +348,9 @@ final class PartitionCore implements DeadLetterWriter.Source {
     try {
       isClosed = true;
       window = null;
+      if (lossLog != null) {
+        lossLog.write();
+      }
       services.memory().add(-chargedBytes);
       chargedBytes = 0;
       work.signal();

@@ -1,9 +1,8 @@
 package io.millrace.queue.partition;
 
-import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.Refusal;
 import io.millrace.coordinator.share.SharePartitionKey;
-import io.millrace.coordinator.share.StateResult;
+import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.config.BrokerKeys;
@@ -12,15 +11,12 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.queue.window.Acknowledgement;
-import io.millrace.queue.window.Acquisition;
-import io.millrace.queue.window.QueueCounters;
 import io.millrace.queue.window.Window;
 import io.millrace.queue.window.WindowStatus;
 import io.millrace.replication.HostedPartition;
 import io.millrace.replication.IsolationLevel;
 import io.millrace.replication.LedPartition;
 import io.millrace.storage.log.OffsetOutOfRangeException;
-import io.millrace.storage.log.RemoteReadPending;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -29,9 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +41,10 @@ public final class SharePartition {
 
   private static final Logger LOG = LoggerFactory.getLogger(SharePartition.class);
   private static final Duration MAX_IDLE = Duration.ofMinutes(2);
+
+  /// How long a redrive waits for the object store. The client asks again for the other offsets.
+  private static final Duration DOWNLOAD_WAIT = Duration.ofSeconds(5);
+
   private static final int MAX_SHOWN_KEY_BYTES = 256;
   private static final DecompressionLimit KEY_LIMIT = new DecompressionLimit(64 << 20, 4 << 20);
 
@@ -58,12 +56,12 @@ public final class SharePartition {
   private final QueueServices services;
   private final GroupPolicy policy;
   private final PartitionCore core;
-  private final Runnable onDownload = this::wakeFetches;
+  private final Dispenser dispenser;
   private final StoredState state;
   private final DeadLetterWriter deadLetters;
   private final HostedPartition.Watcher watcher = this::onLogChange;
 
-  private volatile @Nullable Dispenser dispenser;
+  private volatile boolean isLoaded;
   private volatile long usedNanos;
   private volatile boolean isLeaderFenced;
   private volatile Tasks.@Nullable Task task;
@@ -81,6 +79,7 @@ public final class SharePartition {
     this.services = services;
     this.policy = new GroupPolicy(services, key.groupId());
     this.core = new PartitionCore(key, led, services, policy);
+    this.dispenser = new Dispenser(key.groupId(), led.log(), core, services);
     this.state = new StoredState(key, led, services, this::isWanted);
     this.deadLetters = new DeadLetterWriter(key, led, services, policy::get, core);
     this.usedNanos = services.host().clock().nanos();
@@ -94,16 +93,8 @@ public final class SharePartition {
     Tasks.Task writer = null;
     led.watch(watcher);
     try {
-      StateResult loaded = state.load(policy::get);
-      Window window =
-          new Window(
-              policy.get(),
-              loaded.startOffset(),
-              loaded.ranges(),
-              services.host().entropy(),
-              services.counters());
-      dispenser = new Dispenser(key.groupId(), led.log(), window, services.memory());
-      core.open(window);
+      core.open(state.load(policy::get));
+      isLoaded = true;
       core.requestRound();
       while (!core.isClosed()) {
         PartitionCore.Round round = core.awaitRound();
@@ -115,13 +106,12 @@ public final class SharePartition {
       }
     } catch (StoredState.FencedException e) {
       isLeaderFenced = e.isLeaderFenced;
-      if (!isLeaderFenced && dispenser != null) {
+      if (!isLeaderFenced && isLoaded) {
         LOG.info(
             "The state of share group {} in {} was replaced or deleted", key.groupId(), led.name());
       }
     } finally {
       core.close();
-      dispenser = null;
       led.unwatch(watcher);
       if (writer != null) {
         writer.cancel();
@@ -133,7 +123,7 @@ public final class SharePartition {
   /// Returns whether dead letters are waiting for a writer.
   private boolean store(PartitionCore.Round round)
       throws StoredState.FencedException, InterruptedException {
-    state.write(round.changes().startOffset(), round.changes().ranges());
+    state.write(-1, round.changes().ranges(), round.changes().marks());
     if (!round.reopened().isEmpty()) {
       state.reopen(round.reopened());
     }
@@ -154,7 +144,7 @@ public final class SharePartition {
 
   /// An idle partition stops retrying its load, but keeps retrying a write, which would be lost.
   private boolean isWanted() {
-    return !core.isClosed() && (dispenser != null || !isIdle());
+    return !core.isClosed() && (isLoaded || !isIdle());
   }
 
   private void touch() {
@@ -229,23 +219,6 @@ public final class SharePartition {
             : IsolationLevel.READ_UNCOMMITTED);
   }
 
-  /// Runs an action on the window, under its lock. Returns `otherwise` if there is no window.
-  private <R> R withWindow(BiFunction<Window, Now, R> action, Supplier<R> otherwise) {
-    core.lock.lock();
-    try {
-      Now now = services.now();
-      Window window = core.current(now);
-      if (window == null) {
-        return otherwise.get();
-      }
-      R result = action.apply(window, now);
-      core.settle(window, now);
-      return result;
-    } finally {
-      core.lock.unlock();
-    }
-  }
-
   /// Locks records for a member.
   ///
   /// @param isSessionOpen is asked under the lock, so that no lock outlives its session
@@ -253,85 +226,21 @@ public final class SharePartition {
     touch();
     // Read before the leadership is checked: the replica's offsets go on under the next leader.
     long end = readableEnd();
-    Dispenser source = dispenser;
-    if (source == null || services.memory().isOverdrawn()) {
-      return Delivery.NONE;
-    }
-    return withWindow(
-        (window, now) ->
-            isSessionOpen.getAsBoolean()
-                ? acquire(window, source, demand, end, now)
-                : Delivery.NONE,
-        () -> Delivery.NONE);
-  }
-
-  private Delivery acquire(Window window, Dispenser source, Demand demand, long end, Now now) {
-    Acquisition acquisition =
-        window.acquire(demand.memberId(), demand.maxRecords(), demand.isExact(), now);
-    Batches batches = new Batches(services.memory());
-    boolean hasMore = true;
-    try {
-      hasMore = source.fill(acquisition, batches, demand, end, now);
-    } catch (OffsetOutOfRangeException e) {
-      LOG.debug("{} has lost records while they were read: {}", led.name(), e.getMessage());
-    } catch (RemoteReadPending pending) {
-      pending.whenDone(onDownload);
-      hasMore = false;
-    } catch (IOException e) {
-      if (acquisition.count() == 0) {
-        // The log has reported the damage, and is being repaired.
-        return Delivery.failed(
-            new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage())));
-      }
-    }
-    services.counters().add(QueueCounters.Event.DELIVERED, acquisition.count());
-    return new Delivery(
-        acquisition.finish(), acquisition.count(), batches, () -> undo(acquisition), hasMore, null);
-  }
-
-  private void wakeFetches() {
-    withWindow(
-        (_, _) -> {
-          core.waiters.noteChange();
-          return true;
-        },
-        () -> false);
-  }
-
-  private void undo(Acquisition acquisition) {
-    withWindow(
-        (_, _) -> {
-          acquisition.undo();
-          services.counters().add(QueueCounters.Event.DELIVERED, -acquisition.count());
-          core.waiters.noteChange();
-          return true;
-        },
-        () -> false);
+    return services.memory().isOverdrawn()
+        ? Delivery.NONE
+        : dispenser.acquire(demand, end, isSessionOpen);
   }
 
   /// Estimates the bytes that a fetch could get, up to `enough`.
   public int availableBytes(int enough) {
     touch();
-    long end = readableEnd();
-    Dispenser source = dispenser;
-    return withWindow(
-        (_, _) -> {
-          try {
-            return source == null ? 0 : source.availableBytes(end, enough);
-          } catch (RemoteReadPending pending) {
-            pending.whenDone(onDownload);
-            return 0;
-          } catch (IOException | OffsetOutOfRangeException e) {
-            return enough; // the fetch reports it
-          }
-        },
-        () -> 0);
+    return dispenser.availableBytes(readableEnd(), enough);
   }
 
   /// Applies ascending acknowledgements, all or none.
   public Receipt acknowledge(String memberId, List<Acknowledgement> all) {
     touch();
-    return withWindow(
+    return core.withWindow(
         (window, now) -> {
           Refusal refusal = window.acknowledge(memberId, all, now);
           return refusal == null ? receipt(window) : Receipt.refused(refusal);
@@ -345,13 +254,19 @@ public final class SharePartition {
 
   /// Releases the records of a member whose share session has ended.
   ///
+  /// @param deliveriesCount false if the broker has ended the session for a reason of its own
   /// @param isMemberGone is asked under the lock, because a member that reconnects at once may
   ///   already hold records of its next session
-  public Receipt release(String memberId, BooleanSupplier isMemberGone) {
-    return withWindow(
+  public Receipt release(String memberId, boolean deliveriesCount, BooleanSupplier isMemberGone) {
+    return core.withWindow(
         (window, now) -> {
-          if (isMemberGone.getAsBoolean()) {
+          if (!isMemberGone.getAsBoolean()) {
+            return receipt(window);
+          } else if (deliveriesCount) {
             window.release(memberId, now);
+          } else {
+            window.revoke(memberId);
+            core.waiters.noteChange();
           }
           return receipt(window);
         },
@@ -363,16 +278,19 @@ public final class SharePartition {
   /// @param outcomes gets the outcome of each offset, in order
   @SuppressWarnings("GuardedBy") // withWindow holds the lock
   public Receipt redrive(List<Long> offsets, boolean isDryRun, List<RedriveOutcome> outcomes)
-      throws IOException {
+      throws IOException, InterruptedException {
     touch();
-    Set<Long> present = new BatchReader(led.log(), led.highWatermark()).recordsAmong(offsets);
-    return withWindow(
+    Clock clock = services.host().clock();
+    BatchReader.Presence present =
+        new BatchReader(led.log(), led.highWatermark())
+            .recordsAmong(offsets, clock, clock.deadlineIn(DOWNLOAD_WAIT));
+    return core.withWindow(
         (window, _) -> {
           Set<Long> chosen = new TreeSet<>();
           for (long offset : offsets) {
-            if (window.isFinishing(offset)) {
+            if (window.isFinishing(offset) || offset >= present.end()) {
               outcomes.add(RedriveOutcome.BUSY);
-            } else if (!present.contains(offset)) {
+            } else if (!present.offsets().contains(offset)) {
               outcomes.add(RedriveOutcome.GONE);
             } else {
               outcomes.add(
@@ -393,11 +311,10 @@ public final class SharePartition {
   /// Returns the status; empty if the state is not loaded.
   public Optional<QueueStatus> status(boolean findsBlocker) {
     long end = readableEnd();
-    Dispenser source = dispenser;
-    return withWindow(
+    return core.withWindow(
         (window, now) -> {
           WindowStatus status = window.status(end, findsBlocker, now);
-          boolean lacksMemory = status.unread() > 0 && source != null && source.lacksMemory(0);
+          boolean lacksMemory = status.unread() > 0 && dispenser.lacksMemory(window, 0);
           String problem = state.problem();
           return Optional.of(
               new QueueStatus(
@@ -407,11 +324,6 @@ public final class SharePartition {
                   problem == null ? deadLetters.problem() : problem));
         },
         Optional::empty);
-  }
-
-  /// Like [#status], but empty while the disk hangs, because a fetch may be stuck with the lock.
-  public Optional<QueueStatus> statusIfResponsive() {
-    return led.log().hangs() ? Optional.empty() : status(false);
   }
 
   /// Returns the first bytes of a record's key; null if it has none or cannot be read.

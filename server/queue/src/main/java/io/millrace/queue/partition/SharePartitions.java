@@ -84,6 +84,14 @@ public final class SharePartitions implements Closeable {
     return leaders.apply(name).isPresent() ? ErrorCode.NONE : whyMissing.apply(name);
   }
 
+  /// Whether this broker leads a partition whose log no longer has an offset.
+  public boolean isDeleted(SharePartitionKey key, long offset) {
+    return leaders
+        .apply(PartitionKey.byId(key.topicId(), key.partition()))
+        .filter(led -> offset >= 0 && offset < led.log().firstOffset())
+        .isPresent();
+  }
+
   /// Returns a share partition if it is in use.
   public Optional<SharePartition> find(SharePartitionKey key) {
     return Optional.ofNullable(open.get(key)).filter(partition -> !partition.isClosed());

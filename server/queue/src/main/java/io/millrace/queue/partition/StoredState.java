@@ -3,6 +3,7 @@ package io.millrace.queue.partition;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateCommand;
 import io.millrace.coordinator.share.StateEpochs;
+import io.millrace.coordinator.share.StateMarks;
 import io.millrace.coordinator.share.StateRange;
 import io.millrace.coordinator.share.StateResult;
 import io.millrace.host.Clock;
@@ -68,7 +69,7 @@ final class StoredState {
     StateResult state = read();
     if (state.startOffset() < 0) {
       long start = retry(() -> chooseStart(policy.get().offsetReset())).startOffset();
-      write(start, List.of());
+      write(start, List.of(), StateMarks.NONE);
       return read();
     }
 
@@ -139,20 +140,21 @@ final class StoredState {
         return StateResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage());
       }
     }
-    return new StateResult(ErrorCode.NONE, null, epochs, start, 0, List.of());
+    return new StateResult(ErrorCode.NONE, null, epochs, start, 0, List.of(), StateMarks.NONE);
   }
 
   /// Stores changes. Without any, it checks that the state is still the one that was loaded.
-  void write(long startOffset, List<StateRange> ranges)
+  void write(long startOffset, List<StateRange> ranges, StateMarks marks)
       throws FencedException, InterruptedException {
-    ShareStateCommand.Write write = new ShareStateCommand.Write(key, epochs, startOffset, ranges);
+    ShareStateCommand.Write write =
+        new ShareStateCommand.Write(key, epochs, startOffset, ranges, marks);
     retry(() -> services.states().write(write));
   }
 
   /// Makes finished offsets available again.
   void reopen(List<StateRange> ranges) throws FencedException, InterruptedException {
     epochs = epochs.withGeneration(epochs.generation() + 1);
-    write(-1, ranges);
+    write(-1, ranges, StateMarks.NONE);
   }
 
   @FunctionalInterface

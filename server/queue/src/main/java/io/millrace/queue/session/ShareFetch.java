@@ -12,6 +12,7 @@ import io.millrace.queue.partition.Delivery;
 import io.millrace.queue.partition.Demand;
 import io.millrace.queue.partition.SharePartition;
 import io.millrace.queue.partition.Waiters;
+import io.millrace.queue.window.Acquisition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,7 +30,9 @@ public final class ShareFetch {
   /// The limits of a fetch.
   ///
   /// @param isExact whether `maxRecords` holds even within a batch (KIP-1206)
-  public record Limits(int maxRecords, boolean isExact, int minBytes, int maxBytes) {}
+  /// @param batchSize the size from which an acquired range ends with its batch
+  public record Limits(
+      int maxRecords, boolean isExact, int batchSize, int minBytes, int maxBytes) {}
 
   private final ShareSession session;
   private final Limits limits;
@@ -47,6 +50,9 @@ public final class ShareFetch {
   private boolean isPolled;
   private long records;
   private int bytes;
+
+  /// Whether the response has the last delivery of a record, and so takes no other.
+  private boolean isClosedToOthers;
 
   /// Whether the client must act on an error, and so gets its response at once.
   private boolean isUrgent;
@@ -181,17 +187,21 @@ public final class ShareFetch {
   }
 
   private void acquire(Source source) {
-    if (records >= limits.maxRecords || (bytes > 0 && bytes >= limits.maxBytes)) {
+    if (isClosedToOthers
+        || records >= limits.maxRecords
+        || (bytes > 0 && bytes >= limits.maxBytes)) {
       passOn(source);
       return;
     }
     Demand demand =
         new Demand(
             session.memberId,
-            (int) (limits.maxRecords - records),
-            limits.isExact,
-            limits.maxBytes - bytes,
-            bytes == 0);
+            new Acquisition.Limits(
+                (int) (limits.maxRecords - records),
+                limits.isExact,
+                limits.batchSize,
+                records == 0),
+            limits.maxBytes - bytes);
     Delivery delivery = requireNonNull(source.partition).acquire(demand, session::isOpen);
     Refusal failure = delivery.failure();
     if (failure != null) {
@@ -199,6 +209,7 @@ public final class ShareFetch {
     } else if (delivery.count() > 0) {
       results.put(source.subscription.key, delivery);
       records += delivery.count();
+      isClosedToOthers = delivery.isAlone();
       bytes += delivery.batches().sizeInBytes();
     } else if (delivery.hasMore()) {
       source.wake();

@@ -142,10 +142,11 @@ public final class ShareSession {
   }
 
   /// Releases the member's records in all partitions, also in those that have left the session.
-  List<Outcome> release(BooleanSupplier isMemberGone) {
+  List<Outcome> release(boolean deliveriesCount, BooleanSupplier isMemberGone) {
     List<Outcome> outcomes = new ArrayList<>();
     for (SharePartition partition : partitions.ofGroup(groupId)) {
-      outcomes.add(new Outcome(partition, partition.release(memberId, isMemberGone)));
+      outcomes.add(
+          new Outcome(partition, partition.release(memberId, deliveriesCount, isMemberGone)));
     }
     return outcomes;
   }

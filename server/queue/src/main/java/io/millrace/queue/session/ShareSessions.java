@@ -131,6 +131,10 @@ public final class ShareSessions {
 
   /// Ends a session and releases the member's records, unless another session has replaced it.
   public List<Outcome> close(ShareSession session) {
+    return close(session, true);
+  }
+
+  private List<Outcome> close(ShareSession session, boolean deliveriesCount) {
     Member member = new Member(session.groupId, session.memberId);
     boolean wasCurrent;
     lock.lock();
@@ -140,7 +144,7 @@ public final class ShareSessions {
     } finally {
       lock.unlock();
     }
-    return wasCurrent ? session.release(() -> !hasSession(member)) : List.of();
+    return wasCurrent ? session.release(deliveriesCount, () -> !hasSession(member)) : List.of();
   }
 
   private boolean hasSession(Member member) {
@@ -153,7 +157,10 @@ public final class ShareSessions {
   }
 
   /// Closes the sessions that a connection has opened.
-  public void closeAll(Object connection) {
+  ///
+  /// @param isDismissed whether the broker has closed it for a reason of its own. The deliveries of
+  ///   held records then do not count
+  public void closeAll(Object connection, boolean isDismissed) {
     List<ShareSession> opened;
     lock.lock();
     try {
@@ -164,7 +171,7 @@ public final class ShareSessions {
     } finally {
       lock.unlock();
     }
-    opened.forEach(this::close);
+    opened.forEach(session -> close(session, !isDismissed));
   }
 
   public int size() {

@@ -1,5 +1,6 @@
 package io.millrace.queue.window;
 
+import io.millrace.coordinator.share.StateMarks;
 import io.millrace.coordinator.share.StateRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,7 @@ public final class Changes {
   /// The runs whose outcomes take effect once they are stored.
   final List<Run> runs = new ArrayList<>();
 
-  /// The new start offset; -1 if the changes have none.
-  long startOffset = -1;
+  StateMarks marks = StateMarks.NONE;
 
   void add(StateRange range) {
     if (!ranges.isEmpty() && ranges.getLast().isContinuedBy(range)) {
@@ -26,11 +26,11 @@ public final class Changes {
     return ranges;
   }
 
-  public long startOffset() {
-    return startOffset;
+  public StateMarks marks() {
+    return marks;
   }
 
   public boolean isEmpty() {
-    return ranges.isEmpty() && startOffset < 0;
+    return ranges.isEmpty();
   }
 }

@@ -25,13 +25,24 @@ final class Intake {
   /// The stored delivery counts and backoffs of unread offsets, by first offset.
   private final TreeMap<Long, StateRange> restored = new TreeMap<>();
 
-  /// Whether records have been unfinished out of order on purpose. From then on the distance from
-  /// the oldest one says nothing about the work in flight.
-  boolean isSparse;
+  /// Records below this offset may be unfinished out of order on purpose. The distance from one of
+  /// them says nothing about the work in flight.
+  private long sparseEnd;
+
+  /// No scheduled record is below this offset.
+  private long droppedEnd;
 
   Intake(Runs runs, KeyOrder keys) {
     this.runs = runs;
     this.keys = keys;
+  }
+
+  void allowSparse(long end) {
+    sparseEnd = Math.max(sparseEnd, end);
+  }
+
+  long sparseEnd() {
+    return sparseEnd;
   }
 
   void restore(StateRange range) {
@@ -52,7 +63,7 @@ final class Intake {
       StateRange known = restoredAt(offset, last);
       long dueMs = Math.max(known.dueMs(), found.dueMs());
       if (known.deliveryCount() == 0 && dueMs > now.wallMs()) {
-        isSparse = true;
+        allowSparse(offset + 1);
         schedule.add(dueMs, offset, found.key(), bytesPerRecord);
       } else {
         Run run = new Run(offset, Math.min(last, known.last()), found.key(), bytesPerRecord);
@@ -94,7 +105,10 @@ final class Intake {
   /// Forgets all records below `offset` that are not in the window.
   void dropBelow(long offset) {
     markRead(offset);
-    schedule.removeBelow(offset);
+    if (offset > droppedEnd) {
+      droppedEnd = offset;
+      schedule.removeBelow(offset);
+    }
   }
 
   /// Moves scheduled records that are due into the window, as far as it has room. Returns whether
@@ -115,13 +129,13 @@ final class Intake {
   }
 
   /// Whether the distance from the oldest unfinished record is limited, as in Kafka.
-  boolean isByDistance(QueuePolicy.Limits limits) {
-    return limits.isByDistance() && !isSparse && runs.dead().isEmpty();
+  boolean isByDistance(QueuePolicy.Limits limits, long startOffset) {
+    return limits.isByDistance() && startOffset >= sparseEnd && runs.dead().isEmpty();
   }
 
   /// The setting whose limit keeps further records from being read; null if none does.
   @Nullable ConfigKey<?> fullLimit(QueuePolicy.Limits limits, long startOffset) {
-    if (isByDistance(limits) && unread.first() - startOffset >= limits.locks()) {
+    if (isByDistance(limits, startOffset) && unread.first() - startOffset >= limits.locks()) {
       return GroupKeys.SHARE_PARTITION_MAX_RECORD_LOCKS;
     }
     return schedule.size() >= limits.scheduled()

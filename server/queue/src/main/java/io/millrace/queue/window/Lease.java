@@ -13,8 +13,13 @@ final class Lease {
               : Long.signum(one.endNanos - other.endNanos);
 
   final String memberId;
-  final long endNanos;
   private final long number;
+
+  /// Changed only by [Runs#start].
+  long endNanos;
+
+  /// False while a fetch still collects records, which neither expire nor are released meanwhile.
+  boolean isRunning;
 
   /// The runs that have had this lease. Those that still have it refer to it.
   private final List<Run> runs = new ArrayList<>(2);
@@ -38,6 +43,10 @@ final class Lease {
   boolean remove(Run run) {
     run.lease = null;
     return --held == 0;
+  }
+
+  boolean isEmpty() {
+    return held == 0;
   }
 
   /// The runs that have this lease, in ascending order.

@@ -19,7 +19,7 @@ public final class QueueCounters {
     /// Rejected or out of deliveries, in a group without a dead-letter topic.
     SKIPPED,
     DEAD_LETTERED,
-    /// Removed by retention or DeleteRecords while it was unfinished.
+    /// Removed by retention, DeleteRecords or compaction while it was unfinished.
     EXPIRED,
     REDRIVEN;
 

@@ -40,7 +40,7 @@ public record QueuePolicy(
 
     /// The number of failed deliveries from which a record may be the one that kills its consumers.
     int suspicionCount() {
-      return Math.max(2, Math.ceilDiv(deliveryLimit, 2));
+      return Math.clamp(deliveryLimit - 1L, 1, Math.max(2, Math.ceilDiv(deliveryLimit, 2)));
     }
   }
 

@@ -55,10 +55,19 @@ final class Runs {
     return new Lease(memberId, endNanos, nextLease++);
   }
 
+  /// Lets the locks of a new lease run until `endNanos`.
+  void start(Lease lease, long endNanos) {
+    lease.endNanos = endNanos;
+    lease.isRunning = true;
+    if (!lease.isEmpty()) {
+      leases.add(lease);
+    }
+  }
+
   /// Locks a run, or renews its lock.
   void lock(Run run, Lease lease) {
     move(run, RecordState.ACQUIRED);
-    if (lease.add(run)) {
+    if (lease.add(run) && lease.isRunning) {
       leases.add(lease);
     }
   }
@@ -133,7 +142,7 @@ final class Runs {
     return retries.isEmpty() ? null : retries.first();
   }
 
-  /// The leases with locks, the one that ends first at the head.
+  /// The running leases with locks, the one that ends first at the head.
   NavigableSet<Lease> leases() {
     return leases;
   }

@@ -3,8 +3,10 @@ package io.millrace.queue.window;
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.Refusal;
 import io.millrace.coordinator.share.OffsetSet;
+import io.millrace.coordinator.share.StateMarks;
 import io.millrace.coordinator.share.StateRange;
 import io.millrace.coordinator.share.StateRange.Status;
+import io.millrace.coordinator.share.StateResult;
 import io.millrace.host.Deadline;
 import io.millrace.host.Entropy;
 import io.millrace.metadata.config.ConfigKey;
@@ -42,6 +44,7 @@ public final class Window {
   private final Intake intake = new Intake(runs, keys);
   private final Entropy entropy;
   private final QueueCounters counters;
+  private final Losses losses;
 
   /// All unfinished offsets, including all future ones.
   private final OffsetSet unfinished = new OffsetSet();
@@ -49,21 +52,25 @@ public final class Window {
   private QueuePolicy policy;
   private Changes changes = new Changes();
   private long logStart;
-  private long expired;
+
+  /// Below this offset, all unfinished records are held, being stored or dead.
+  private long sweptEnd;
 
   /// Restores a window from its stored state.
   public Window(
       QueuePolicy policy,
-      long startOffset,
-      List<StateRange> ranges,
+      StateResult stored,
       Entropy entropy,
-      QueueCounters counters) {
+      QueueCounters counters,
+      Losses losses) {
     this.policy = policy;
     this.entropy = entropy;
     this.counters = counters;
-    unfinished.add(startOffset, OffsetSet.MAX);
-    intake.unread.add(startOffset, OffsetSet.MAX);
-    ranges.forEach(this::restore);
+    this.losses = losses;
+    unfinished.add(stored.startOffset(), OffsetSet.MAX);
+    intake.unread.add(stored.startOffset(), OffsetSet.MAX);
+    intake.allowSparse(stored.marks().sparseEnd());
+    stored.ranges().forEach(this::restore);
   }
 
   private void restore(StateRange range) {
@@ -115,7 +122,7 @@ public final class Window {
   }
 
   /// Takes the records for this group from [#nextUnread] up to `end`. All other unread offsets
-  /// below `end` are finished: they are gaps, markers, aborted, or meant for another group.
+  /// below `end` are finished: they are markers, aborted, or meant for another group.
   public void admit(List<Found> records, long end, int bytesPerRecord, Now now) {
     long next = nextUnread();
     for (Found found : records) {
@@ -127,12 +134,19 @@ public final class Window {
     intake.markRead(end);
   }
 
-  /// Finishes the waiting records between `first` and `last`, which compaction has removed.
-  public void dropCompacted(long first, long last) {
+  /// Gives up the unread and waiting records between `first` and `last`, which the log lacks.
+  public void dropMissing(long first, long last) {
+    OffsetSet.Visitor drop =
+        (from, to) -> {
+          losses.add(Loss.Cause.MISSING, from, to);
+          finishUndelivered(from, to);
+        };
+    intake.unread.forEach(first, last, drop);
+    intake.unread.remove(first, last);
     for (Run run : runs.isolate(first, last)) {
       if (run.state.isIdle()) {
         remove(run);
-        finishUndelivered(run.first, run.last);
+        drop.visit(run.first, run.last);
       }
     }
   }
@@ -148,31 +162,36 @@ public final class Window {
     runs.remove(run);
   }
 
-  /// Gives up the records below the log start offset. Those that consumers hold may still be
-  /// acknowledged. Returns the number of offsets that are lost unfinished.
-  public long startAt(long offset) {
+  /// Gives up the records below the log start offset. Those that are held or dead stay unfinished,
+  /// so that the stored state keeps them for a new leader. Returns whether any were given up.
+  public boolean startAt(long offset) {
     logStart = Math.max(logStart, offset);
-    if (offset <= unfinished.first()) {
-      return 0;
+    long from = Math.max(sweptEnd, unfinished.first());
+    sweptEnd = logStart;
+    if (from >= logStart) {
+      return false;
     }
-    long first = unfinished.first();
-    long lost = unfinished.remove(0, offset - 1);
-    intake.dropBelow(offset);
-    for (Run run : runs.isolate(first, offset - 1)) {
+    intake.dropBelow(logStart);
+    boolean isChanged = false;
+    for (Run run : runs.isolate(from, logStart - 1)) {
       if (run.state.isIdle()) {
         remove(run);
       } else {
-        lost -= Math.min(run.last + 1, offset) - Math.max(run.first, first);
+        isChanged |= dropDeleted(from, run.first - 1);
+        from = run.last + 1;
       }
     }
-    changes.startOffset = offset;
-    noteExpired(lost);
-    return lost;
+    isChanged |= dropDeleted(from, logStart - 1);
+    return isChanged;
   }
 
-  private void noteExpired(long count) {
-    expired += count;
-    counters.add(Event.EXPIRED, count);
+  private boolean dropDeleted(long first, long last) {
+    if (first > last || unfinished.isDisjoint(first, last)) {
+      return false;
+    }
+    unfinished.forEach(first, last, (from, to) -> losses.add(Loss.Cause.DELETED, from, to));
+    finishUndelivered(first, last);
+    return true;
   }
 
   // --- Time
@@ -224,13 +243,31 @@ public final class Window {
     return run == null ? Long.MAX_VALUE : run.first;
   }
 
-  /// Begins to lock records for a fetch.
-  ///
-  /// @param isExact whether `maxRecords` holds even within a batch
-  public Acquisition acquire(String memberId, int maxRecords, boolean isExact, Now now) {
-    long maxLocks = intake.isByDistance(policy.limits()) ? Long.MAX_VALUE : policy.limits().locks();
-    return new Acquisition(
-        runs, keys, policy, newLease(memberId, now), maxRecords, isExact, maxLocks);
+  /// Begins to lock records for a fetch. Their locks do not run until the acquisition ends.
+  public Acquisition acquire(String memberId, Acquisition.Limits limits, Now now) {
+    long maxLocks = isByDistance() ? Long.MAX_VALUE : policy.limits().locks();
+    return new Acquisition(runs, keys, policy, newLease(memberId, now), limits, maxLocks);
+  }
+
+  /// Takes back the records of an acquisition that are still locked, because they were not sent.
+  public void undo(Acquisition acquisition) {
+    takeBack(acquisition.lease);
+  }
+
+  private void takeBack(Lease lease) {
+    for (Run run : lease.runs()) {
+      run.deliveryCount--;
+      offerAgain(run);
+    }
+  }
+
+  private void offerAgain(Run run) {
+    keys.offer(run);
+    sweptEnd = Math.min(sweptEnd, run.first);
+  }
+
+  private boolean isByDistance() {
+    return intake.isByDistance(policy.limits(), unfinished.first());
   }
 
   private Lease newLease(String memberId, Now now) {
@@ -244,6 +281,7 @@ public final class Window {
       return refusal;
     }
     Lease renewal = newLease(memberId, now);
+    runs.start(renewal, renewal.endNanos);
     for (Acknowledgement each : all) {
       for (Run run : runs.isolate(each.first(), each.last())) {
         Lease lease = run.lease;
@@ -289,6 +327,14 @@ public final class Window {
     }
   }
 
+  /// Takes back the records of a member that the broker has disconnected. As after a leader change,
+  /// their deliveries do not count.
+  public void revoke(String memberId) {
+    List.copyOf(runs.leases()).stream()
+        .filter(lease -> lease.memberId.equals(memberId))
+        .forEach(this::takeBack);
+  }
+
   /// Ends a delivery that has not finished its records.
   private void fail(Run run, Status how, Now now) {
     if (run.deliveryCount >= policy.retries().deliveryLimit()) {
@@ -306,6 +352,9 @@ public final class Window {
   private void giveUp(Run run, Status how) {
     if (!policy.deadLetters().isSet()) {
       counters.add(Event.SKIPPED, run.count());
+      if (how != Status.REJECTED) {
+        losses.add(Loss.Cause.EXHAUSTED, run.first, run.last);
+      }
     }
     store(run, policy.deadLetters().isSet() ? how : Status.FINISHED);
   }
@@ -325,6 +374,7 @@ public final class Window {
 
   public Changes takeChanges() {
     Changes taken = changes;
+    taken.marks = new StateMarks(losses.count(), intake.sparseEnd());
     changes = new Changes();
     return taken;
   }
@@ -340,12 +390,7 @@ public final class Window {
         keys.remove(run);
         runs.move(run, RecordState.WAITING_FOR_DEAD_LETTER_TOPIC);
       } else {
-        keys.offer(run);
-        if (run.first < logStart) {
-          runs.split(run, logStart);
-          noteExpired(run.count());
-          remove(run);
-        }
+        offerAgain(run);
       }
     }
   }
@@ -382,6 +427,11 @@ public final class Window {
     }
   }
 
+  /// Notes that the dead letter of a record lacks its content, because the log no longer had it.
+  public void noteUncopied(long offset) {
+    losses.add(Loss.Cause.UNCOPIED, offset, offset);
+  }
+
   public boolean isFinished(long offset) {
     return !unfinished.contains(offset);
   }
@@ -392,19 +442,23 @@ public final class Window {
     return run != null && run.first <= offset && run.outcome != Status.AVAILABLE;
   }
 
+  /// Keeps a record that is about to be reopened from holding up those far ahead of it.
+  public void prepareReopening(long offset) {
+    intake.allowSparse(offset + 1);
+  }
+
   /// Makes finished records unread again, after the share coordinator has stored that.
   public void reopen(long first, long last) {
-    long from = Math.max(first, logStart);
-    unfinished.add(from, last);
-    intake.unread.add(from, last);
-    intake.isSparse = true;
+    unfinished.add(first, last);
+    intake.unread.add(first, last);
+    sweptEnd = Math.min(sweptEnd, first);
   }
 
   // --- Status
 
   /// Whether discarding the window would lose neither locks nor work.
   public boolean isQuiet() {
-    return changes.isEmpty() && runs.leases().isEmpty() && !hasDeadRecords();
+    return changes.isEmpty() && runs.count(RecordState.ACQUIRED) == 0 && !hasDeadRecords();
   }
 
   /// The heap size, and that of the ranges at the share coordinator.
@@ -425,12 +479,13 @@ public final class Window {
       counts.put(state, runs.count(state));
     }
     long[] unread = {0};
-    intake.unread.forEach(0, end - 1, (first, last) -> unread[0] += last - first + 1);
+    intake.unread.forEach(
+        0, end - 1, (first, last) -> unread[0] += losses.possibleRecords(first, last));
     long dueMs = Math.min(intake.nextDueMs(), nextRetryMs());
     ConfigKey<?> full =
         unread[0] == 0 ? null : intake.fullLimit(policy.limits(), unfinished.first());
     if (full == null
-        && !intake.isByDistance(policy.limits())
+        && !isByDistance()
         && runs.count(RecordState.ACQUIRED) >= policy.limits().locks()) {
       full = GroupKeys.SHARE_PARTITION_MAX_RECORD_LOCKS;
     }
@@ -439,7 +494,7 @@ public final class Window {
         counts,
         intake.scheduledCount(),
         unread[0],
-        expired,
+        losses.count(),
         dueMs == Long.MAX_VALUE ? -1 : dueMs,
         full == null ? null : full.name(),
         findsBlocker ? blocker(now) : null);

@@ -1,10 +1,14 @@
 package io.millrace.queue.window;
 
 import io.millrace.coordinator.Now;
+import io.millrace.coordinator.share.StateEpochs;
+import io.millrace.coordinator.share.StateMarks;
 import io.millrace.coordinator.share.StateRange;
+import io.millrace.coordinator.share.StateResult;
 import io.millrace.host.Entropy;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.GroupConfigs;
+import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +41,9 @@ final class TestWindow {
   final QueuePolicy policy;
   final List<Found> log = new ArrayList<>();
   Window window;
+  Losses losses = new Losses(0, new QueueCounters(), (_, _) -> 0);
   long nowMs = 1_000;
+  private StateMarks marks = StateMarks.NONE;
 
   /// The stored state of each offset that has one.
   private final TreeMap<Long, StateRange> stored = new TreeMap<>();
@@ -53,7 +59,12 @@ final class TestWindow {
 
   /// Returns the window of a new leader.
   Window load() {
-    return new Window(policy, 0, List.copyOf(stored.values()), NO_ENTROPY, new QueueCounters());
+    QueueCounters counters = new QueueCounters();
+    losses = new Losses(marks.lostCount(), counters, (_, _) -> 0);
+    StateResult state =
+        new StateResult(
+            ErrorCode.NONE, null, StateEpochs.NONE, 0, 0, List.copyOf(stored.values()), marks);
+    return new Window(policy, state, NO_ENTROPY, counters, losses);
   }
 
   Now now() {
@@ -83,10 +94,11 @@ final class TestWindow {
   /// Returns the delivery count of each acquired offset.
   Map<Long, Integer> fetch(String member, int maxRecords) {
     read();
-    Acquisition acquisition = window.acquire(member, maxRecords, true, now());
+    Acquisition acquisition =
+        window.acquire(member, new Acquisition.Limits(maxRecords, true, 0, true), now());
     log.forEach(batch -> acquisition.take(batch.first(), batch.last()));
     Map<Long, Integer> counts = new TreeMap<>();
-    for (Acquired range : acquisition.finish()) {
+    for (Acquired range : acquisition.finish(now())) {
       LongStream.rangeClosed(range.first(), range.last())
           .forEach(offset -> counts.put(offset, (int) range.deliveryCount()));
     }
@@ -106,11 +118,13 @@ final class TestWindow {
       LongStream.rangeClosed(range.first(), range.last())
           .forEach(offset -> stored.put(offset, range.over(offset, offset)));
     }
+    marks = changes.marks();
     window.onStored(changes);
   }
 
   void reopen(long offset) {
     stored.remove(offset);
+    window.prepareReopening(offset);
     window.reopen(offset, offset);
   }
 

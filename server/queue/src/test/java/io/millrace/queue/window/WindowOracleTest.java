@@ -18,7 +18,7 @@ final class WindowOracleTest {
   private static final long LOCK_MS = 1_000;
   private static final long BACKOFF_MS = 100;
 
-  /// With a higher limit, deliveries of suspect records would shrink.
+  /// With a higher limit, deliveries of suspect records would shrink in steps.
   private static final int DELIVERY_LIMIT = 2;
 
   private static final List<String> MEMBERS = List.of("a", "b", "c");
@@ -123,10 +123,17 @@ final class WindowOracleTest {
 
   private void fetch(String member, int maxRecords) {
     Map<Long, Integer> expected = new TreeMap<>();
-    IntStream.range(0, records.size())
-        .filter(this::isDeliverable)
-        .limit(maxRecords)
-        .forEach(offset -> expected.put((long) offset, records.get(offset).stored.count + 1));
+    for (int offset = 0; offset < records.size() && expected.size() < maxRecords; offset++) {
+      if (isDeliverable(offset)) {
+        int count = records.get(offset).stored.count + 1;
+        if (count < DELIVERY_LIMIT || expected.isEmpty()) {
+          expected.put((long) offset, count);
+        }
+        if (count == DELIVERY_LIMIT) {
+          break; // A last delivery has one record.
+        }
+      }
+    }
     assertThat(queue.fetch(member, maxRecords)).isEqualTo(expected);
     expected.keySet().forEach(offset -> lock(records.get(offset.intValue()), member));
 

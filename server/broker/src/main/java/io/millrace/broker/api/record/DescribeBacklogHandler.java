@@ -68,6 +68,7 @@ public final class DescribeBacklogHandler implements ApiHandler<DescribeBacklogR
         .timeMs(waiting.timeMs())
         .recordsPerBatch(waiting.recordsPerBatch())
         .skippedOffsets(waiting.skipped())
+        .firstOffset(waiting.first())
         .build();
   }
 }

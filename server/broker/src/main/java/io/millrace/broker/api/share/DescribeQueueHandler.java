@@ -3,7 +3,11 @@ package io.millrace.broker.api.share;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.Reply;
 import io.millrace.broker.request.RequestContext;
+import io.millrace.broker.shares.ShareStateClient;
 import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareStateCommand;
+import io.millrace.coordinator.share.StateResult;
+import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
@@ -17,13 +21,22 @@ import io.millrace.queue.partition.SharePartition;
 import io.millrace.queue.partition.SharePartitions;
 import io.millrace.queue.window.RecordState;
 import io.millrace.queue.window.WindowStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /// Reports what the unfinished records of a share group are waiting for. Kafka has no such API.
-record DescribeQueueHandler(SharePartitions partitions)
+///
+/// A share partition that is not in use is loaded only if its log has lost unfinished records.
+record DescribeQueueHandler(SharePartitions partitions, ShareStateClient states)
     implements ApiHandler<DescribeQueueRequest> {
+  /// How long a response waits for share coordinators. Clients wait 5 s.
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+
   @Override
   public ApiKey api() {
     return ApiKey.DESCRIBE_QUEUE;
@@ -37,35 +50,69 @@ record DescribeQueueHandler(SharePartitions partitions)
   @Override
   public Reply handle(DescribeQueueRequest request, RequestContext context) {
     ClusterImage image = partitions.services().metadata().committed();
-    List<DescribedQueue> described =
-        request.partitions().stream()
-            .map(
-                each ->
-                    new SharePartitionKey(request.groupId(), each.topicId(), each.partitionIndex()))
-            .distinct()
-            .map(key -> describe(key, image, context.sees()))
-            .toList();
-    return new Reply.Now(DescribeQueueResponse.builder().partitions(described).build());
+    Map<SharePartitionKey, ErrorCode> errors = new LinkedHashMap<>();
+    for (var each : request.partitions()) {
+      errors.computeIfAbsent(
+          new SharePartitionKey(request.groupId(), each.topicId(), each.partitionIndex()),
+          key -> check(key, image, context.sees()));
+    }
+    return new Reply.Later(() -> describe(errors));
   }
 
-  private DescribedQueue describe(
-      SharePartitionKey key, ClusterImage image, Predicate<String> sees) {
+  private ErrorCode check(SharePartitionKey key, ClusterImage image, Predicate<String> sees) {
+    return image
+        .topic(key.topicId())
+        .map(
+            topic ->
+                sees.test(topic.name())
+                    ? partitions.checkLeader(key)
+                    : ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+        .orElse(ErrorCode.UNKNOWN_TOPIC_ID);
+  }
+
+  private ApiMessage describe(Map<SharePartitionKey, ErrorCode> errors)
+      throws InterruptedException {
+    Deadline deadline = partitions.services().host().clock().deadlineIn(LIMIT);
+    Map<SharePartitionKey, StateResult> unused =
+        states.run(
+            errors.keySet().stream()
+                .filter(key -> errors.get(key) == ErrorCode.NONE && partitions.find(key).isEmpty())
+                .map(ShareStateCommand.Summarize::new)
+                .toList(),
+            deadline);
+    loadOvertaken(unused, deadline);
+    List<DescribedQueue> described = new ArrayList<>();
+    errors.forEach(
+        (key, error) ->
+            described.add(describe(key, error, unused.getOrDefault(key, StateResult.DONE))));
+    return DescribeQueueResponse.builder().partitions(described).build();
+  }
+
+  private void loadOvertaken(Map<SharePartitionKey, StateResult> summaries, Deadline deadline)
+      throws InterruptedException {
+    Map<SharePartition, Long> rounds = new LinkedHashMap<>();
+    summaries.forEach(
+        (key, summary) -> {
+          if (partitions.isDeleted(key, summary.startOffset())
+              && partitions.open(key) instanceof SharePartitions.Lookup.Open(var partition)) {
+            rounds.put(partition, partition.beginCheck());
+          }
+        });
+    for (Map.Entry<SharePartition, Long> each : rounds.entrySet()) {
+      // After a failure the partition is described as not loaded.
+      var _ = each.getKey().awaitStored(each.getValue(), deadline);
+    }
+  }
+
+  private DescribedQueue describe(SharePartitionKey key, ErrorCode error, StateResult stored) {
     DescribedQueue.Builder queue =
         DescribedQueue.builder().topicId(key.topicId()).partitionIndex(key.partition());
-    ErrorCode error =
-        image
-            .topic(key.topicId())
-            .map(
-                topic ->
-                    sees.test(topic.name())
-                        ? partitions.checkLeader(key)
-                        : ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-            .orElse(ErrorCode.UNKNOWN_TOPIC_ID);
     SharePartition partition = error == ErrorCode.NONE ? partitions.find(key).orElse(null) : null;
     QueueStatus status = partition == null ? null : partition.status(true).orElse(null);
     if (partition == null || status == null) {
       return queue
           .errorCode(error.code())
+          .expired(stored.marks().lostCount())
           .problem(partition == null ? null : partition.problem())
           .build();
     }

@@ -6,7 +6,7 @@ import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.context.Refusal;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.StateResult;
-import io.millrace.host.Deadline;
+import io.millrace.host.Clock;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.RedriveOutcome;
@@ -85,16 +85,16 @@ record RedriveRecordsHandler(SharePartitions partitions)
 
   private ApiMessage redrive(RedriveRecordsRequest request, SharePartition partition)
       throws InterruptedException {
-    Deadline deadline = partitions.services().host().clock().deadlineIn(LIMIT);
+    Clock clock = partitions.services().host().clock();
     List<RedriveOutcome> outcomes = new ArrayList<>();
-    Refusal refusal = partition.awaitStored(partition.beginCheck(), deadline);
+    Refusal refusal = partition.awaitStored(partition.beginCheck(), clock.deadlineIn(LIMIT));
     try {
       if (refusal == null) {
         SharePartition.Receipt receipt =
             partition.redrive(request.offsets(), request.validateOnly(), outcomes);
         refusal =
             receipt.refusal() == null
-                ? partition.awaitStored(receipt.round(), deadline)
+                ? partition.awaitStored(receipt.round(), clock.deadlineIn(LIMIT))
                 : receipt.refusal();
       }
     } catch (IOException | OffsetOutOfRangeException | InvalidBatchException e) {

@@ -67,7 +67,8 @@ record ShareFetchHandler(ShareSessions sessions, QueueServices services, int max
     Caller.Connection connection = context.caller().connection();
     ShareSessions.Lookup lookup;
     if (request.shareSessionEpoch() == ShareSessions.INITIAL_EPOCH) {
-      connection.whenClosed("share sessions", () -> sessions.closeAll(connection));
+      connection.whenClosed(
+          "share sessions", () -> sessions.closeAll(connection, connection.isDismissed()));
       lookup = sessions.open(groupId, memberId, connection);
     } else {
       lookup = sessions.resume(groupId, memberId, request.shareSessionEpoch());
@@ -158,8 +159,9 @@ record ShareFetchHandler(ShareSessions sessions, QueueServices services, int max
     int ownLimit = services.memory().hasRoom() ? Math.min(maxBytes, MAX_RESPONSE_BYTES) : 1;
     int mayHold = Math.clamp(request.maxBytes(), 0, Math.min(ownLimit, usage.maxFetchBytes()));
     return new ShareFetch.Limits(
-        isFinal ? 0 : request.maxRecords(),
+        isFinal || request.maxBytes() == 0 ? 0 : request.maxRecords(),
         request.shareAcquireMode() == RECORD_LIMIT,
+        request.batchSize(),
         Math.min(request.minBytes(), mayHold),
         mayHold);
   }

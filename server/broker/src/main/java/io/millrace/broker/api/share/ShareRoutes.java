@@ -62,7 +62,11 @@ public final class ShareRoutes {
   ///
   /// @param maxBytes `fetch.max.bytes`
   public static List<Route<?>> ofLeaders(
-      SharePartitions partitions, ShareSessions sessions, TopicIds ids, int maxBytes) {
+      SharePartitions partitions,
+      ShareSessions sessions,
+      ShareStateClient states,
+      TopicIds ids,
+      int maxBytes) {
     QueueServices services = partitions.services();
     return List.of(
         new Route<>(
@@ -71,7 +75,8 @@ public final class ShareRoutes {
         new Route<>(
             new ShareAcknowledgeHandler(sessions, services.metadata(), services.host().clock()),
             ShareGuards.readingTopics(Operation.READ, ShareAcknowledgeRequest::groupId)),
-        new Route<>(new DescribeQueueHandler(partitions), new ShareGuards(ids)::describeQueue),
+        new Route<>(
+            new DescribeQueueHandler(partitions, states), new ShareGuards(ids)::describeQueue),
         new Route<>(
             new RedriveRecordsHandler(partitions),
             ShareGuards.readingTopics(Operation.READ, RedriveRecordsRequest::groupId)));
