@@ -8,9 +8,12 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.queue.AcknowledgeType;
 import io.millrace.client.internal.queue.SessionlessQueue;
+import io.millrace.metadata.Topic;
+import io.millrace.protocol.Uuid;
 import io.millrace.simulator.SimulatedHost;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,27 +23,41 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-/// A share group. Every record is delivered, or its loss is reported. A rejected one gets its dead
-/// letter, however late that topic comes, and a restart uses up no delivery.
+/// A share group. Every record is accepted, or gets its dead letter however late that topic comes,
+/// or its loss is reported. A restart uses up no delivery.
 final class QueuesFeature implements Feature {
   private static final String GROUP = "workers";
   private static final String TOPIC = "jobs";
   private static final String LETTERS = "dlq.jobs";
   private static final String STATE = "__share_group_state";
 
+  /// Longer than a leader holds a warning back.
+  private static final Duration WARNING_DELAY = Duration.ofSeconds(12);
+
   private final World world;
   private final Dice dice;
-  private final Set<Integer> delivered = new HashSet<>();
+  private final QueueLosses losses;
+
+  /// The records that a member has tried to accept or reject.
+  private final Set<Integer> finished = new HashSet<>();
 
   /// The records whose rejection the cluster has acknowledged.
   private final List<Entry> rejected = new ArrayList<>();
 
   private final boolean hasKeyOrder;
 
+  /// From this id on, records were sent when the group had a start offset in every partition.
+  private int firstOwed = Integer.MAX_VALUE;
+
+  /// The topic for which that holds.
+  private Uuid startedIn = Uuid.ZERO;
+
   QueuesFeature(World world) {
     this.world = world;
     this.dice = world.dice();
+    this.losses = new QueueLosses(world);
     this.hasKeyOrder = dice.percent(30);
   }
 
@@ -62,6 +79,21 @@ final class QueuesFeature implements Feature {
     if (dice.percent(40)) {
       createLetters();
     }
+    Topic topic = world.image().topic(TOPIC).orElseThrow();
+    if (!topic.id().equals(startedIn) && !world.hasReportedLoss(STATE)) {
+      world.await("the queue has started", () -> world.ask("start", each -> start(each, topic)));
+      startedIn = topic.id();
+      firstOwed = world.ledger().size();
+    }
+  }
+
+  /// A group owes no account of what was deleted before it began. Returns whether it has begun.
+  private boolean start(Client client, Topic topic) {
+    takeSome(client, false);
+    return client.admin().queues().offsets(GROUP).keySet().stream()
+            .filter(each -> each.topic().equals(TOPIC))
+            .count()
+        >= topic.partitionCount();
   }
 
   private void configureGroup() {
@@ -135,12 +167,14 @@ final class QueuesFeature implements Feature {
     for (SessionlessQueue.Received each :
         queue.receive(TOPIC, mayFail ? 10 : 500, Duration.ofMillis(200))) {
       Entry entry = world.ledger().entry(Entry.idOf(each.record()));
-      delivered.add(entry.id);
       AcknowledgeType type =
           !mayFail || dice.percent(75)
               ? AcknowledgeType.ACCEPT
               : dice.pick(List.of(AcknowledgeType.REJECT, AcknowledgeType.RELEASE));
       outcomes.put(each.lock(), type);
+      if (type != AcknowledgeType.RELEASE) {
+        finished.add(entry.id);
+      }
       if (type == AcknowledgeType.REJECT) {
         rejections.put(each.lock(), entry);
       }
@@ -159,17 +193,14 @@ final class QueuesFeature implements Feature {
     configureGroup();
     world.run("subscribe", QueuesFeature::subscribe);
     List<Entry> waiting = new ArrayList<>(topic.entries);
+    long warnedBy = world.nanos() + WARNING_DELAY.toNanos();
     try {
       world.await(
           "the queue has delivered everything",
           () -> {
             world.run("work", client -> takeSome(client, false));
-            waiting.removeIf(
-                each ->
-                    !topic.isReadable(each)
-                        || delivered.contains(each.id)
-                        || topic.mayHaveExpired(each, 0, world.wallMs() + world.site().aheadMs()));
-            return waiting.isEmpty();
+            waiting.removeIf(each -> isSettled(topic, each));
+            return waiting.isEmpty() || (world.nanos() > warnedBy && areCounted(topic, waiting));
           });
     } catch (AssertionError e) {
       throw new AssertionError(
@@ -180,12 +211,48 @@ final class QueuesFeature implements Feature {
     }
   }
 
+  private boolean isSettled(TopicLedger topic, Entry entry) {
+    if (entry.dueNanos == Entry.NEVER
+        || topic.isReportedLost(entry)
+        || finished.contains(entry.id)) {
+      return true;
+    } else if (!mayBeGone(topic, entry)) {
+      return false;
+    } else if (losses.isWarnedOf(entry)) {
+      world.count("reported by the queue");
+      finished.add(entry.id);
+      return true;
+    }
+    return entry.id < firstOwed || !topic.id.equals(startedIn);
+  }
+
+  private boolean mayBeGone(TopicLedger topic, Entry entry) {
+    return entry.isExcused
+        || (topic.mayCompact() && isSuperseded(topic, entry))
+        || topic.mayHaveExpired(entry, 0, world.wallMs() + world.site().aheadMs());
+  }
+
+  private static boolean isSuperseded(TopicLedger topic, Entry entry) {
+    return topic.entries.stream().anyMatch(each -> each != entry && each.key.equals(entry.key));
+  }
+
+  private boolean areCounted(TopicLedger topic, List<Entry> lost) {
+    boolean areCounted =
+        lost.stream().allMatch(each -> mayBeGone(topic, each))
+            && losses.areCounted(GROUP, TOPIC, lost);
+    if (areCounted) {
+      world.count("only counted by the queue");
+      lost.forEach(each -> finished.add(each.id));
+    }
+    return areCounted;
+  }
+
   private void checkLetters(TopicLedger topic) {
     rejected.removeIf(each -> each.topic != topic || each.offset < 0 || topic.mayBeDeleted);
     for (int attempt = 1; !rejected.isEmpty(); attempt++) {
       World.require(
           attempt < 60, () -> rejected.getFirst() + " was rejected, but has no dead letter");
-      Set<String> letters = new HashSet<>();
+      Map<String, Boolean> areCopies = new HashMap<>();
       world.run(
           "read the dead letters",
           client -> {
@@ -196,14 +263,16 @@ final class QueuesFeature implements Feature {
                 .untilEnd()
                 .forEach(
                     each ->
-                        letters.add(
+                        areCopies.merge(
                             each.header("__dlq.errors.partition")
                                 + " "
-                                + each.header("__dlq.errors.offset")));
+                                + each.header("__dlq.errors.offset"),
+                            each.value() != null,
+                            Boolean::logicalOr));
           });
       rejected.removeIf(
           each ->
-              letters.contains(each.partition + " " + each.offset)
+              hasLetter(each, areCopies.get(each.partition + " " + each.offset))
                   || world.hasReportedLoss(LETTERS)
                   || world.hasReportedLoss(STATE));
       world.count("dead letters");
@@ -211,10 +280,20 @@ final class QueuesFeature implements Feature {
     }
   }
 
+  /// A rejection also succeeds if the record was given up as deleted just before.
+  ///
+  /// @param isCopy null if there is no letter
+  private boolean hasLetter(Entry entry, @Nullable Boolean isCopy) {
+    return Boolean.TRUE.equals(isCopy)
+        || losses.isWarnedOf(entry)
+        || (isCopy != null && losses.areCounted(GROUP, TOPIC, List.of(entry)));
+  }
+
   /// A restore has only the start offsets of a share group, and rejected records come again.
   @Override
   public void onRewind(Rewind rewind) {
     rejected.clear();
+    startedIn = Uuid.ZERO;
   }
 
   /// Lets a member hold a record. Its next delivery has to have the same number.
@@ -270,11 +349,11 @@ final class QueuesFeature implements Feature {
                       .concurrency(50)
                       .start(
                           record -> {
-                            delivered.add(Entry.idOf(record));
                             if (Entry.idOf(record) == entry.id) {
                               numbers.add(Delivery.attempt());
                               holder().clock().sleep(Duration.ofDays(1));
                             }
+                            finished.add(Entry.idOf(record));
                           });
             });
     long end = world.nanos() + Duration.ofSeconds(5).toNanos();

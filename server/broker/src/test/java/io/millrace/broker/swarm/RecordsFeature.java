@@ -70,11 +70,13 @@ final class RecordsFeature implements Feature {
   private Entry newEntry(String topic, List<Entry> together) {
     long timestampMs = world.wallMs() - (dice.percent(2) ? OLD_MS : age.toMillis());
     boolean isKeyed = TopicKind.of(topic).orElseThrow() == TopicKind.KEYED;
+    boolean sharesKey =
+        isKeyed || (TopicKind.of(topic).orElseThrow() == TopicKind.JOBS && dice.percent(50));
     // Keys change over time, so that the last word on some is a tombstone.
     String key = "k" + (dice.between(0, KEYS) + world.nanos() / 1_000_000_000);
     return world
         .ledger()
-        .add(isKeyed ? key : null, isKeyed && dice.percent(25), timestampMs, together);
+        .add(sharesKey ? key : null, isKeyed && dice.percent(25), timestampMs, together);
   }
 
   private NewRecord<String, String> toRecord(String topic, Entry entry) {

@@ -135,7 +135,7 @@ final class TopicAudit {
     }
     Entry last = newest.get(slot(entry));
     World.require(
-        last == null || entry.offset < 0 || last.offset > entry.offset,
+        last == null || entry.offset < 0 || last.offset > entry.offset || isExpiredJob(entry),
         () -> "%s was erased by %s, but has returned without it".formatted(last, entry));
     World.require(
         entry.isExcused
@@ -144,6 +144,12 @@ final class TopicAudit {
         () ->
             "%s is lost, and nothing has reported that. The partitions end at %s"
                 .formatted(entry, contents.ends));
+  }
+
+  /// A job replaces no other. Retention may remove it from disk while the store has older ones.
+  private boolean isExpiredJob(Entry entry) {
+    return TopicKind.of(topic.name).orElseThrow() == TopicKind.JOBS
+        && (entry.isExcused || mayHaveExpired(entry));
   }
 
   private boolean mayHaveExpired(Entry entry) {

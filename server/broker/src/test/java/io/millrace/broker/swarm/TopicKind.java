@@ -11,7 +11,7 @@ enum TopicKind {
   PLAIN("plain"),
   /// A few keys get new values and tombstones.
   KEYED("keyed"),
-  /// Read by a share group.
+  /// Read by a share group. Some records share a key, so compaction may remove them.
   JOBS("jobs");
 
   private final String prefix;
