@@ -152,12 +152,14 @@ final class ShareGroupTest {
   @Test
   void theEndOfASessionCountsAsADelivery() throws Exception {
     ShareQueue queue = queue("closing", "share.delivery.count.limit", "2");
-    queue.produce(1, 2);
     try (ShareWire first = queue.join()) {
-      assertThat(first.fetch()).isEqualTo("0-1x1");
-      assertThat(first.closeSession()).isEqualTo("NONE");
-      assertThat(first.fetch()).isEqualTo("0-1x2");
-      assertThat(first.closeSession()).isEqualTo("NONE");
+      for (int offset = 0; offset < 2; offset++) {
+        queue.produce(1, 1);
+        assertThat(first.fetch()).isEqualTo(offset + "x1");
+        assertThat(first.closeSession()).isEqualTo("NONE");
+        assertThat(first.fetch()).isEqualTo(offset + "x2");
+        assertThat(first.closeSession()).isEqualTo("NONE");
+      }
     }
     queue.awaitLag(0);
     queue.produce(1, 1);

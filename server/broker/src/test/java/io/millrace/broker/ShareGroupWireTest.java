@@ -200,14 +200,16 @@ final class ShareGroupWireTest extends QueueOnTheWire {
 
   @Test
   void aLastDeliveryIsAloneInItsResponse() throws Exception {
-    set("share.delivery.count.limit", 2);
+    set("share.delivery.count.limit", 3);
     ShareSamples other = new ShareSamples("g", "u", client.create("u"));
     admin.alterShareGroupOffsets("g", Map.of(new TopicPartition("u", 0), 0L)).all().get();
     client.append("u", 0, Batches.sized(100));
     assertThat(acquired(send(other.fetch(epoch++).maxWaitMs(60_000)))).containsExactly("0-0x1");
     append(List.of("a", "b", "c"), -1);
-    assertThat(fetch()).containsExactly("0-2x1");
-    assertThat(acknowledge(0, 2, RELEASE)).isEqualTo(ErrorCode.NONE);
+    for (String expected : List.of("0-2x1", "0-2x2")) {
+      assertThat(fetch()).containsExactly(expected);
+      assertThat(acknowledge(0, 2, RELEASE)).isEqualTo(ErrorCode.NONE);
+    }
 
     // The partitions come first in turn.
     List<List<String>> responses = new ArrayList<>();
@@ -215,7 +217,7 @@ final class ShareGroupWireTest extends QueueOnTheWire {
       client.append("u", 0, Batches.sized(100));
       responses.add(fetch());
     }
-    assertThat(responses).contains(List.of("0-0x2")).allMatch(ranges -> ranges.size() == 1);
+    assertThat(responses).contains(List.of("0-0x3")).allMatch(ranges -> ranges.size() == 1);
   }
 
   @Test

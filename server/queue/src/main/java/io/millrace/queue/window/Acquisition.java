@@ -8,7 +8,7 @@ import java.util.List;
 ///
 /// A record whose deliveries keep failing may be one that kills its consumer, and so fails the
 /// records that come with it. From half the delivery limit on, each delivery is therefore half as
-/// large as the one before, and the last has one record, whatever the limit is.
+/// large as the one before, and the last has one record.
 public final class Acquisition {
   private final Runs runs;
   private final KeyOrder keys;
@@ -89,7 +89,7 @@ public final class Acquisition {
   /// Returns whether a run may join this delivery, and lowers the limit if it is suspect.
   private boolean admit(Run run) {
     QueuePolicy.Retries retries = policy.retries();
-    int halvings = run.deliveryCount - retries.suspicionCount() + 1;
+    int halvings = run.deliveryCount - retries.suspicionCount(run.wasReleased) + 1;
     boolean isLast = halvings > 0 && run.deliveryCount >= retries.deliveryLimit() - 1;
     if (count == 0 && halvings > 0 && (limits.isFirst || !isLast)) {
       isSuspect = true;

@@ -39,8 +39,11 @@ public record QueuePolicy(
     }
 
     /// The number of failed deliveries from which a record may be the one that kills its consumers.
-    int suspicionCount() {
-      return Math.clamp(deliveryLimit - 1L, 1, Math.max(2, Math.ceilDiv(deliveryLimit, 2)));
+    ///
+    /// @param wasReleased whether the consumer has survived the last one. Only then does a limit of
+    ///   2 repeat a whole delivery, as Kafka always does
+    int suspicionCount(boolean wasReleased) {
+      return deliveryLimit <= 2 && !wasReleased ? 1 : Math.max(2, Math.ceilDiv(deliveryLimit, 2));
     }
   }
 

@@ -29,6 +29,9 @@ final class Run {
   /// How many records were in its last delivery without suspicion.
   int deliverySize = 1;
 
+  /// Whether its consumer has released it, and so has survived it. A new leader does not know.
+  boolean wasReleased;
+
   /// How the last delivery ended.
   StateRange.Status outcome = StateRange.Status.AVAILABLE;
 
@@ -53,6 +56,7 @@ final class Run {
     rest.deliveryCount = deliveryCount;
     rest.dueMs = dueMs;
     rest.deliverySize = deliverySize;
+    rest.wasReleased = wasReleased;
     rest.outcome = outcome;
     rest.lease = lease;
     last = offset - 1;

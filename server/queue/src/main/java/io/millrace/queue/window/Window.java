@@ -341,6 +341,7 @@ public final class Window {
       giveUp(run, how);
       return;
     }
+    run.wasReleased = how == Status.RELEASED;
     // A consumer that closes says nothing about its records.
     if (policy.retries().backoffMs() > 0 && how != Status.CONSUMER_CLOSED) {
       double random = entropy.nextInt(JITTER_STEPS) / (double) JITTER_STEPS;

@@ -148,12 +148,16 @@ final class WindowLimitsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 5, 10})
-  void aRecordThatFailsItsWholeDeliveryDiesAlone(int limit) {
+  void aRecordThatCrashesItsConsumerDiesAlone(int limit) {
     TestWindow queue = new TestWindow("share.delivery.count.limit", String.valueOf(limit));
     queue.append(40, Run.NO_KEY, -1);
     for (var got = queue.fetch("a", 500); !got.isEmpty(); got = queue.fetch("a", 500)) {
-      var type = got.containsKey(17L) ? Acknowledgement.Type.RELEASE : Acknowledgement.Type.ACCEPT;
-      got.keySet().forEach(offset -> queue.acknowledge("a", offset, offset, type));
+      if (got.containsKey(17L)) {
+        queue.window.release("a", queue.now());
+      } else {
+        got.keySet()
+            .forEach(each -> queue.acknowledge("a", each, each, Acknowledgement.Type.ACCEPT));
+      }
       queue.store();
     }
     assertThat(queue.losses.take()).containsExactly(new Loss(Loss.Cause.EXHAUSTED, 1, 17, 17));

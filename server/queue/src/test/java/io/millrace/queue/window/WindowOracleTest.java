@@ -39,6 +39,7 @@ final class WindowOracleTest {
     @Nullable Stored storing;
     @Nullable String holder;
     long lockEndMs;
+    boolean wasReleased;
 
     Model(long key, long dueMs) {
       this.key = key;
@@ -126,11 +127,12 @@ final class WindowOracleTest {
     for (int offset = 0; offset < records.size() && expected.size() < maxRecords; offset++) {
       if (isDeliverable(offset)) {
         int count = records.get(offset).stored.count + 1;
-        if (count < DELIVERY_LIMIT || expected.isEmpty()) {
+        boolean comesAlone = count == DELIVERY_LIMIT && !records.get(offset).wasReleased;
+        if (!comesAlone || expected.isEmpty()) {
           expected.put((long) offset, count);
         }
-        if (count == DELIVERY_LIMIT) {
-          break; // A last delivery has one record.
+        if (comesAlone) {
+          break;
         }
       }
     }
@@ -174,7 +176,10 @@ final class WindowOracleTest {
       switch (type) {
         case GAP, ACCEPT -> end(record, Fate.FINISHED, 0);
         case REJECT -> end(record, Fate.DEAD, 0);
-        case RELEASE -> fail(record, true);
+        case RELEASE -> {
+          fail(record, true);
+          record.wasReleased = true;
+        }
         case RENEW -> lock(record, member);
       }
     }
@@ -189,6 +194,7 @@ final class WindowOracleTest {
 
   private static void end(Model record, Fate fate, long retryMs) {
     record.holder = null;
+    record.wasReleased = false;
     record.storing = new Stored(fate, record.stored.count + 1, retryMs);
   }
 
@@ -242,6 +248,7 @@ final class WindowOracleTest {
     queue.window = queue.load();
     for (Model record : records) {
       record.holder = null;
+      record.wasReleased = false;
       record.storing = null;
     }
   }
