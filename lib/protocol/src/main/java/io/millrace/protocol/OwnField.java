@@ -67,10 +67,10 @@ public enum OwnField {
   RANGES_IN_UPDATES(10_018),
   /// In that state, and in requests for it: the number of offsets that the log has lost while they
   /// were unfinished.
-  LOST_COUNT(10_040),
+  LOST_COUNT(10_050),
   /// In that state, and in requests for it: the offset after the last record that was scheduled or
   /// redriven.
-  SPARSE_END(10_041),
+  SPARSE_END(10_051),
 
   /// In a marker to write: when its transaction was decided, in milliseconds since the Unix epoch.
   DECIDED_MS(10_019),
@@ -80,7 +80,11 @@ public enum OwnField {
   /// Bytes in a NoOpRecord: the id of a topic that the trash forgets.
   PURGED_TOPIC(10_026),
   /// Bytes in a NoOpRecord: one deletion of a topic, with transactions that have ended since.
-  DELETION(10_027);
+  DELETION(10_027),
+
+  /// A string in a broker's registration and its record: the settings that all brokers share, as
+  /// this one was started with them. Each line is `name=value`, without a value if none was given.
+  DECLARED_SETTINGS(10_040);
 
   /// The value of a missing field. It is not written.
   public static final long ABSENT = -1;
