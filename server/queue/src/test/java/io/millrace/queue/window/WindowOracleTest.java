@@ -18,7 +18,7 @@ final class WindowOracleTest {
   private static final long LOCK_MS = 1_000;
   private static final long BACKOFF_MS = 100;
 
-  /// With a higher limit, deliveries of suspect records would shrink.
+  /// With a higher limit, deliveries of suspect records would shrink in steps.
   private static final int DELIVERY_LIMIT = 2;
 
   private static final List<String> MEMBERS = List.of("a", "b", "c");
@@ -39,6 +39,7 @@ final class WindowOracleTest {
     @Nullable Stored storing;
     @Nullable String holder;
     long lockEndMs;
+    boolean wasReleased;
 
     Model(long key, long dueMs) {
       this.key = key;
@@ -123,10 +124,18 @@ final class WindowOracleTest {
 
   private void fetch(String member, int maxRecords) {
     Map<Long, Integer> expected = new TreeMap<>();
-    IntStream.range(0, records.size())
-        .filter(this::isDeliverable)
-        .limit(maxRecords)
-        .forEach(offset -> expected.put((long) offset, records.get(offset).stored.count + 1));
+    for (int offset = 0; offset < records.size() && expected.size() < maxRecords; offset++) {
+      if (isDeliverable(offset)) {
+        int count = records.get(offset).stored.count + 1;
+        boolean comesAlone = count == DELIVERY_LIMIT && !records.get(offset).wasReleased;
+        if (!comesAlone || expected.isEmpty()) {
+          expected.put((long) offset, count);
+        }
+        if (comesAlone) {
+          break;
+        }
+      }
+    }
     assertThat(queue.fetch(member, maxRecords)).isEqualTo(expected);
     expected.keySet().forEach(offset -> lock(records.get(offset.intValue()), member));
 
@@ -167,7 +176,10 @@ final class WindowOracleTest {
       switch (type) {
         case GAP, ACCEPT -> end(record, Fate.FINISHED, 0);
         case REJECT -> end(record, Fate.DEAD, 0);
-        case RELEASE -> fail(record, true);
+        case RELEASE -> {
+          fail(record, true);
+          record.wasReleased = true;
+        }
         case RENEW -> lock(record, member);
       }
     }
@@ -182,6 +194,7 @@ final class WindowOracleTest {
 
   private static void end(Model record, Fate fate, long retryMs) {
     record.holder = null;
+    record.wasReleased = false;
     record.storing = new Stored(fate, record.stored.count + 1, retryMs);
   }
 
@@ -235,6 +248,7 @@ final class WindowOracleTest {
     queue.window = queue.load();
     for (Model record : records) {
       record.holder = null;
+      record.wasReleased = false;
       record.storing = null;
     }
   }
