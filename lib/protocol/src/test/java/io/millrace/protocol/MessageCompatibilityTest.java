@@ -20,7 +20,7 @@ class MessageCompatibilityTest {
   private static final int SAMPLES = 30;
 
   /// Requests and responses of our own, which Kafka does not have.
-  private static final int OWN_MESSAGES = 44;
+  private static final int OWN_MESSAGES = 46;
 
   @Test
   void everyMessageIsCovered() throws Exception {
